@@ -1,28 +1,26 @@
 //! The root component, which routes between the pages and owns the language and theme.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{HistoryInput, Intent, ThemeChoice};
+use faultscope_controller::intent::{HistoryInput, ThemeChoice};
 use faultscope_controller::url::{Route, expand_lab_id};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue;
-use faultscope_scene::Theme;
 use gloo::events::{EventListener, EventListenerOptions};
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::spawn_local;
 use web_sys::DragEvent;
-use yew::prelude::*;
 
+use crate::components::binary_card::{BinaryProps, BinaryRequest};
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::history_dialog::HistoryProps;
-use crate::lazy::{
-    BinaryProps, BinaryRequest, ImportSource, LazyPage, PageContext, PageProps, SharedRun, SharedRunError,
-};
+use crate::components::import::{ImportSource, SharedRunError};
+use crate::components::lazy_history;
+use crate::lazy;
+use crate::lazy::LazyPage;
+use crate::page_context::{PageContext, PageProps, SharedRun};
 use crate::pages::home::HomeProps;
+use crate::pages::lazy_runs;
+use crate::platform::events::dropped_files;
 use crate::platform::route::UrlWriter;
-use crate::platform::{embed, host, panic_screen, route};
+use crate::platform::{embed, panic_screen};
+use crate::prelude::*;
 use crate::state::preferences;
-use crate::{lazy, strings};
 
 /// The page being displayed.
 enum Page {
@@ -83,7 +81,7 @@ pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
 }
 
 async fn open_initial(spec: String) -> Option<SharedRun> {
-    let loader = lazy::load_runs().await.ok()?;
+    let loader = lazy_runs::load_runs().await.ok()?;
     if let Some(lab) = loader.unloaded_lab(&spec) {
         catalogue::load_lab(&lab).await.ok()?;
     }
@@ -180,7 +178,7 @@ impl Component for App {
             (None, Some(error_card)) => error_card.card(lang, dismiss),
             (None, None) => self.binary_card(&on_intent, dismiss).unwrap_or_default(),
         };
-        let dialog = self.history.clone().zip(lazy::history_renderer());
+        let dialog = self.history.clone().zip(lazy_history::history_renderer());
         let dialog = dialog.map(|(input, render)| {
             render(HistoryProps { input, lang, is_inline: false, on_intent: on_intent.clone() })
         });
@@ -231,7 +229,8 @@ impl Component for App {
 
 impl App {
     fn binary_card(&self, on_intent: &Callback<Intent>, dismiss: Callback<()>) -> Option<Html> {
-        let loader = lazy::runs().filter(|_| self.binary.link.is_some() || self.binary.file.is_some())?;
+        let loader =
+            lazy_runs::runs().filter(|_| self.binary.link.is_some() || self.binary.file.is_some())?;
         let run = if let Page::Lab(run) = &self.page { Some(run.clone()) } else { None };
         let (request, on_intent) = (self.binary.clone(), on_intent.clone());
         Some(loader.binary_card(BinaryProps { request, run, lang: self.lang, on_intent, dismiss }))
@@ -264,7 +263,7 @@ impl App {
     /// Opens a run spec, showing an error card on failure.
     fn open(&mut self, spec: String) -> Option<SharedRun> {
         panic_screen::set_run_spec(&spec);
-        let loader = lazy::runs()?;
+        let loader = lazy_runs::runs()?;
         if loader.needs_binary(&spec) {
             self.url_writer.suspend();
             (self.open_error, self.binary) = (None, BinaryRequest { link: Some(spec), file: None });
@@ -332,11 +331,11 @@ impl App {
             },
             Msg::Intent(Intent::Open(spec)) => spec.clone(),
             Msg::Intent(Intent::History(_)) => {
-                return lazy::history_renderer().is_none().then_some(Chunk::History);
+                return lazy_history::history_renderer().is_none().then_some(Chunk::History);
             }
             _ => return None,
         };
-        match lazy::runs() {
+        match lazy_runs::runs() {
             None => Some(Chunk::Runs),
             Some(loader) => loader.unloaded_lab(&spec).map(Chunk::Lab),
         }
@@ -359,8 +358,8 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
         let result = match chunk {
             Chunk::Home => lazy::load_home().await,
             Chunk::Page(page) => page.load().await,
-            Chunk::History => lazy::load_history().await,
-            Chunk::Runs => lazy::load_runs().await.map(drop),
+            Chunk::History => lazy_history::load_history().await,
+            Chunk::Runs => lazy_runs::load_runs().await.map(drop),
             Chunk::Lab(lab) => catalogue::load_lab(&lab).await.map(drop),
         };
         link.send_message(match result {
@@ -374,7 +373,7 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
 fn import_run(ctx: &Context<App>, source: ImportSource) {
     let link = ctx.link().clone();
     spawn_local(async move {
-        link.send_message(match lazy::load_runs().await {
+        link.send_message(match lazy_runs::load_runs().await {
             Err(_) => Msg::LoadFailed(LoadFailure::last(), Box::new(Msg::Import(source))),
             Ok(loader) => match loader.read(source).await {
                 Ok(intent) => Msg::Intent(intent),
@@ -416,8 +415,7 @@ fn file_drop_listeners(window: &web_sys::Window, on_import: Callback<ImportSourc
             return;
         }
         event.prevent_default();
-        let transfer = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
-        let files = transfer.and_then(|transfer| transfer.files());
+        let files = event.dyn_ref().map(dropped_files).unwrap_or_default();
         ImportSource::first_file(files).into_iter().for_each(|source| on_import.emit(source));
     });
     [over, drop]

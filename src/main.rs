@@ -6,8 +6,10 @@
 mod app;
 mod components;
 mod lazy;
+mod page_context;
 mod pages;
 mod platform;
+mod prelude;
 mod shortcuts;
 mod site_content;
 mod state;

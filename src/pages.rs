@@ -3,4 +3,5 @@
 pub(crate) mod assignments;
 pub(crate) mod home;
 pub(crate) mod lab;
+pub(crate) mod lazy_runs;
 pub(crate) mod practice;

@@ -2,6 +2,7 @@
 
 pub(crate) mod binary_store;
 pub(crate) mod embed;
+pub(crate) mod events;
 pub(crate) mod files;
 pub(crate) mod focus;
 pub(crate) mod host;
@@ -11,3 +12,4 @@ pub(crate) mod route;
 pub(crate) mod size_observer;
 pub(crate) mod storage;
 pub(crate) mod styles;
+pub(crate) mod test_api;

@@ -5,24 +5,43 @@
 //! each request to [`faultscope_handle_request`].
 
 use std::cell::{Cell, RefCell};
+use std::pin::Pin;
 use std::rc::Rc;
 
+use faultscope_controller::worker::handlers;
 use faultscope_controller::worker::request::Request;
 use faultscope_core::collections::VecMap;
+use faultscope_labs::catalogue::ChunkLoadError;
 use gloo::timers::future::TimeoutFuture;
 use js_sys::{Function, JSON, Object, Promise, Reflect};
 use serde_json::Value;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_split_helpers::wasm_split;
 use web_sys::{Event, MessageEvent, Worker};
 
-use crate::lazy;
+use crate::platform::{binary_store, test_api};
 
 /// Handles one request. Called by `static/worker.js` in the worker.
 #[wasm_bindgen]
 #[allow(unreachable_pub)] // Required by wasm-bindgen.
 pub async fn faultscope_handle_request(text: String) -> String {
-    lazy::handle_request(text).await
+    handle_request(text).await
+}
+
+type RequestHandler = fn(String) -> Pin<Box<dyn Future<Output = String>>>;
+
+#[wasm_split(worker, fallible)]
+fn load_handlers_chunk() -> Result<RequestHandler, ChunkLoadError> {
+    Ok(|request| Box::pin(handlers::load_and_handle(request, binary_store::read)))
+}
+
+/// Loads the worker's request handlers and handles one request.
+async fn handle_request(request: String) -> String {
+    match load_handlers_chunk().await {
+        Ok(handler) => handler(request).await,
+        Err(_) => "error failed to load the request handlers".to_owned(),
+    }
 }
 
 /// A worker and its pending requests.
@@ -58,7 +77,7 @@ pub(crate) fn expose_api() {
             Ok(text) => dispatch(client().as_deref(), &text.as_string().unwrap_or_default()),
             Err(error) => Promise::reject(&error),
         });
-    crate::components::diagram::test_api::expose("faultscope_request", callback.into_js_value());
+    test_api::expose("faultscope_request", callback.into_js_value());
 }
 
 /// Sends a request and returns a promise of the response.
@@ -74,7 +93,7 @@ fn dispatch(client: Option<&WorkerClient>, text: &str) -> Promise {
 fn handle_on_main_thread(text: String, resolve: Function) {
     spawn_local(async move {
         TimeoutFuture::new(0).await;
-        settle(&resolve, &lazy::handle_request(text).await.into());
+        settle(&resolve, &handle_request(text).await.into());
     });
 }
 

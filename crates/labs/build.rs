@@ -2,4 +2,5 @@
 
 fn main() {
     faultscope_i18n::codegen::build();
+    faultscope_i18n::lab_selection::configure();
 }

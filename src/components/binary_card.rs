@@ -1,26 +1,45 @@
 //! The card that loads a compiled program, from the user's file or from storage, and then opens its run.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::binary::{first_run, replace_program, run_for_file};
+use faultscope_controller::intent::ErasedValue;
+use faultscope_controller::program::binary::{first_run, replace_program, run_for_file};
 use faultscope_controller::view::import::missing_binary;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText};
+use faultscope_framework::lab::i18n::LocalizedString;
 use faultscope_labs::catalogue::{self, CODING_LAB, binary};
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Element, File};
-use yew::prelude::*;
+use web_sys::File;
 
 use crate::components::binary_picker::binary_picker;
 use crate::components::error_card::LoadFailure;
-use crate::lazy::BinaryProps;
-use crate::platform::{binary_store, host};
-use crate::strings;
+use crate::page_context::SharedRun;
+use crate::platform::binary_store;
+use crate::prelude::*;
 
 /// A file that is ready to run.
 pub(crate) struct Loaded {
     lab: &'static Lab,
     digest: String,
+}
+
+/// A compiled program to load. Nothing is requested while both fields are `None`.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct BinaryRequest {
+    /// The link that cannot open without the program.
+    pub(crate) link: Option<String>,
+    /// The `File` that the user has chosen or dropped.
+    pub(crate) file: Option<ErasedValue>,
+}
+
+/// Properties of the card that loads a compiled program.
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct BinaryProps {
+    pub(crate) request: BinaryRequest,
+    /// The displayed run, if any.
+    pub(crate) run: Option<SharedRun>,
+    pub(crate) lang: Lang,
+    /// Receives intents that affect the whole application.
+    pub(crate) on_intent: Callback<Intent>,
+    pub(crate) dismiss: Callback<()>,
 }
 
 /// What the card shows.
@@ -114,7 +133,7 @@ impl Component for BinaryCard {
         };
         html! {
             <div class="binary-card" data-state={state} ref={self.element.clone()}>
-                <div role="alert"><b>{ title.fill(lang, &[("name", &self.name)]) }</b><p>{ text }</p></div>
+                <div role="alert"><b>{ fill!(title, lang, name = self.name) }</b><p>{ text }</p></div>
                 <div class="binary-actions">
                     { actions }
                     // An embed has nothing to show in place of its run.

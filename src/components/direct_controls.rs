@@ -1,16 +1,12 @@
 //! A lab's direct controls: the buttons, sliders, switches and text fields next to its diagram.
 
-use faultscope_controller::intent::Intent;
 use faultscope_framework::lab::control::{Control, ControlKind, SwitchOption};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
-use faultscope_framework::lab::units::{format_scaled, format_thousands, format_time};
-use faultscope_framework::run::session::Session;
+use faultscope_framework::lab::units::format_scaled;
 use faultscope_sim::Action;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
 
 use crate::components::panels::PanelProps;
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`DirectControls`].
 #[derive(Clone, PartialEq, Properties)]
@@ -78,10 +74,8 @@ fn switch(label: &'static str, options: &[SwitchOption], panel: &PanelProps) -> 
     if !options.iter().any(|option| option.is_selected) {
         items.push(html! { <option key="none" selected=true disabled=true>{ "–" }</option> });
     }
-    let on_intent = panel.on_intent.clone();
-    let onchange = Callback::from(move |event: Event| {
-        let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
-        if let Some(intent) = usize::try_from(index).ok().and_then(|index| intents.get(index)) {
+    let onchange = callback!([on_intent = panel.on_intent.clone()], move |event: Event| {
+        if let Some(intent) = intents.get(selected_index(&event)) {
             on_intent.emit(intent.clone());
         }
     });
@@ -112,9 +106,8 @@ fn slider(
     let last = stops.len().saturating_sub(1);
     // A link may set a value between two stops.
     let position = stops.iter().position(|stop| *stop >= value).unwrap_or(last);
-    let on_intent = on_intent.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
-        let position = event.target_unchecked_into::<HtmlInputElement>().value().parse::<usize>();
+    let oninput = callback!([on_intent], move |event: InputEvent| {
+        let position = field_value(&event).parse::<usize>();
         if let Some(stop) = position.ok().and_then(|position| stops.get(position)) {
             on_intent.emit(Intent::AdjustSetting(key, stop.to_string()));
         }
@@ -149,9 +142,8 @@ fn text_field(
             play.emit(());
         }
     });
-    let (set_draft, on_intent) = (draft.setter(), on_intent.clone());
-    let oninput = Callback::from(move |event: InputEvent| {
-        let text = event.target_unchecked_into::<HtmlInputElement>().value();
+    let oninput = callback!([set_draft = draft.setter(), on_intent], move |event: InputEvent| {
+        let text = field_value(&event);
         let encoded = setting.encode_text(&text);
         set_draft.set(Some((index, text)));
         on_intent.emit(Intent::AdjustSetting(key, encoded));

@@ -1,12 +1,10 @@
 //! Error cards for an invalid run spec and for a chunk that failed to load.
 
 use faultscope_controller::view::error_excerpt::{error_span, excerpt};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::import::ImportError;
 use js_sys::Reflect;
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 /// A run spec that could not be opened.
 #[derive(Clone, Debug, PartialEq)]

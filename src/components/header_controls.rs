@@ -1,12 +1,9 @@
 //! Header controls shared by all pages: the home link and the language and theme switches.
 
-use faultscope_controller::intent::{Intent, ThemeChoice};
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
+use faultscope_controller::intent::ThemeChoice;
 
 use crate::components::icons::{icon, logo};
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the logo, which links to the home page.
 pub(crate) fn home_link(lang: Lang) -> Html {

@@ -2,28 +2,20 @@
 //!
 //! The work runs on the main thread in slices of a few milliseconds, and stops when the dialog closes.
 
-use std::cell::Cell;
-use std::rc::Rc;
-
-use faultscope_controller::intent::{HistoryInput, Intent};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_controller::intent::HistoryInput;
 use faultscope_history::stored::{Judge, StoredRun, model_named};
 use faultscope_history::workload::transactions::Model;
 use faultscope_history::{Checker, Contents, DEFAULT_BUDGET, ReadError, Reader, Verdict};
 use faultscope_history_view::{Origin, Report, RunHistory, StoredReport, Window, describe_error};
-use faultscope_scene::{SvgOptions, Theme, svg};
+use faultscope_scene::{SvgOptions, svg};
 use gloo::events::EventListener;
 use gloo::timers::future::TimeoutFuture;
 use js_sys::{Date, Function, Reflect, Uint8Array};
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Element, File, HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{File, HtmlInputElement, HtmlSelectElement};
 
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The longest time for which one slice of work blocks the page, in milliseconds.
 const SLICE_MS: f64 = 12.0;
@@ -102,7 +94,7 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
             (
                 "error",
                 strings::HISTORY_CANNOT_CHECK,
-                vec![text.fill(lang, &[("line", &number), ("megabytes", &number)])],
+                vec![fill!(text, lang, line = number, megabytes = number)],
             )
         }
         Some(Ok(Checked::Workload(report))) => {
@@ -125,14 +117,10 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
     };
     // The browser restores the focus when it closes the dialog, as it does on Escape.
     let onclose = props.on_intent.reform(|_: Event| Intent::History(None));
-    let close = {
-        let dialog = dialog.clone();
-        Callback::from(move |_: MouseEvent| call_method(&dialog, "close"))
-    };
+    let close = callback!([dialog], move |_: MouseEvent| call_method(&dialog, "close"));
     // Stop key presses from triggering the shortcuts of the lab behind the dialog.
     let onkeydown = Callback::from(|event: KeyboardEvent| event.stop_propagation());
-    let input = props.input.clone();
-    let onchange = Callback::from(move |event: Event| {
+    let onchange = callback!([input = props.input.clone()], move |event: Event| {
         if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
             entered.set((input.clone(), Options { initial: field.value(), model: None }));
         } else if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
@@ -343,21 +331,17 @@ fn Bars(props: &BarsProps) -> Html {
         });
     }
     let page_button = |text: LocalizedText, target: Option<Window>| {
-        let set_view = view.setter();
-        let onclick = Callback::from(move |_: MouseEvent| set_view.set((target.unwrap_or(window), width)));
+        let onclick = callback!([set_view = view.setter()], move |_: MouseEvent| {
+            set_view.set((target.unwrap_or(window), width));
+        });
         // Use `aria-disabled`, since a disabled button would lose the focus.
         html! { <button type="button" class="btn" aria-disabled={target.is_none().to_string()} {onclick}>{ text.get(lang) }</button> }
     };
-    let onchange = {
-        let (report, set_view) = (report.clone(), view.setter());
-        Callback::from(move |event: Event| {
-            if let Some(key) =
-                event.target_dyn_into::<HtmlSelectElement>().and_then(|select| select.value().parse().ok())
-            {
-                set_view.set((report.window(key), width));
-            }
-        })
-    };
+    let onchange = callback!([report, set_view = view.setter()], move |event: Event| {
+        if let Ok(key) = field_value(&event).parse() {
+            set_view.set((report.window(key), width));
+        }
+    });
     let first_key = report.first_window().key;
     let keys = report.keys().enumerate().filter(|(index, _)| *index < MAX_LISTED_KEYS || *index == first_key);
     let options = keys.map(|(index, key)| {

@@ -3,8 +3,8 @@
 //! Icons are hidden from screen readers, so each needs adjacent text or a label on its button.
 
 use Shape::{Dashed, Line, Solid};
-use faultscope_controller::view::icon::Icon;
-use yew::prelude::*;
+
+use crate::prelude::*;
 
 /// An SVG path and its drawing style.
 enum Shape {

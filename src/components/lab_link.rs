@@ -5,25 +5,20 @@
 
 use faultscope_controller::view::lab_link::Destination;
 use faultscope_labs::catalogue;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::Element;
-use yew::prelude::*;
 
-use crate::platform::{embed, route};
+use crate::platform::embed;
+use crate::prelude::*;
 
 /// Renders a link to a part of a lab.
 pub(crate) fn lab_link(lab: &'static str, to: Destination, class: &'static str, content: Html) -> Html {
     let href = to.url(lab);
-    let onclick = {
-        let to = to.clone();
-        Callback::from(move |event: MouseEvent| {
-            // A modifier asks the browser for a new tab or window.
-            if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
-                event.prevent_default();
-                open(to.clone(), lab);
-            }
-        })
-    };
+    let onclick = callback!([to], move |event: MouseEvent| {
+        // A modifier asks the browser for a new tab or window.
+        if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
+            event.prevent_default();
+            open(to.clone(), lab);
+        }
+    });
     // Keeps "Open in new tab" and "Copy link" accurate.
     let onpointerover = Callback::from(move |event: PointerEvent| {
         let anchor = event.target_dyn_into::<Element>().and_then(|target| target.closest("a").ok().flatten());

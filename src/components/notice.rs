@@ -1,11 +1,8 @@
 //! The notice bar at the top of the page, with buttons that suggest a next step.
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::notice::{Notice, NoticeAction};
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders actions as buttons.
 pub(crate) fn action_buttons(

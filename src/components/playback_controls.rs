@@ -1,19 +1,12 @@
 //! Playback controls: play and step buttons, the cursor readout, the speed slider and run-to buttons.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::speed::{DEFAULT_SPEED, FASTEST, SLOWEST, factor, format_speed, next_preset};
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::pacing::FastForward;
 use faultscope_framework::run::session::Breakpoint;
-use web_sys::HtmlInputElement;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::components::timeline::Playhead;
-use crate::strings;
+use crate::components::playhead::Playhead;
+use crate::prelude::*;
 
 /// The inputs of the playback controls.
 pub(crate) struct PlaybackControlsProps {
@@ -129,10 +122,8 @@ fn speed_label(props: &PlaybackControlsProps) -> String {
 }
 
 fn speed_slider(props: &PlaybackControlsProps) -> Html {
-    let on_intent = props.on_intent.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
-        let slider: Option<HtmlInputElement> = event.target_dyn_into();
-        if let Some(speed) = slider.and_then(|slider| slider.value().parse().ok()) {
+    let oninput = callback!([on_intent = props.on_intent.clone()], move |event: InputEvent| {
+        if let Ok(speed) = field_value(&event).parse() {
             on_intent.emit(Intent::Speed(speed));
         }
     });
@@ -150,7 +141,7 @@ fn speed_slider(props: &PlaybackControlsProps) -> Html {
             <span class="scale">
                 <input id="speed" type="range" min={SLOWEST.to_string()} max={FASTEST.to_string()} step="5"
                     value={props.speed.to_string()} list="speed-ticks" aria-label={strings::SPEED.get(props.lang)}
-                    aria-valuetext={template.fill(props.lang, &[("speed", &speed_text)])} {oninput} />
+                    aria-valuetext={fill!(template, props.lang, speed = speed_text)} {oninput} />
                 <span class="scale-labels" aria-hidden="true">
                     <i>{ "1/1000" }</i><i>{ "1/10" }</i><i>{ "1" }</i><i>{ "10×" }</i>
                 </span>
@@ -191,7 +182,7 @@ fn stop_button(
 ) -> Html {
     let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::RunTo(stop));
     let name = name.get(props.lang);
-    let label = strings::RUN_TO_NEXT.fill(props.lang, &[("what", name)]);
+    let label = fill!(strings::RUN_TO_NEXT, props.lang, what = name);
     html! { <button type="button" data-stop={id} aria-label={label} {onclick}>{ name }</button> }
 }
 

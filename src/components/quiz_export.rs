@@ -2,15 +2,11 @@
 
 use std::ops::Range;
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_practice::export::Quiz;
 use faultscope_skills::skills;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
 
 use crate::platform::{files, styles};
-use crate::strings;
+use crate::prelude::*;
 
 /// The greatest number of questions per skill. They are generated on the main thread.
 const MAX_COUNT: u64 = 100;
@@ -56,11 +52,9 @@ struct Form {
 impl Form {
     fn seeds(&self, lang: Lang) -> Result<Range<u64>, String> {
         let count = self.count.trim().parse().ok().filter(|count| (1..=MAX_COUNT).contains(count));
-        let count: u64 =
-            count.ok_or_else(|| strings::QUIZ_BAD_COUNT.fill(lang, &[("max", &MAX_COUNT.to_string())]))?;
+        let count: u64 = count.ok_or_else(|| fill!(strings::QUIZ_BAD_COUNT, lang, max = MAX_COUNT))?;
         let first = self.first_seed.trim().parse::<u32>().map(u64::from);
-        let first =
-            first.map_err(|_| strings::QUIZ_BAD_SEED.fill(lang, &[("max", &u32::MAX.to_string())]))?;
+        let first = first.map_err(|_| fill!(strings::QUIZ_BAD_SEED, lang, max = u32::MAX))?;
         Ok(first..first + count)
     }
 
@@ -114,10 +108,7 @@ fn skill_field(form: &UseStateHandle<Form>, lab: &Lab, lang: Lang) -> Html {
     let option = |id: &'static str, title: &'static str| html! { <option value={id} selected={form.skill == id}>{ title }</option> };
     let form = form.clone();
     let onchange = move |event: Event| {
-        form.set(Form {
-            skill: event.target_unchecked_into::<HtmlSelectElement>().value(),
-            ..Form::clone(&form)
-        });
+        form.set(Form { skill: field_value(&event), ..Form::clone(&form) });
     };
     html! {
         <label key={lab.id}>
@@ -139,7 +130,7 @@ fn number_field(
     let form = form.clone();
     let oninput = move |event: InputEvent| {
         let mut edited = Form::clone(&form);
-        set(&mut edited, event.target_unchecked_into::<HtmlInputElement>().value());
+        set(&mut edited, field_value(&event));
         form.set(edited);
     };
     html! {

@@ -3,17 +3,11 @@
 //!
 //! Sizes are CSS custom properties on the root element, so resizing re-renders nothing.
 
-use std::cell::RefCell;
-
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::panes::{PANES, Pane, PaneLayout};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, PointerEvent};
-use yew::prelude::*;
+use faultscope_controller::panes::{PANES, Pane, PaneLayout};
+use web_sys::{HtmlElement, PointerEvent};
 
 use crate::platform::storage;
-use crate::strings;
+use crate::prelude::*;
 
 const STORAGE_KEY: &str = "faultscope.panes";
 /// The distance that one arrow key press moves a splitter.

@@ -1,13 +1,9 @@
 //! The lab page's header: the lab's title, the variant picker and page-wide controls.
 
-use faultscope_controller::intent::{Intent, Overlay, ThemeChoice};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use yew::prelude::*;
+use faultscope_framework::lab::{Correctness, Variant};
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::icons::icon;
@@ -15,7 +11,7 @@ use crate::components::panels::variants::{correctness_icon, split_by_correctness
 use crate::components::panels::{Menu, legend_sheet};
 use crate::components::view_switch::view_switch;
 use crate::platform::lab_views;
-use crate::strings;
+use crate::prelude::*;
 
 /// The inputs of [`top_bar`].
 pub(crate) struct TopBarProps {
@@ -55,8 +51,8 @@ fn variant_picker(
     props: &TopBarProps,
 ) -> Html {
     let lang = props.lang;
-    // Coding tasks are neither correct nor flawed, and the editor has its own menu for choosing one.
-    if current.coding_task().is_some() {
+    // What the user writes is neither correct nor flawed, and the editor has its own menu of variants.
+    if current.info().traits.has_editor {
         return Html::default();
     }
     let (correct, flawed) = split_by_correctness(lab.variants);
@@ -64,8 +60,8 @@ fn variant_picker(
     // A run with a disabled rule is not correct, whatever its variant.
     let is_correct = is_correct_variant && disabled_rules.is_empty();
     let disabled_badge = (!disabled_rules.is_empty()).then(|| {
-        let title = strings::WITHOUT_RULES.fill(lang, &[("rules", &disabled_rules.join(", "))]);
-        html! { <span class="disabled-rules" {title}>{ strings::DISABLED_RULE_COUNT.fill(lang, &[("count", &disabled_rules.len().to_string())]) }</span> }
+        let title = fill!(strings::WITHOUT_RULES, lang, rules = disabled_rules.join(", "));
+        html! { <span class="disabled-rules" {title}>{ fill!(strings::DISABLED_RULE_COUNT, lang, count = disabled_rules.len()) }</span> }
     });
     let overlay = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Variants)));
     let columns: usize = correct.iter().map(|variant| display_width(short_title(lab, *variant, lang))).sum();
@@ -158,17 +154,17 @@ fn short_title(lab: &Lab, variant: &dyn Variant, lang: Lang) -> &'static str {
 fn flawed_count_label(count: usize, lang: Lang) -> String {
     match count {
         1 => strings::FLAWED_ONE.get(lang).to_owned(),
-        _ => strings::FLAWED_COUNT.fill(lang, &[("count", &count.to_string())]),
+        _ => fill!(strings::FLAWED_COUNT, lang, count),
     }
 }
 
 fn correct_count_label(count: usize, lang: Lang) -> String {
-    strings::CORRECT_COUNT.fill(lang, &[("count", &count.to_string())])
+    fill!(strings::CORRECT_COUNT, lang, count)
 }
 
 fn views(props: &TopBarProps) -> Html {
     let (handle, on_intent) = (props.handle.clone(), props.on_intent.clone());
-    let has_practice = handle.read().variant().coding_task().is_none();
+    let has_practice = !handle.read().traits().has_editor;
     let on_select = Callback::from(move |view| match view {
         Some(view) => on_intent.emit(Intent::SetViewMode(view)),
         None => lab_views::open_practice(&handle.read()),

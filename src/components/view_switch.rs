@@ -1,11 +1,8 @@
 //! Controls that switch between the lab page's views.
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 const VIEWS: [(Option<ViewMode>, &str, LocalizedText); 4] = [
     (Some(ViewMode::Learn), "learn", strings::VIEW_LEARN),

@@ -1,5 +1,8 @@
 //! The assignment pages: setting one, working on it, and grading the hand-ins. Their logic is in
 //! `faultscope_assignment`.
+//!
+//! To show a lesson or an exercise, the page renders the lab page inside itself, and follows it through its `observer`.
+//! This page and the practice page are chunks of their own, and bring their style sheets with them.
 
 mod builder;
 mod content;
@@ -17,14 +20,13 @@ mod widgets;
 use std::sync::Arc;
 
 use faultscope_assignment::{Place, TaskList};
-use yew::prelude::*;
 
 use self::index::Index;
 use self::student::Student;
 use self::teacher::Teacher;
-use crate::lazy::PageProps;
-use crate::platform::{focus, host, route, styles};
-use crate::strings;
+use crate::page_context::PageProps;
+use crate::platform::styles;
+use crate::prelude::*;
 
 /// Properties of the student's and the teacher's page of one assignment.
 #[derive(Clone, PartialEq, Properties)]

@@ -8,26 +8,21 @@ mod preview;
 mod search;
 
 use cards::lab_cells;
-use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::site_content::lab_summary;
 use faultscope_controller::view::home::search::{SearchResults, card_index};
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LAB_SUMMARIES;
 use featured::featured_runs;
 use open_run::OpenRun;
 use search::{destination, fetch_index};
-use wasm_bindgen_futures::spawn_local;
-use web_sys::{Element, HtmlInputElement};
-use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::history_picker::history_picker;
 use crate::components::icons::icon;
 use crate::components::lab_link;
+use crate::prelude::*;
 use crate::site_content::has_static_pages;
-use crate::strings;
 
 /// Properties of [`Home`].
 #[derive(Clone, PartialEq, Properties)]
@@ -56,26 +51,20 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
             element.scroll_into_view();
         }
     });
-    let set_query = query.setter();
-    let oninput = Callback::from(move |event: InputEvent| {
-        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-            set_query.set(input.value());
+    let oninput = callback!([set_query = query.setter()], move |event: InputEvent| {
+        set_query.set(field_value(&event));
+    });
+    let onfocus = callback!([index = index.setter()], move |_: FocusEvent| {
+        if !is_index_requested.replace(true) {
+            let (index, is_index_requested) = (index.clone(), is_index_requested.clone());
+            spawn_local(async move {
+                match fetch_index().await {
+                    Some(full_index) => index.set(full_index),
+                    None => *is_index_requested.borrow_mut() = false,
+                }
+            });
         }
     });
-    let onfocus = {
-        let index = index.setter();
-        Callback::from(move |_: FocusEvent| {
-            if !is_index_requested.replace(true) {
-                let (index, is_index_requested) = (index.clone(), is_index_requested.clone());
-                spawn_local(async move {
-                    match fetch_index().await {
-                        Some(full_index) => index.set(full_index),
-                        None => *is_index_requested.borrow_mut() = false,
-                    }
-                });
-            }
-        })
-    };
     let best_match = match (results.lessons.first(), &results.labs[..]) {
         (Some(hit), _) => lab_summary(hit.lab).map(|lab| (lab, destination(hit))),
         (None, [lab]) if is_searching => Some((*lab, Destination::Opening)),
@@ -88,8 +77,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
             lab_link::open(destination, lab.id);
         }
     });
-    let set_query = query.setter();
-    let clear = Callback::from(move |_: MouseEvent| set_query.set(String::new()));
+    let clear = callback!([set_query = query.setter()], move |_: MouseEvent| set_query.set(String::new()));
     let count = count_label(results.labs.len(), &query, lang);
     html! {
         <div class="app home-page">
@@ -121,7 +109,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                 { search::view(&results, lang) }
                 if results.labs.is_empty() && results.lessons.is_empty() {
                     <div class="none">
-                        <p>{ strings::FOUND_NONE.fill(lang, &[("text", query.trim())]) }</p>
+                        <p>{ fill!(strings::FOUND_NONE, lang, text = query.trim()) }</p>
                         <button type="button" class="btn" onclick={clear}>{ strings::CLEAR.get(lang) }</button>
                     </div>
                 }
@@ -170,5 +158,5 @@ fn coding_link(lang: Lang) -> Html {
 /// Formats the number of labs, or of labs that match the query.
 fn count_label(found: usize, query: &str, lang: Lang) -> String {
     let text = if query.trim().is_empty() { strings::LABS_COUNT } else { strings::FOUND_COUNT };
-    text.fill(lang, &[("found", &found.to_string()), ("count", &LAB_SUMMARIES.len().to_string())])
+    fill!(text, lang, found, count = LAB_SUMMARIES.len())
 }

@@ -11,29 +11,24 @@ mod layout;
 pub(crate) mod lazy_panels;
 pub(crate) mod listeners;
 
-use std::rc::Rc;
-
 use diagrams::Diagrams;
 use embedded::{EmbedHost, ScriptApi};
-use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::lesson::LessonState;
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::diagram::gesture::GestureEvent;
 use faultscope_controller::{Controller, Environment, Input};
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::attempt::AttemptState;
-use faultscope_scene::Theme;
 use gloo::render::AnimationFrame;
 use gloo::timers::callback::Timeout;
 use listeners::WindowListeners;
-use yew::prelude::*;
 
+use crate::components::playhead::Playhead;
 use crate::components::spacetime::SpacetimeCanvas;
 use crate::components::split_panes;
-use crate::components::timeline::Playhead;
 use crate::platform::route::UrlWriter;
-use crate::platform::{embed, host, lab_views, route};
+use crate::platform::{embed, lab_views};
+use crate::prelude::*;
 use crate::state::progress;
 
 /// Properties of [`LabPage`].
@@ -250,7 +245,7 @@ impl LabPage {
 
     /// Measures the timeline's width. Returns whether it changed.
     fn measure_timeline(&mut self, ctx: &Context<Self>) -> bool {
-        let Some(timeline) = self.timeline.container.cast::<web_sys::Element>() else { return false };
+        let Some(timeline) = self.timeline.container.cast::<Element>() else { return false };
         let width_px = f64::from(timeline.client_width());
         let has_changed = std::mem::replace(&mut self.timeline.width_px, width_px) != width_px;
         if has_changed {

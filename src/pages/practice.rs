@@ -5,19 +5,17 @@ mod skill_list;
 
 use faultscope_controller::practice::{Request, Round};
 use faultscope_controller::url::Route;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::{LabSummary, catalogue};
 use faultscope_practice::{PracticeLink, Response, Text};
 use gloo::events::EventListener;
 use header::QuestionLink;
-use yew::prelude::*;
 
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::question::{QuestionView, adopt_styles};
-use crate::lazy::PageProps;
-use crate::platform::{embed, host, panic_screen, route};
+use crate::page_context::PageProps;
+use crate::platform::{embed, panic_screen};
+use crate::prelude::*;
 use crate::state::progress;
-use crate::strings;
 
 /// A message to the *Practice* page.
 pub(crate) enum Msg {
@@ -169,7 +167,7 @@ fn load(ctx: &Context<PracticePage>, fragment: &str) -> Result<Content, Text> {
 }
 
 fn heading(round: &Round, lang: Lang) -> String {
-    strings::PRACTICE_HEADING.fill(lang, &[("skill", round.skill.title.get(lang))])
+    fill!(strings::PRACTICE_HEADING, lang, skill = round.skill.title.get(lang))
 }
 
 fn view_question(ctx: &Context<PracticePage>, lab: &'static LabSummary, round: &Round) -> Html {

@@ -1,15 +1,8 @@
 //! Accessibility: keyboard navigation, reflow at every width and at 200% zoom, target sizes and forced
 //! colours.
 
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
-use serde_json::json;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    click_targets, horizontal_overflow, open_at, step_to_clickable_message, text_content, wait_for_focus,
-    wait_for_lab, wait_for_step,
-};
+use super::lab_page::{click_targets, horizontal_overflow, step_to_clickable_message, wait_for_focus};
+use crate::prelude::*;
 
 checks![
     Once(no_horizontal_overflow_at_any_width),
@@ -52,7 +45,7 @@ fn no_horizontal_overflow_at_any_width() {
         };
         check(&mut page, "home");
         for lab in LABS {
-            page.eval(&format!("location.hash = '#{}', true", super::lab_page::spec_at_step(lab, 40)));
+            page.eval(&format!("location.hash = '#{}', true", spec_at_step(lab, 40)));
             wait_for_lab(&mut page, lab.id);
             check(&mut page, lab.id);
         }
@@ -88,7 +81,7 @@ fn assert_min_target_size(view: View, min_size_px: f64) {
     let mut page = Page::open("", view);
     undersized.extend(undersized_controls(&mut page, min_size_px));
     for lab in LABS {
-        page.eval(&format!("location.hash = '#{}', true", super::lab_page::spec_at_step(lab, 40)));
+        page.eval(&format!("location.hash = '#{}', true", spec_at_step(lab, 40)));
         wait_for_lab(&mut page, lab.id);
         undersized.extend(undersized_controls(&mut page, min_size_px));
         for tab in ["inspect", "verdicts", "log", "time", "lesson"] {
@@ -226,9 +219,7 @@ fn escape_closes_sheet_and_restores_focus() {
 }
 
 fn shortcut_help_lists_every_aria_shortcut() {
-    for (lang, language) in
-        [("en", super::harness::Language::English), ("zh", super::harness::Language::Chinese)]
-    {
+    for (lang, language) in [("en", Language::English), ("zh", Language::Chinese)] {
         let mut page = open_at(LABS[0], 60, View { language, ..View::DESKTOP });
         page.key("?");
         page.wait_for("document.querySelector('.sheet.shortcuts')");

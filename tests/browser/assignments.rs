@@ -1,12 +1,11 @@
 //! The assignment pages, from setting an assignment to its grades. `faultscope_assignment` tests the grading itself.
 
 use faultscope_assignment::{Answer, Assignment, Item, Name, Place, Scorecard, TaskList, Work};
-use serde_json::json;
 
 use super::axe::{Audit, assert_no_violations};
+use super::binaries::wait_for_text;
 use super::exports::CAPTURE_DOWNLOADS_JS;
-use super::harness::{Page, View, checks};
-use super::lab_page::text_content;
+use crate::prelude::*;
 
 checks![Once(assignment_is_set_completed_and_graded), Once(lab_page_reports_to_the_assignment)];
 
@@ -39,10 +38,6 @@ pub(super) fn drop_js(files: &[String]) -> String {
         }})(new DataTransfer())",
         json!(files)
     )
-}
-
-fn wait_for_text(page: &mut Page, selector: &str, text: &str) {
-    page.wait_for(&format!("document.querySelector('{selector}')?.textContent.includes('{text}')"));
 }
 
 fn is_visible(page: &mut Page, selector: &str) -> bool {

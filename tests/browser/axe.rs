@@ -3,17 +3,12 @@
 //! `FAULTSCOPE_AXE` must name the directory that contains axe. `cargo xtask test browser` downloads it
 //! and sets the variable.
 
-use std::fs;
 use std::path::PathBuf;
 use std::sync::OnceLock;
 
-use faultscope_labs::LABS;
-
-use super::harness::{Language, Page, Theme, View, built_site, checks};
-use super::lab_page::{
-    leave_step, load_previews, skip_transition, spec_at_step, step_to_clickable_message, wait_for_lab,
-    wait_for_step,
-};
+use super::harness::{Theme, built_site};
+use super::lab_page::{leave_step, load_previews, skip_transition, step_to_clickable_message};
+use crate::prelude::*;
 
 checks![
     Once(editor_has_no_violations),

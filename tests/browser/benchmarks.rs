@@ -3,12 +3,11 @@
 
 use faultscope_assignment::Place;
 use faultscope_labs::bench::{Workload, seek_positions};
-use serde_json::{Value, json};
 
 use super::assignments::{TOTALS_JS, assignment, completed, drop_js};
-use super::harness::{Page, View, checks, is_exhaustive};
-use super::lab_page::{now_us, wait_for_lab};
+use super::harness::is_exhaustive;
 use super::onboarding::FIRST_VISIT_JS;
+use crate::prelude::*;
 
 checks![
     Once(throughput_benchmark_matches_native),

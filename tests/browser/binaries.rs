@@ -2,14 +2,13 @@
 
 use faultscope_labs::catalogue::{self, binary};
 use faultscope_testing::modules::{self, Behavior};
-use serde_json::json;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{final_hash, native_session, reload, text_content};
+use super::lab_page::final_hash;
 use super::single_file::open_single_file;
+use crate::prelude::*;
 
 checks![
-    Once(dropped_binary_runs_as_it_does_natively, Quick),
+    Once(dropped_binary_runs_as_it_does_natively, MainPath),
     Once(link_asks_for_its_file_and_refuses_another),
     Once(search_can_be_stopped_and_a_rebuilt_file_keeps_the_faults),
     Once(storage_keeps_only_recent_files),

@@ -1,22 +1,16 @@
 //! Side-by-side comparison of two runs: selecting it, storing it in the URL and reproducing it from a link.
 
-use faultscope_framework::lab::Lab;
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    app_data, current_step, horizontal_overflow, native_session, open_at, reload, text_content,
-    wait_for_step, wait_for_url,
-};
+use super::lab_page::horizontal_overflow;
+use crate::prelude::*;
 
 checks![
     SampleLabs(variant_comparison_matches_native_and_survives_reload),
     Once(compared_runs_share_actions_and_cursor),
     Once(invalid_comparison_setting_shows_inline_error),
     Once(invalid_comparison_falls_back_to_first_run),
-    SampleLabs(compared_diagrams_stack_on_phone)
+    EveryLab(compared_diagrams_stack_on_phone)
 ];
 
 /// Returns the rows of the cost table as `[label, first run, second run]`.
@@ -148,7 +142,7 @@ fn invalid_comparison_falls_back_to_first_run() {
 }
 
 fn compared_diagrams_stack_on_phone(lab: &'static Lab) {
-    let text = format!("{}&vs={}", super::lab_page::spec_at_step(lab, 60), other_variant(lab));
+    let text = format!("{}&vs={}", spec_at_step(lab, 60), other_variant(lab));
     let mut page = Page::open_run(&text, View::PHONE);
     page.wait_for("document.querySelector('.comparison')");
     page.settle();

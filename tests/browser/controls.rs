@@ -1,11 +1,8 @@
 //! Direct controls: buttons act and start playback, and settings keep the cursor's time.
 
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::run::session::Session;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{native_session, now_us, wait_for_lab, wait_for_url};
+use crate::prelude::*;
 
 checks![SampleLabs(button_applies_its_actions_and_plays), Once(slider_and_text_field_keep_the_time)];
 

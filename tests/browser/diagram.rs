@@ -2,20 +2,18 @@
 //! and rendering a thousand nodes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
 
-use super::harness::{Page, View, checks};
 use super::lab_page::{
-    Point, click_targets, diagram_svg, final_hash, first_server, horizontal_overflow, native_session,
-    node_positions, open_at, partition_line, reload, select_message, step_to_clickable_message, wait_for_url,
+    Point, click_targets, final_hash, first_server, horizontal_overflow, node_positions, partition_line,
+    select_message, step_to_clickable_message,
 };
+use crate::prelude::*;
 
 checks![
     SampleLabs(mouse_drag_moves_node_and_survives_reload),
     SampleLabs(touch_drag_moves_node_but_tap_does_not),
     Once(keys_move_and_reset_node),
-    SampleLabs(popover_does_not_cover_selection),
+    EveryLab(popover_does_not_cover_selection),
     Once(popover_follows_moving_message),
     SampleLabs(swipe_creates_partition),
     Once(animates_1000_nodes_and_2000_messages)

@@ -1,11 +1,8 @@
 //! Embedding runs in third-party pages, using `examples/plain` and small pages that each imitate one kind of host.
 
-use std::fs;
-
-use serde_json::json;
-
-use super::harness::{Page, Server, Theme, View, checks, dist_dir, serve, workspace_dir};
+use super::harness::{Server, Theme, dist_dir, serve, workspace_dir};
 use super::site_fixtures::{self, TempDir};
+use crate::prelude::*;
 
 checks![
     Once(title_card_defers_loading_until_clicked),

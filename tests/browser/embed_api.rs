@@ -1,12 +1,9 @@
 //! Tests of the embedded player: clips, the script API, unloading when offscreen, and missing or stale files.
 
-use std::fs;
-
-use serde_json::json;
-
 use super::embed::{EmbedFixture, click_card, wait_for_run};
-use super::harness::{Page, View, checks, serve};
+use super::harness::serve;
 use super::site_fixtures::TempDir;
+use crate::prelude::*;
 
 checks![
     Once(methods_control_a_player_on_another_origin),
@@ -187,7 +184,7 @@ fn bad_url_gives_one_error() {
              return [message === shown && message.startsWith(`Invalid “${name}”`), errors, loaded];
          }, true",
     );
-    let mut expect_error = |attributes: serde_json::Value, name: &str| {
+    let mut expect_error = |attributes: Value, name: &str| {
         assert_eq!(
             page.eval(&format!("attempt({attributes}, '{name}')")),
             json!([true, 1, 0]),

@@ -1,9 +1,6 @@
 //! The exercise panel and the row of moves. The controller's tests cover the feedback of every exercise.
 
-use faultscope_framework::run::lesson::Lesson;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{text_content, wait_for_lesson_text};
+use crate::prelude::*;
 
 checks![Once(wrong_move_gets_a_verdict_and_another_try)];
 

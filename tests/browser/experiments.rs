@@ -1,14 +1,11 @@
 //! Experiments in the web worker: agreement with native results, progress and cancellation.
 
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::experiment::TrialSample;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::experiments;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::text_content;
+use crate::prelude::*;
 
-checks![SampleLabs(experiment_results_match_native), Once(stopped_experiment_shows_partial_results)];
+checks![EveryLab(experiment_results_match_native), Once(stopped_experiment_shows_partial_results)];
 
 /// Trials per series, kept small for speed.
 const TRIALS: u64 = 12;

@@ -2,10 +2,8 @@
 //! diagram. Changing the run clears it.
 
 use faultscope_framework::lab::Correctness;
-use faultscope_labs::LABS;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{text_content, wait_for_lab, wait_for_step};
+use crate::prelude::*;
 
 checks![
     Once(explanation_links_each_cause_to_its_step),

@@ -1,17 +1,12 @@
 //! Exported files, checked with the programs that consume them, and importing runs from files.
 
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export::{self, Answers};
 use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_labs::LABS;
-use serde_json::{Value, json};
 
-use super::harness::{Page, View, checks, is_exhaustive, serve};
-use super::lab_page::{current_step, open_at, spec_at_step, wait_for_lab};
+use super::harness::{is_exhaustive, serve};
+use crate::prelude::*;
 
 checks![
     SampleLabs(exports_match_cli_and_are_standalone),

@@ -2,15 +2,12 @@
 //! appear in the diagram and be reproducible from the URL.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
 
-use super::harness::{Page, View, checks};
 use super::lab_page::{
-    Point, click_targets, current_step, diagram_svg, first_server, native_session, open_at, partition_line,
-    reload, select_message, step_to_clickable_message, text_content, wait_for_url, wait_until_hatched,
+    Point, click_targets, first_server, partition_line, select_message, step_to_clickable_message,
+    wait_until_hatched,
 };
+use crate::prelude::*;
 
 checks![
     SampleLabs(crash_and_restart_are_recorded_in_url),

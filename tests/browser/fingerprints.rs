@@ -1,13 +1,12 @@
 //! Cross-platform determinism: every variant of every lab has the same fingerprints in WebAssembly and native
 //! code, under random faults.
 
+use faultscope_framework::lab::Variant;
 use faultscope_framework::lab::config_builder::{build_config, nemesis};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_labs::LABS;
 use faultscope_sim::Run;
 
-use super::harness::{Page, View, checks};
+use crate::prelude::*;
 
 checks![
     EveryLab(browser_fingerprints_match_native),
@@ -29,7 +28,7 @@ fn browser_fingerprints_match_native(lab: &'static Lab) {
         let settings = Settings::defaults(&variant.settings());
         let last = first + SEEDS_PER_REQUEST - 1;
         let name = format!("{}:{}", lab.id, variant.info().id);
-        let request = serde_json::json!({"fingerprints": {
+        let request = json!({"fingerprints": {
             "variant": name, "first": first, "last": last, "steps": STEPS_PER_RUN, "with_faults": true,
         }});
         let response = page.eval(&format!("faultscope_request({request})"));

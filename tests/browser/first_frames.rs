@@ -1,11 +1,6 @@
 //! The pre-rendered frames that the shell shows until the app paints.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-use serde_json::{Value, json};
-
-use super::harness::{Language, Page, View, checks};
+use crate::prelude::*;
 
 checks![
     EveryLab(frame_is_first_live_frame_of_its_link),

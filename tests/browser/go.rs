@@ -1,19 +1,17 @@
 //! The programs in `examples/go` and `examples/rust`, in the installed CLI and in the page: verdicts, error messages,
 //! fingerprints and benchmarks. `cargo xtask test dist go` builds them and runs this. Times are printed, not asserted.
 
+use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
-use std::{env, fs};
 
-use faultscope_framework::analysis::fault_level::FaultLevel;
-use serde_json::{Value, json};
+use faultscope_framework::analysis::program::FaultLevel;
 
 use super::benchmarks::timed_request;
 use super::binaries::{drop_file, wait_for_text};
-use super::harness::{Page, View, checks};
-use super::lab_page::{current_step, wait_for_step};
 use super::playback::playhead_position;
+use crate::prelude::*;
 
 checks![
     Once(examples_get_their_verdicts),

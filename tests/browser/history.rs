@@ -1,11 +1,8 @@
 //! The dialog that checks a history, from a file or from a run that violates linearizability.
 
 use faultscope_framework::lab::Correctness;
-use faultscope_labs::LABS;
-use serde_json::Value;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{text_content, wait_for_lab};
+use crate::prelude::*;
 
 checks![Once(dropped_or_chosen_history_is_checked), Once(violated_property_shows_its_history)];
 

@@ -1,17 +1,13 @@
 //! The home page: featured runs, search, opening labs, the course and importing a run.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{app_data, current_step, final_hash, spec_at_step, text_content, wait_for_lab};
+use super::lab_page::final_hash;
+use crate::prelude::*;
 
 checks![
     Once(featured_runs_fill_first_screen_and_open_first_lessons),
     Once(search_filters_labs),
-    Once(search_opens_lessons_and_defines_terms, Quick),
-    Once(course_and_lessons_link_to_each_other, Quick),
+    Once(search_opens_lessons_and_defines_terms, MainPath),
+    Once(course_and_lessons_link_to_each_other, MainPath),
     Once(card_opens_lab_and_logo_returns_home),
     SampleLabs(run_opens_from_spec_or_link),
     Once(invalid_run_spec_shows_inline_error)

@@ -1,7 +1,7 @@
 //! Hotspots and switches respond to the mouse, touch and the keyboard.
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{Point, click_targets, wait_for_lab, wait_for_url};
+use super::lab_page::{Point, click_targets};
+use crate::prelude::*;
 
 checks![
     Once(mouse_drags_a_message_and_switches_the_variant),

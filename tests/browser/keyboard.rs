@@ -1,10 +1,7 @@
 //! Keyboard-only use: opening a lab, playing a run and acting on a node.
 
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{diagram_svg, skip_transition, wait_for_focus, wait_for_lab, wait_until_hatched};
+use super::lab_page::{skip_transition, wait_for_focus, wait_until_hatched};
+use crate::prelude::*;
 
 checks![
     SampleLabs(lab_is_usable_without_mouse),
@@ -53,7 +50,7 @@ fn lab_is_usable_without_mouse(lab: &'static Lab) {
 
 fn keys_select_and_deselect_nodes() {
     let lab = LABS[0];
-    let mut page = Page::open(&format!("#{}", super::lab_page::spec_at_step(lab, 40)), View::DESKTOP);
+    let mut page = Page::open(&format!("#{}", spec_at_step(lab, 40)), View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
     let before = diagram_svg(&mut page);
     page.key("n");

@@ -4,10 +4,8 @@
 use std::collections::BTreeMap;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::run::session::Session;
 
-use super::harness::{Page, View};
+use crate::prelude::*;
 
 /// Viewport coordinates, in CSS pixels.
 pub(crate) type Point = (f64, f64);
@@ -35,7 +33,7 @@ fn wait_until_at(mut page: Page, lab: &Lab, step: u64) -> Page {
 
 /// Returns the lab's position in the catalogue, for checks that alternate between views.
 pub(crate) fn lab_index(lab: &Lab) -> usize {
-    faultscope_labs::LABS.iter().position(|other| other.id == lab.id).unwrap()
+    LABS.iter().position(|other| other.id == lab.id).unwrap()
 }
 
 /// Waits until the lab's diagram and panels are rendered.
@@ -108,8 +106,7 @@ pub(crate) fn diagram_svg(page: &mut Page) -> String {
 pub(crate) fn click_targets(page: &mut Page) -> BTreeMap<String, Point> {
     page.settle();
     let json = page.eval("JSON.parse(faultscope_targets())");
-    let to_point =
-        |position: &serde_json::Value| (position[0].as_f64().unwrap(), position[1].as_f64().unwrap());
+    let to_point = |position: &Value| (position[0].as_f64().unwrap(), position[1].as_f64().unwrap());
     json.as_object().unwrap().iter().map(|(name, position)| (name.clone(), to_point(position))).collect()
 }
 

@@ -1,14 +1,11 @@
 //! Lazy loading of WebAssembly chunks. A missing or corrupt chunk must not lose the user's run.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use faultscope_labs::LABS;
-use serde_json::json;
-
-use super::harness::{Page, Server, View, checks, dist_dir, serve, workspace_dir};
-use super::lab_page::{current_step, load_previews, spec_at_step, wait_for_lab};
+use super::harness::{Server, dist_dir, serve, workspace_dir};
+use super::lab_page::load_previews;
 use super::site_fixtures::TempDir;
+use crate::prelude::*;
 
 checks![
     Once(chunks_name_no_directory_of_the_builder),

@@ -1,19 +1,16 @@
 //! Exported quizzes, and a SCORM package in the run-time library `scorm-again`.
 
-use std::fs;
 use std::io::Cursor;
 use std::path::Path;
 
 use data_encoding::BASE64;
 use faultscope_assignment::{Assignment, Item, Name, Place, Scorecard, TaskList, Work};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
 use faultscope_practice::export::Quiz;
-use serde_json::json;
 
 use super::exports::{CAPTURE_DOWNLOADS_JS, download};
-use super::harness::{Page, View, checks, serve};
+use super::harness::serve;
 use super::site_fixtures::TempDir;
+use crate::prelude::*;
 
 checks![Once(package_reports_and_resumes_each_student), Once(quizzes_equal_the_native_ones)];
 

@@ -1,14 +1,9 @@
 //! The symbol key, the message legend, inline references in lessons, and the log table.
 
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::legend;
-use faultscope_labs::LABS;
-use serde_json::json;
 
-use super::harness::{Language, View, checks};
-use super::lab_page::{open_at, spec_at_step, text_content, wait_for_lesson_text, wait_for_step};
+use crate::prelude::*;
 
 checks![
     EveryLab(symbol_key_describes_every_mark),

@@ -1,16 +1,10 @@
 //! The parts of lessons that need a browser: animation frames, hidden panels, the URL and the history. Their
 //! logic is tested in `crates/controller/tests`.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::playback::Pace;
-use faultscope_labs::LABS;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    current_step, diagram_svg, now_us, open_at, reload, text_content, wait_for_lab, wait_for_lesson_text,
-    wait_for_url,
-};
+use crate::prelude::*;
 
 checks![
     Once(query_parameter_and_its_alias_open_lesson),

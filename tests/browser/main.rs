@@ -48,6 +48,7 @@ mod phone;
 mod playback;
 mod playground;
 mod practice;
+mod prelude;
 mod responsive;
 mod screen_reader;
 mod selftest;

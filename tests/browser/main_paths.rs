@@ -1,21 +1,16 @@
-//! The main paths of every lab and the playground, which make up most of the quick tier.
+//! The main paths of every lab and the playground, which also run on the development site.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_sim::RunSpec;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    current_step, diagram_svg, first_server, now_us, skip_transition, text_content, wait_for_lab,
-    wait_for_step, wait_for_url, wait_until_hatched,
-};
+use super::lab_page::{first_server, skip_transition, wait_until_hatched};
+use crate::prelude::*;
 
 checks![
-    EveryLab(run_plays_crashes_rewinds_and_is_shared, Quick),
-    EveryLab(first_lesson_plays_to_its_end, Quick),
-    Once(playground_has_the_paths_of_a_lab, Quick)
+    EveryLab(run_plays_crashes_rewinds_and_is_shared, MainPath),
+    EveryLab(first_lesson_plays_to_its_end, MainPath),
+    Once(playground_has_the_paths_of_a_lab, MainPath)
 ];
 
 /// An expression that is true if the diagram's canvas is not blank.

@@ -1,16 +1,14 @@
 //! Malformed links. The page opens the valid part of a run spec and lists what it skipped. If nothing is
 //! valid, it shows the same error as native code and keeps the current run open.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::open_error::OpenError;
-use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::{import, opening};
-use faultscope_labs::{LABS, catalogue};
+use faultscope_labs::catalogue;
 use faultscope_sim::MAX_SPEC_BYTES;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{current_step, load_at, spec_at_step, text_content, wait_for_lab, wait_for_step};
+use super::lab_page::load_at;
+use crate::prelude::*;
 
 checks![
     Once(malformed_link_is_reported_and_keeps_current_run),
@@ -205,7 +203,7 @@ fn oversized_spec_is_rejected() {
 
     page.eval("location.hash = ''");
     page.wait_for("document.querySelector('.app.home-page')");
-    let spec = serde_json::Value::from(long.as_str());
+    let spec = Value::from(long.as_str());
     page.eval(&format!(
         "(() => {{ const field = document.querySelector('#open-run');
             field.value = {spec}; field.dispatchEvent(new InputEvent('input', {{ bubbles: true }})); }})()"

@@ -1,9 +1,7 @@
 //! Resource use: memory stays bounded over long runs, and hidden content is not animated.
 
-use faultscope_labs::LABS;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{app_data, current_step, load_at};
+use super::lab_page::load_at;
+use crate::prelude::*;
 
 checks![
     Once(memory_stays_bounded_in_long_run),
@@ -142,7 +140,7 @@ fn hidden_or_paused_page_does_not_render() {
     page.advance(WATCH_MS);
     page.eval("(window.frameRequests = 0, painted.clear())");
     page.advance(WATCH_MS);
-    assert_eq!(page.eval("[window.frameRequests, painted.size]"), serde_json::json!([0, 0]));
+    assert_eq!(page.eval("[window.frameRequests, painted.size]"), json!([0, 0]));
     set_tab_hidden(&mut page, false);
     page.fast_forward_until("window.frameRequests > 5 && painted.size > 0");
     page.key("Space");
@@ -152,7 +150,7 @@ fn hidden_or_paused_page_does_not_render() {
     page.advance(WATCH_MS);
     assert_eq!(
         page.eval("[window.frameRequests, painted.size]"),
-        serde_json::json!([0, 0]),
+        json!([0, 0]),
         "nothing should render while paused"
     );
     page.finish();

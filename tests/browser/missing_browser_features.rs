@@ -1,10 +1,7 @@
 //! Graceful degradation when storage, workers, the clipboard, canvas, WebAssembly or a site file is
 //! unavailable. The page must either fall back or show an error in context.
 
-use faultscope_labs::LABS;
-
-use super::harness::{Language, Page, View, checks};
-use super::lab_page::{app_data, spec_at_step, text_content, wait_for_lab, wait_for_step};
+use crate::prelude::*;
 
 checks![
     Once(preferences_apply_without_storage),

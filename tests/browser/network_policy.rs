@@ -1,10 +1,9 @@
 //! Network behaviour: the site makes only same-origin requests and never violates its Content Security
 //! Policy.
 
-use faultscope_framework::lab::Lab;
-
-use super::harness::{Page, View, built_site, checks};
-use super::lab_page::{load_at, wait_for_lab};
+use super::harness::built_site;
+use super::lab_page::load_at;
+use crate::prelude::*;
 
 checks![
     Once(csp_is_present_and_enforced),
@@ -22,7 +21,7 @@ const RECORD_CSP_VIOLATIONS_JS: &str = "(() => {
 /// Closes the page, asserting that there were no CSP violations or external requests.
 #[track_caller]
 fn assert_self_contained(mut page: Page) {
-    assert_eq!(page.eval("refused"), serde_json::json!([]));
+    assert_eq!(page.eval("refused"), json!([]));
     let site_url = built_site().url();
     let external: Vec<String> = page
         .requests()

@@ -1,14 +1,10 @@
 //! The service worker: the site works offline after the first visit, and never mixes files from two versions.
 
-use std::fs;
 use std::path::Path;
 
-use faultscope_labs::LABS;
-use serde_json::json;
-
-use super::harness::{Page, View, checks, serve};
-use super::lab_page::wait_for_lab;
+use super::harness::serve;
 use super::site_fixtures::TempDir;
+use crate::prelude::*;
 
 checks![
     Once(home_lab_and_lesson_work_offline),
@@ -104,7 +100,7 @@ fn publish_update(folder: &Path, page: &mut Page) -> String {
 }
 
 fn digest(page: &mut Page, text: &str) -> String {
-    let quoted = serde_json::Value::from(text);
+    let quoted = Value::from(text);
     let digest = page.eval(&format!(
         "crypto.subtle.digest('SHA-256', new TextEncoder().encode({quoted}))
             .then(it => btoa(String.fromCharCode(...new Uint8Array(it).slice(0, 12))))"

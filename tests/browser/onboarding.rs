@@ -1,19 +1,15 @@
 //! The simplified view for first-time visitors, switching to the full interface, and presenting a lesson with
 //! a remote control.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-
-use super::harness::{Language, Page, View, checks};
-use super::lab_page::{lab_index, node_positions, text_content, wait_for_lesson_text};
+use super::lab_page::{lab_index, node_positions};
+use crate::prelude::*;
 
 checks![
     EveryLab(first_visit_shows_problem_and_start_button),
     Once(view_choice_is_persisted_and_reversible),
     Once(page_keys_drive_lesson_in_presentation_mode),
     Once(first_question_fits_smallest_phone),
-    Once(first_time_visitor_completes_goal_on_phone, Quick)
+    Once(first_time_visitor_completes_goal_on_phone, MainPath)
 ];
 
 /// A script that makes the user a first-time visitor.
@@ -39,7 +35,7 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
         assert_eq!(text_content(&mut page, ".intro .narration"), lab.problem.get(lang));
         let core: Vec<_> =
             lab.lessons.iter().filter(|lesson| lesson.is_core).map(|lesson| lesson.id).collect();
-        assert_eq!(page.eval(VISIBLE_LESSONS_JS), serde_json::json!(core), "{} {lang:?}", lab.id);
+        assert_eq!(page.eval(VISIBLE_LESSONS_JS), json!(core), "{} {lang:?}", lab.id);
         page.wait_for(
             "['.direct-controls', '.play'].every(it => document.querySelector(it).checkVisibility())",
         );

@@ -1,13 +1,6 @@
 //! The side panels: persistent resizing and collapsing, the inspector, the rule list and statistics.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    current_step, native_session, open_at, reload, text_content, wait_for_step, wait_for_url,
-};
+use crate::prelude::*;
 
 checks![
     Once(resized_columns_survive_reload),
@@ -104,7 +97,7 @@ fn inspector_shows_changes_and_steps_by_node(lab: &'static Lab) {
     page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
     let session = native_session_at_cursor(&mut page, lab);
     let node = session.world().nodes().next().unwrap().id;
-    let name = session.node_name(node, faultscope_framework::lab::i18n::Lang::En);
+    let name = session.node_name(node, Lang::En);
     assert!(text_content(&mut page, ".inspector .selection-header b").starts_with(&name), "{name}");
     let last_node_step = |before: u64| {
         let entries = session.run().index().range(0..before as usize);

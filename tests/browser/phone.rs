@@ -1,17 +1,10 @@
 //! The phone layout: tabs, touch input, the action sheet and horizontal overflow.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    app_data, current_step, first_server, horizontal_overflow, now_us, open_at, spec_at_step, text_content,
-    wait_for_step, wait_for_url, wait_until_hatched,
-};
+use super::lab_page::{first_server, horizontal_overflow, wait_until_hatched};
+use crate::prelude::*;
 
 checks![
-    SampleLabs(every_tab_opens_its_panel_and_fits),
+    EveryLab(every_tab_opens_its_panel_and_fits),
     Once(touch_steps_plays_and_scrubs),
     EveryLab(tapping_node_opens_its_actions),
     Once(every_sheet_fits_a_phone),

@@ -1,14 +1,8 @@
 //! Playback: stepping, playing, the timeline, speed and running to the next event.
 
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
 use faultscope_sim::StepKind;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    app_data, current_step, diagram_svg, native_session, now_us, open_at, spec_at_step, wait_for_step,
-    wait_for_url,
-};
+use crate::prelude::*;
 
 checks![
     SampleLabs(stepping_forward_and_back_restores_diagram),
@@ -192,7 +186,7 @@ fn run_to(page: &mut Page, lab: &Lab, stop: &str) {
     page.wait_for("document.querySelector('.log li.now button[aria-current=step]')");
     let line = page.eval("document.querySelector('.log li.now .log-text').innerText");
     let run = native_session(page);
-    let row = run.rows(cursor, cursor, faultscope_framework::lab::i18n::Lang::En).pop().unwrap();
+    let row = run.rows(cursor, cursor, Lang::En).pop().unwrap();
     assert_eq!(line.as_str().map(str::trim), Some(row.description.as_str()), "{}: run to {stop}", lab.id);
     assert_eq!(app_data(page, "playing"), "false");
 }

@@ -1,18 +1,17 @@
 //! The playground: editing and running a program, finding its bugs, drafts, limits, and equality with native runs.
 
 use faultscope_framework::lab::code_setting;
-use serde_json::json;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{final_hash, native_session, reload, text_content, wait_for_lab, wait_for_url};
+use super::lab_page::final_hash;
 use super::single_file::open_single_file;
+use crate::prelude::*;
 
 checks![
     Once(bug_is_found_and_the_solution_passes),
     Once(failure_beyond_the_challenge_opens_on_request),
     Once(report_is_scrolled_into_view_on_a_phone),
     Once(draft_survives_reloads_and_links),
-    Once(errors_and_limits_are_shown_with_their_line, Quick),
+    Once(errors_and_limits_are_shown_with_their_line, MainPath),
     Once(programs_have_native_fingerprints),
     Once(other_labs_load_neither_interpreter_nor_editor),
     Once(single_file_finds_a_bug),

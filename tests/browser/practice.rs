@@ -1,13 +1,9 @@
 //! The *Practice* view by touch, by keyboard and in an embed.
 
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
 use faultscope_practice::{PracticeLink, Question};
-use serde_json::json;
 
 use super::embed::{EmbedFixture, click_card};
-use super::harness::{Page, View, checks};
-use super::lab_page::{spec_at_step, wait_for_lab, wait_for_step};
+use crate::prelude::*;
 
 checks![
     Once(questions_equal_the_native_ones),

@@ -1,15 +1,13 @@
 //! Responsive layout: at every size the diagram stays large and uncovered, no toolbar is clipped, and a
 //! lesson's text and Next button are visible together with the diagram.
 
+use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::diagram::MIN_DASHBOARD_SIZE;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, LessonSource};
-use faultscope_framework::run::lesson::Lesson;
-use faultscope_labs::LABS;
 
-use super::harness::{Language, Page, View, checks, is_exhaustive};
-use super::lab_page::{horizontal_overflow, leave_step, wait_for_lab, wait_for_lesson_text};
+use super::harness::is_exhaustive;
+use super::lab_page::{horizontal_overflow, leave_step};
 use super::onboarding::FIRST_VISIT_JS;
+use crate::prelude::*;
 
 checks![
     Once(diagram_stays_large_and_nothing_is_clipped),
@@ -80,7 +78,7 @@ fn diagram_stays_large_and_nothing_is_clipped() {
         wait_for_lab(&mut page, "raft");
         let name = format!("{} x {} {}", view.width, view.height, view.language.tag());
         let layout = page.eval(CHECK_LAYOUT_JS);
-        assert_eq!(layout["faults"], serde_json::json!([]), "{name}");
+        assert_eq!(layout["faults"], json!([]), "{name}");
         let percent = layout["share"].as_f64().unwrap();
         assert!(percent >= f64::from(min_percent), "{name}: the diagram fills only {percent:.0}%");
         assert!(horizontal_overflow(&mut page) <= 0, "{name}: wider than the window");
@@ -107,7 +105,7 @@ fn every_view_gives_the_diagram_its_size() {
                 "(it => it.clientWidth >= {width} && it.clientHeight >= {height})(document.querySelector('.diagram-canvas'))"
             ));
             page.settle();
-            assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], serde_json::json!([]), "{view:?} {button}");
+            assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], json!([]), "{view:?} {button}");
         }
     }
     page.finish();
@@ -121,7 +119,7 @@ fn fast_forward_badge_covers_no_control() {
         page.set_view(View { width, height, touch, ..View::DESKTOP });
         page.settle();
         page.fast_forward_until("document.querySelector('.fast-forward')");
-        assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], serde_json::json!([]), "{width} x {height}");
+        assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], json!([]), "{width} x {height}");
     }
     page.finish();
 }
@@ -133,7 +131,7 @@ fn legend_button_covers_no_control() {
         page.eval(&format!("location.hash = '{}'", lab.id));
         wait_for_lab(&mut page, lab.id);
         page.wait_for("document.querySelector('.view-learn .direct-controls')");
-        assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], serde_json::json!([]), "{}", lab.id);
+        assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], json!([]), "{}", lab.id);
     }
     page.finish();
 }
@@ -170,7 +168,7 @@ fn lesson_steps_are_visible_with_diagram() {
             page.settle();
             let hidden = page.eval(OBSCURED_LESSON_ELEMENTS_JS);
             let name = format!("{} x {} {}, step {step}", view.width, view.height, view.language.tag());
-            assert_eq!(hidden, serde_json::json!([]), "{name}");
+            assert_eq!(hidden, json!([]), "{name}");
             // Scroll to the bottom first, as a user would.
             page.eval("document.querySelector('.lesson').parentElement.scrollTop = 1e6");
             leave_step(&mut page);
@@ -196,7 +194,7 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
     let mut page = Page::open_run(lab.id, view);
     wait_for_lab(&mut page, lab.id);
     for lesson in lab.lessons {
-        let title = serde_json::Value::from(lesson.title.get(Lang::En));
+        let title = Value::from(lesson.title.get(Lang::En));
         open_from_list(&mut page, lesson);
         page.wait_for(&format!(
             "document.querySelector('.lesson > h2')?.textContent === {title} && document.querySelector('.step-dots')"
@@ -242,7 +240,7 @@ fn goal_controls_are_visible(lab: &'static Lab) {
     let mut page = Page::open_with_script(&format!("#{}", lab.id), view, FIRST_VISIT_JS);
     for lesson in lab.lessons.iter().filter(allows_commands) {
         open_from_list(&mut page, lesson);
-        let title = serde_json::Value::from(lesson.title.get(Lang::En));
+        let title = Value::from(lesson.title.get(Lang::En));
         page.wait_for(&format!("document.querySelector('.lesson > h2')?.textContent === {title}"));
         wait_for_lesson_text(&mut page);
         while page.eval("document.querySelector('.step-dots i:last-child').className") != "current-step" {
@@ -252,7 +250,7 @@ fn goal_controls_are_visible(lab: &'static Lab) {
         page.wait_for("document.querySelector('.move-bar .btn')");
         page.settle();
         let obscured = page.eval(OBSCURED_GOAL_CONTROLS_JS);
-        if obscured != serde_json::json!([]) {
+        if obscured != json!([]) {
             hidden.push(format!("{}/{}: {obscured}", lab.id, lesson.id));
         }
     }

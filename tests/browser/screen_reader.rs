@@ -6,15 +6,9 @@
 use std::collections::BTreeMap;
 
 use faultscope_framework::lab::Correctness;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
 use faultscope_sim::{MonitorStatus, PropertyKind};
-use serde_json::{Value, json};
 
-use super::harness::{Language, Page, View, checks};
-use super::lab_page::{open_at, text_content, wait_for_lab, wait_for_step};
+use crate::prelude::*;
 
 checks![
     Once(lesson_is_announced_in_order),
@@ -99,7 +93,7 @@ fn lesson_is_announced_in_order() {
             page.fast_forward_until(&format!(
                 "document.querySelector('.narration').textContent === {sentence:?}"
             ));
-            super::lab_page::wait_for_lesson_text(&mut page);
+            wait_for_lesson_text(&mut page);
             let lines = transcript(&mut page, "region", region);
             if std::env::args().any(|arg| arg == "--nocapture") {
                 println!("---- {}\n{}", lab.id, lines.join("\n"));

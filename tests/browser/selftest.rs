@@ -1,16 +1,14 @@
 //! Tests of the harness itself: error detection, input events and device emulation.
 
-use std::fs;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use serde_json::json;
-
-use super::harness::{Language, Page, Server, Theme, View, checks, serve};
+use super::harness::{Server, Theme, serve};
+use crate::prelude::*;
 
 checks![
     Once(clean_page_has_no_errors),
-    Once(console_errors_are_detected, Quick),
+    Once(console_errors_are_detected, MainPath),
     Once(failed_requests_are_detected),
     Once(cross_origin_requests_are_detected),
     Once(worker_errors_are_detected),
@@ -24,7 +22,7 @@ checks![
     Once(concurrent_pages_all_render),
     Once(pages_do_not_share_storage),
     Once(reused_tabs_start_clean),
-    Once(clock_advances_only_on_request, Quick),
+    Once(clock_advances_only_on_request, MainPath),
     Once(scripts_wait_for_downloads_and_deferred_work),
     Once(fast_forward_runs_timers_and_frames_early),
     Once(errors_while_fast_forwarding_are_detected)

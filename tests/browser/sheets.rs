@@ -1,15 +1,10 @@
 //! The lab page's sheets and top bar: settings, variants, language, theme, shortcut help and sharing.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::schema::engine::LOSS_PPM;
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_labs::LABS;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    current_step, diagram_svg, fill_and_submit, final_hash, native_session, open_at, spec_at_step,
-    text_content, wait_for_focus, wait_for_lab, wait_for_url,
-};
+use super::lab_page::{fill_and_submit, final_hash, wait_for_focus};
+use crate::prelude::*;
 
 checks![
     Once(random_seed_comes_from_browser_and_goes_into_url),
@@ -150,7 +145,7 @@ fn language_and_theme_apply_and_persist(lab: &'static Lab) {
     assert_ne!(diagram_svg(&mut page), light);
     let background = page.eval("getComputedStyle(document.body).backgroundColor");
 
-    super::lab_page::reload(&mut page, lab.id);
+    reload(&mut page, lab.id);
     assert_eq!(page.eval("document.documentElement.lang"), "zh-CN", "the language should persist");
     assert_eq!(page.eval("document.documentElement.dataset.theme"), "dark");
     assert_eq!(page.eval("getComputedStyle(document.body).backgroundColor"), background);

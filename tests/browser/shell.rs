@@ -1,13 +1,9 @@
 //! The static HTML shell, shown until the app loads or if it fails to load.
 
-use std::fs;
-
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-
-use super::harness::{Language, Page, Server, View, checks, serve};
+use super::harness::{Server, serve};
 use super::lab_page::load_previews;
 use super::site_fixtures::TempDir;
+use crate::prelude::*;
 
 checks![
     Once(shell_lists_labs_in_preferred_language),
@@ -67,7 +63,7 @@ fn shell_shows_only_linked_lab() {
             drop(page.close());
         }
         let mut page = open(&site, "#nothing:at-all", View { language, ..View::PHONE });
-        assert_eq!(page.eval("document.querySelector('.linked-lab')"), serde_json::Value::Null);
+        assert_eq!(page.eval("document.querySelector('.linked-lab')"), Value::Null);
         drop(page.close());
     }
 }

@@ -1,10 +1,7 @@
 //! The single-file build, opened from a `file://` URL.
 
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-
-use super::harness::{Page, View, checks, dist_dir};
-use super::lab_page::{current_step, spec_at_step, text_content, wait_for_lab, wait_for_url};
+use super::harness::dist_dir;
+use crate::prelude::*;
 
 checks![Once(single_file_is_self_contained), Once(single_file_worker_responds_and_searches)];
 

@@ -1,10 +1,10 @@
 //! Temporary copies of the built site, for tests that modify it or stop its server.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use super::harness::dist_dir;
+use crate::prelude::*;
 
 /// A temporary directory that is removed on drop.
 pub(crate) struct TempDir(PathBuf);

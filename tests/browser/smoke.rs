@@ -3,14 +3,12 @@
 //! `cargo xtask screenshots` runs these tests with `FAULTSCOPE_SHOTS` set to an output directory.
 //! `FAULTSCOPE_SHOTS_ONLY` restricts them to cases whose name contains the given text.
 
+use std::env;
 use std::sync::LazyLock;
-use std::{env, fs};
 
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
-
-use super::harness::{Language, Page, Theme, View, checks, is_exhaustive, workspace_dir};
-use super::lab_page::{current_step, diagram_svg, load_previews, wait_for_lab, wait_for_lesson_text};
+use super::harness::{Theme, is_exhaustive, workspace_dir};
+use super::lab_page::load_previews;
+use crate::prelude::*;
 
 checks![Once(site_opens_and_plays), Once(home_opens_in_every_view), EveryLab(lab_opens_in_every_view)];
 

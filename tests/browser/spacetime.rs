@@ -2,19 +2,13 @@
 //! run.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
 use faultscope_framework::render::spacetime::{TimeWindow, cone, nearest_step};
-use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
 use faultscope_labs::bench::Workload;
 use faultscope_sim::StepKind;
-use serde_json::{Value, json};
 
-use super::harness::{Page, View, checks, is_exhaustive};
-use super::lab_page::{
-    Point, current_step, native_session, open_at, reload, spec_at_step, text_content, wait_for_step,
-    wait_for_url,
-};
+use super::harness::is_exhaustive;
+use super::lab_page::Point;
+use crate::prelude::*;
 
 checks![
     SampleLabs(hover_and_focus_show_causal_cone),
@@ -205,7 +199,7 @@ fn dragged_cut_reports_consistency() {
         text_content(page, ".spacetime-caption")
     };
     assert!(read_caption(&mut page).contains("= 300. Consistent"), "a vertical cut should be consistent");
-    let now_us = super::lab_page::now_us(&mut page);
+    let now_us = now_us(&mut page);
     let (from, to) = (lane_position(&mut page, "n1", now_us), lane_position(&mut page, "n1", now_us / 2));
     page.drag(from, to);
     let caption = read_caption(&mut page);

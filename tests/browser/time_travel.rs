@@ -2,13 +2,9 @@
 //! worker.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
 use faultscope_sim::PropertyKind;
-use serde_json::{Value, json};
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{current_step, native_session, open_at, text_content, wait_for_lab, wait_for_url};
+use crate::prelude::*;
 
 checks![
     SampleLabs(fault_forms_inject_and_clear_faults),

@@ -1,12 +1,9 @@
 //! Lessons by other authors: recorded in the page, carried in a link or a file, and embedded.
 
-use std::fs;
-
 use faultscope_framework::run::import;
-use serde_json::{Value, json};
 
 use super::embed::EmbedFixture;
-use super::harness::{Page, View, checks};
+use crate::prelude::*;
 
 checks![
     Once(recorded_lesson_survives_a_reload_and_plays_from_its_link),

@@ -3,8 +3,10 @@
 //! `xtask/split` divides the linked module into a main module and many small *fragments*, one for each set
 //! of chunks that share code. This module merges them into a few content-addressed, [packed](packing) files.
 //! Development and single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
+//!
+//! A lab's file has its own copy of the code that it shares with other labs, so a link to one lab downloads nothing for
+//! the others.
 
-mod import_names;
 mod packing;
 mod sections;
 
@@ -17,10 +19,9 @@ use data_encoding::{BASE64, HEXLOWER};
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
-use crate::console;
-use crate::postprocess::minify_js;
-use crate::site::APP_NAME;
 use crate::workspace;
+use crate::workspace::APP_NAME;
+use crate::{console, minify_js};
 
 /// Directory of the chunk files within the site.
 pub(crate) const CHUNK_DIR: &str = "chunks";
@@ -120,7 +121,6 @@ pub(crate) fn bundle(splitter: &Path, fragments: &[Fragment], folder: &Path, sit
     let loader =
         format!("{MANIFEST_PREFIX}{} }};\n{}{loader}", entries.join(",\n"), packing::decoder_constants());
     install_loader(site, LOADER_MODULE, &loader)?;
-    import_names::replace_hashes(site)?;
     pack_main_module(site)
 }
 

@@ -4,13 +4,14 @@ use anyhow::{Context, Result, bail};
 use faultscope_i18n::{Entry, parse};
 use fs_err as fs;
 
-use crate::labs::{Bilingual, Cli};
-use crate::postprocess::text::{bilingual, field};
+use crate::i18n_fields::{bilingual, field};
+use crate::lab_selection::LabSelection;
+use crate::labs::{Bilingual, Cli, CliProfile};
 use crate::workspace;
 
 const SOURCE: &str = "static/featured.i18n";
 /// The directory of the animations, relative to the workspace root.
-const FOLDER: &str = "docs/images";
+pub(crate) const FOLDER: &str = "docs/images";
 const ANIMATION_SIZE: &str = "760x475";
 /// The frame counts to try until the file is small enough. More frames play more smoothly.
 const FRAME_COUNTS: [&str; 5] = ["144", "108", "84", "60", "48"];
@@ -52,7 +53,8 @@ pub(crate) fn load() -> Result<Vec<FeaturedRun>> {
 
 /// Renders each featured run as an animated SVG in both languages.
 pub(crate) fn write_animations() -> Result<()> {
-    let (cli, folder) = (Cli::build()?, workspace::root().join(FOLDER));
+    let (cli, folder) =
+        (Cli::build(CliProfile::Test, &LabSelection::default())?, workspace::root().join(FOLDER));
     fs::create_dir_all(&folder)?;
     for run in load()? {
         for (language, extension) in [("en", "svg"), ("zh", "zh.svg")] {

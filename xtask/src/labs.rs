@@ -1,18 +1,13 @@
-//! Gets the lab list, search index and pictures from the CLI, so that xtask need not link any lab.
+//! Builds and runs the CLI, and reads its list of labs, so that xtask need not link any lab.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result};
-use fs_err as fs;
+use anyhow::Result;
 use serde::Deserialize;
 
-use crate::postprocess::first_frames::FirstFrames;
-use crate::tools::{self, Priority};
-use crate::{console, workspace};
-
-/// Width and height of a poster in pixels.
-const POSTER_SIZE: &str = "688x430";
+use crate::lab_selection::LabSelection;
+use crate::{console, tools, workspace};
 
 /// The language, theme and file extension of each poster of a lab.
 pub(crate) const POSTER_VARIANTS: [(&str, &str, &str); 4] = [
@@ -22,23 +17,17 @@ pub(crate) const POSTER_VARIANTS: [(&str, &str, &str); 4] = [
     ("zh", "dark", "zh.dark.svg"),
 ];
 
-/// The file name of the search index in the site.
-pub(crate) const SEARCH_INDEX_FILE: &str = "search-index.txt";
-
 /// The `faultscope` executable.
 pub(crate) struct Cli(PathBuf);
 
-/// The site content that the CLI generates.
-#[derive(PartialEq)]
-pub(crate) struct GeneratedContent {
-    /// The labs with built-in protocols.
-    pub(crate) labs: Vec<Lab>,
-    pub(crate) search_index: String,
-    /// The WebAssembly module of the JavaScript interpreter.
-    pub(crate) interpreter: Vec<u8>,
-    pub(crate) first_frames: FirstFrames,
-    /// The file name and SVG source of each poster.
-    posters: Vec<(String, String)>,
+/// A way to build the CLI.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum CliProfile {
+    /// Unoptimised, which is quickest to build.
+    #[default]
+    Tools,
+    /// Optimised, which costs nothing if the tests are built anyway.
+    Test,
 }
 
 /// An element of `faultscope labs --json`.
@@ -54,9 +43,9 @@ pub(crate) struct Lab {
     pub(crate) problem: Bilingual,
     pub(crate) broken_by: Bilingual,
     #[serde(default)]
-    runs_user_code: bool,
+    pub(crate) runs_user_code: bool,
     #[serde(rename = "miniature")]
-    preview_run: String,
+    pub(crate) preview_run: String,
     pub(crate) variants: Vec<VariantOrExperiment>,
     #[serde(rename = "stories")]
     pub(crate) lessons: Vec<Lesson>,
@@ -152,17 +141,15 @@ impl Lab {
 }
 
 impl Cli {
-    /// Builds the CLI that the tests use.
-    pub(crate) fn build() -> Result<Self> {
+    /// Builds the CLI with the selected labs.
+    pub(crate) fn build(profile: CliProfile, labs: &LabSelection) -> Result<Self> {
+        if profile == CliProfile::Tools {
+            return tools::build_cli(labs).map(Self);
+        }
         // Building the CLI through its test resolves features as all tests do, so the labs are compiled once.
         let mut cargo = workspace::cargo_test();
-        workspace::build_executable(cargo.args(["--no-run", "--test", "command"]), "faultscope", &[])
-            .map(Self)
-    }
-
-    /// Builds a slow CLI in a fraction of the time.
-    pub(crate) fn build_unoptimized(priority: Priority) -> Result<Self> {
-        tools::build_at(priority, "faultscope").map(Self)
+        labs.apply(&mut cargo).args(["--no-run", "--test", "command"]);
+        workspace::build_executable(&mut cargo, "faultscope", &[]).map(Self)
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -172,44 +159,6 @@ impl Cli {
     /// Runs the CLI and returns its output.
     pub(crate) fn run(&self, args: &[&str]) -> Result<String> {
         console::read_stdout(Command::new(&self.0).args(args))
-    }
-}
-
-impl GeneratedContent {
-    /// Queries the CLI.
-    pub(crate) fn load(cli: &Cli) -> Result<Self> {
-        let mut labs: Vec<Lab> =
-            serde_json::from_str(&cli.run(&["labs", "--json"])?).context("invalid lab list")?;
-        let mut posters = Vec::new();
-        for Lab { id, preview_run, .. } in &labs {
-            for (language, theme, extension) in POSTER_VARIANTS {
-                let options = ["--format=svg", "--size", POSTER_SIZE, "--theme", theme, "--lang", language];
-                let svg = cli.run(&[&["run", preview_run], &options[..]].concat())?;
-                posters.push((format!("{id}.{extension}"), svg));
-            }
-        }
-        let first_frames = FirstFrames::render(cli, &labs)?;
-        labs.retain(|lab| !lab.runs_user_code);
-        let file = cli.path().with_file_name("quickjs.wasm");
-        console::run(Command::new(cli.path()).arg("interpreter").arg(&file))?;
-        Ok(Self {
-            labs,
-            search_index: cli.run(&["search", "--index"])?,
-            interpreter: fs::read(file)?,
-            first_frames,
-            posters,
-        })
-    }
-
-    /// Writes the shell's first frames, and the posters, such as `posters/LAB.dark.svg`, which show each lab's preview.
-    pub(crate) fn write_pictures(&self, site: &Path) -> Result<()> {
-        self.first_frames.write(site)?;
-        let folder = site.join("posters");
-        fs::create_dir_all(&folder)?;
-        for (name, svg) in &self.posters {
-            fs::write(folder.join(name), svg)?;
-        }
-        Ok(())
     }
 }
 

@@ -6,17 +6,23 @@ mod brotli;
 mod chromium;
 mod chunks;
 mod console;
+mod content;
 mod dist;
 mod featured;
+mod i18n_fields;
+mod lab_selection;
 mod labs;
 mod licenses;
 mod lighthouse;
+mod minify_js;
 mod package;
 mod postprocess;
 mod screenshots;
 mod serve;
+mod single_file;
 mod site;
 mod sizes;
+mod staging;
 mod test;
 mod tidy;
 mod tools;
@@ -36,12 +42,15 @@ enum Task {
     /// Serve the site locally and rebuild on changes
     Serve(serve::Options),
     /// Build the site that `serve` shows into target/site/
-    Site,
+    Site(site::Options),
     /// Build the static site and the single-file page into dist/
     Dist {
         /// Print the location of the single-file page
         #[arg(long)]
         single_file: bool,
+        /// The build of the CLI that generates the content
+        #[arg(long, value_enum, default_value_t, hide = true)]
+        cli: labs::CliProfile,
     },
     /// Write a site archive, an npm tarball and a Python wheel to target/packages/
     Package {
@@ -49,7 +58,7 @@ enum Task {
         #[arg(long)]
         no_build: bool,
     },
-    /// Run the tests; with --full, also lints and the release site
+    /// Run the tests or, with --full, the lints and the tests of the release site
     Test(test::Options),
     /// Print the compressed sizes of dist/ and check the transfer budgets
     Sizes,
@@ -77,8 +86,8 @@ enum Task {
 fn main() -> ExitCode {
     let result = match Task::parse() {
         Task::Serve(options) => serve::run(&options),
-        Task::Site => site::build_development(),
-        Task::Dist { single_file } => dist::run(single_file),
+        Task::Site(options) => site::build_development(&options),
+        Task::Dist { single_file, cli } => dist::run(single_file, cli),
         Task::Package { no_build } => package::run(no_build),
         Task::Test(options) => test::run(&options),
         Task::Sizes => sizes::run(),
@@ -103,9 +112,14 @@ mod tests {
     #[test]
     fn validates_arguments() {
         let parse = |line: &str| Task::try_parse_from(["xtask"].into_iter().chain(line.split(' ')));
-        for valid in
-            ["serve", "serve --open --port 9000 --release", "screenshots --only raft", "test --full tidy"]
-        {
+        for valid in [
+            "serve",
+            "serve --open --port 9000 --release",
+            "screenshots --only raft",
+            "test --full tidy",
+            "serve --labs ring,raft",
+            "test --labs ring native",
+        ] {
             parse(valid).unwrap();
         }
         for invalid in [
@@ -118,6 +132,9 @@ mod tests {
             "screenshots raft",
             "test tydi",
             "test --full --exhaustive",
+            "serve --labs ring,rnig",
+            "serve --labs ring --release",
+            "test --labs ring --full",
         ] {
             assert!(parse(invalid).is_err(), "{invalid}");
         }

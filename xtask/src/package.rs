@@ -14,9 +14,10 @@ use fs_err as fs;
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
-use crate::dist::{self, single_file};
+use crate::content::FRAMES_FOLDER;
+use crate::labs::CliProfile;
 use crate::postprocess::first_frames;
-use crate::{licenses, workspace};
+use crate::{dist, licenses, single_file, workspace};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const LICENSE_EXPRESSION: &str = env!("CARGO_PKG_LICENSE");
@@ -38,7 +39,7 @@ pub(crate) struct Packages {
 /// Builds the site unless `no_build` is set, then writes the packages and prints their paths.
 pub(crate) fn run(no_build: bool) -> Result<()> {
     if !no_build {
-        dist::build()?;
+        dist::build(CliProfile::Tools)?;
     }
     let Packages { site, npm, wheel } = write_all()?;
     for path in [site, npm, wheel] {
@@ -79,7 +80,7 @@ fn read_site(folder: &Path) -> Result<Files> {
 /// Removes the pre-rendered frames. Embeds do not show them, and they would add about 2,000 files to every
 /// documentation site.
 fn without_first_frames(mut site: Files) -> Result<Files> {
-    site.retain(|path, _| !Path::new(path).starts_with(first_frames::FOLDER));
+    site.retain(|path, _| !Path::new(path).starts_with(FRAMES_FOLDER));
     let page = site.get_mut("index.html").context("index.html is missing")?;
     *page = first_frames::without_index(str::from_utf8(page)?).into_bytes();
     Ok(site)

@@ -16,7 +16,6 @@ mod embed;
 pub(crate) mod first_frames;
 mod glossary;
 pub(crate) mod html;
-pub(crate) mod minify_js;
 pub(crate) mod offline;
 pub(crate) mod playground;
 pub(crate) mod shell;
@@ -33,10 +32,19 @@ use anyhow::{Context, Result};
 use flate2::Crc;
 use fs_err as fs;
 
-use crate::labs::{Cli, GeneratedContent, SEARCH_INDEX_FILE};
-use crate::site::{APP_NAME, BuildMode};
-use crate::tools::Priority;
-use crate::{chunks, workspace};
+use crate::content::{GeneratedContent, SEARCH_INDEX_FILE};
+use crate::lab_selection::LabSelection;
+use crate::labs::CliProfile;
+use crate::workspace::APP_NAME;
+use crate::{chunks, featured, minify_js, workspace};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum BuildMode {
+    /// Optimised for size and cached for offline use.
+    Release,
+    /// Optimised for fast local rebuilds.
+    Development,
+}
 
 /// Post-processes the site in Trunk's staging directory.
 pub(crate) fn run() -> Result<()> {
@@ -47,8 +55,9 @@ pub(crate) fn run() -> Result<()> {
     let mode = if is_release { BuildMode::Release } else { BuildMode::Development };
     chunks::install_stub_loader(&site)?;
     let page = fs::read_to_string(site.join("index.html"))?;
-    let generated = GeneratedContent::load(&Cli::build_unoptimized(Priority::Normal)?)?;
-    finish_site(&site, &page, mode, Some(&generated))?;
+    let selection = LabSelection::default();
+    let generated = GeneratedContent::generate(CliProfile::Tools, &selection)?;
+    finish_site(&site, &page, mode, &selection, Some(&generated))?;
     generated.write_pictures(&site)
 }
 
@@ -59,10 +68,13 @@ pub(crate) fn finish_site(
     site: &Path,
     page: &str,
     mode: BuildMode,
+    selection: &LabSelection,
     generated: Option<&GeneratedContent>,
 ) -> Result<()> {
     write_lessons(&workspace::root(), site)?;
-    let mut page = shell::with_featured_runs(&minify_inline_scripts(&css::bundle(site, page)?))?;
+    let mut featured = featured::load()?;
+    featured.retain(|run| selection.contains(&run.lab));
+    let mut page = shell::with_featured_runs(&minify_inline_scripts(&css::bundle(site, page)?), &featured)?;
     let links = chunks::preload_links(&fs::read_to_string(site.join(format!("{APP_NAME}.js")))?)?;
     page = page.replacen("</head>", &format!("{links}</head>"), 1);
     for name in ["worker.js", "fault-scope.js"] {
@@ -70,9 +82,9 @@ pub(crate) fn finish_site(
         let minified = minify_js::minify(&fs::read_to_string(&path)?);
         fs::write(&path, minified)?;
     }
-    if let Some(GeneratedContent { labs, search_index, interpreter, first_frames, .. }) = generated {
+    if let Some(content @ GeneratedContent { labs, search_index, interpreter, .. }) = generated {
         playground::write(site, interpreter)?;
-        page = first_frames.with_index(&shell::with_labs(&page, labs)?)?;
+        page = first_frames::with_index(&shell::with_labs(&page, labs)?, content, &featured)?;
         embed::add_lab_titles(site, labs)?;
         fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;
     }
@@ -84,7 +96,8 @@ pub(crate) fn finish_site(
         );
     }
     page = version_asset_urls(site, page)?;
-    if let Some(GeneratedContent { labs, .. }) = generated {
+    // These pages refer to every lab.
+    if let Some(GeneratedContent { labs, .. }) = generated.filter(|_| selection.is_all()) {
         course::write(site, labs)?;
         glossary::write(site, labs)?;
         tutorials::write(site, labs)?;
@@ -98,6 +111,9 @@ pub(crate) fn finish_site(
     let embed_page = version_asset_urls(site, embed::write_scripts(site, &page)?)?;
     fs::write(site.join(embed::FILE_NAME), csp::with_policy(&embed_page, deployment))?;
     fs::write(site.join("index.html"), csp::with_policy(&page, deployment))?;
+    if mode == BuildMode::Development {
+        return Ok(());
+    }
     let pages = page + &embed_page;
     offline::write_manifest(site, |name, content| asset_url(&pages, name, content))
 }
@@ -162,7 +178,7 @@ fn version_asset_urls(site: &Path, mut page: String) -> Result<String> {
     for file in workspace::list_files(site)? {
         let name = file.to_string_lossy().replace('\\', "/");
         let path = site.join(&file);
-        if name != offline::FILE_NAME && !name.ends_with(".html") {
+        if name != offline::FILE_NAME && !name.ends_with(".html") && page.contains(&name) {
             let content = fs::read(&path)?;
             page = version_asset_url(&page, &name, &content);
         }

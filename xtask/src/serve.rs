@@ -1,20 +1,25 @@
 //! `cargo xtask serve`: a development server that rebuilds the site when sources change.
+//!
+//! It listens from the start, and shows a [`StatusPage`] until the site is built and whenever a build fails.
+
+mod status_page;
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::process::{Command, Stdio};
-use std::sync::mpsc::{Receiver, channel};
+use std::sync::mpsc::{Sender, channel};
 use std::thread;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use faultscope_devserver::{Config, Server};
-use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
+use notify::{RecommendedWatcher, RecursiveMode, Watcher};
+use status_page::StatusPage;
 
 use crate::console::with_progress;
-use crate::labs::{Cli, GeneratedContent};
-use crate::site::{BuildMode, CompiledApp};
-use crate::tools::Priority;
-use crate::{dist, workspace};
+use crate::content::GeneratedContent;
+use crate::postprocess::BuildMode;
+use crate::site::{self, CompiledApp};
+use crate::{staging, workspace};
 
 const DEFAULT_PORT: u16 = 8080;
 
@@ -23,6 +28,7 @@ const DEBOUNCE: Duration = Duration::from_millis(200);
 
 /// Command-line options.
 #[derive(clap::Args, Debug)]
+#[group(skip)]
 pub(crate) struct Options {
     /// Open the page in the default browser
     #[arg(long)]
@@ -31,8 +37,10 @@ pub(crate) struct Options {
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
     port: Option<u16>,
     /// Serve the release build, which takes longer to compile
-    #[arg(long)]
+    #[arg(long, conflicts_with = "labs")]
     release: bool,
+    #[command(flatten)]
+    site: site::Options,
 }
 
 /// Builds and serves the site, rebuilding on changes until interrupted.
@@ -43,76 +51,80 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         None => first_free_port(is_free)?,
     };
     let mode = if options.release { BuildMode::Release } else { BuildMode::Development };
-    let folder = workspace::development_site();
-    let (_watcher, changes) = watch_sources().context("cannot watch the sources")?;
-    let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
-        dist::build_and_replace(&folder, |site| app.write_site(site, generated))
-    };
-    // The generated content needs a native build of the labs. That starts in the gaps of the page's build, and ends
-    // while the page is already being served.
-    let build_page = |generated: Option<&GeneratedContent>| {
-        with_progress("building the page", "5 min at first, seconds after a change", || {
-            let (sender, cli) = channel();
-            let app = CompiledApp::compile(mode, || {
-                // Sending fails only if the page did not build, and then the CLI is not needed.
-                thread::spawn(move || sender.send(Cli::build_unoptimized(Priority::Idle)).is_ok());
-            })?;
-            publish(&app, generated)?;
-            Ok((app, cli))
-        })
-    };
-    let build_extras =
-        |app: &CompiledApp, cli: Receiver<Result<Cli>>, published: &mut Option<GeneratedContent>| {
-            with_progress(
-                "building the course, glossary, search index, posters and playground",
-                "3 min at first",
-                || {
-                    let generated =
-                        Some(GeneratedContent::load(&cli.recv().context("building the CLI panicked")??)?);
-                    if generated != *published {
-                        publish(app, generated.as_ref())?;
-                        *published = generated;
-                        eprintln!("    reload the page to see them");
-                    }
-                    Ok(())
-                },
-            )
-        };
-
-    let mut app = Ok(build_page(None)?);
-    let server = Server::start(&folder, Config { port, ..Config::default() })
+    let (sender, events) = channel();
+    let _watcher = watch_sources(sender.clone()).context("cannot watch the sources")?;
+    let server = Server::start(workspace::development_site(), Config { port, ..Config::default() })
         .with_context(|| format!("cannot listen on port {port}"))?;
+    let status = StatusPage::show(&server)?;
     println!("\n    Serving Faultscope at {} (Ctrl+C to stop)\n", server.url());
     if options.open {
         open_in_browser(&server.url());
     }
-    let mut generated = None;
-    loop {
-        if let Err(error) = app.and_then(|(app, cli)| build_extras(&app, cli, &mut generated)) {
-            // Keep serving the last successful build.
-            eprintln!("error: {error:#}");
+    let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
+        staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, generated))
+    };
+    let total = site::count_packages()?;
+    let mut published = None;
+    for build in 0.. {
+        // Neither the page nor the next build waits for the generated content, which needs a native build of the labs.
+        let app = with_progress("building the page", "3 min at first, seconds after a change", || {
+            // The last unit of progress is running wasm-bindgen.
+            let on_built = |built: usize| status.set_progress(built.min(total), total + 1);
+            let (app, content) = site::build(mode, &options.site, &on_built);
+            let sender = sender.clone();
+            // Sending fails only during shutdown.
+            thread::spawn(move || sender.send(Event::Generated { build, content: content.wait() }).is_ok());
+            app.and_then(|app| publish(&app, published.as_ref()).map(|()| app))
+        });
+        match &app {
+            Ok(_) => status.show_site(),
+            Err(error) => status.show_error(error)?,
         }
-        changes.recv().context("the file watcher stopped")?;
+        if app.is_ok() && published.is_none() {
+            eprintln!("==> generating the search index, the pictures and the playground (usually 2 min)");
+        }
+        while let Event::Generated { build: origin, content } = events.recv()? {
+            // Without a page, the content is of no use, and its errors would repeat those of the page.
+            let Some(app) = app.as_ref().ok().filter(|_| origin == build) else { continue };
+            let result = content.and_then(|content| {
+                if published.as_ref() != Some(&content) {
+                    publish(app, Some(&content))?;
+                    published = Some(content);
+                    eprintln!("    the generated content is ready; reload the page to see it");
+                }
+                Ok(())
+            });
+            result.or_else(|error| status.show_error(&error))?;
+        }
         // Debounce: files are often saved in bursts.
-        while changes.recv_timeout(DEBOUNCE).is_ok() {}
-        app = build_page(generated.as_ref()).inspect(|_| server.notify_rebuilt());
+        while events.recv_timeout(DEBOUNCE).is_ok() {}
     }
+    Ok(())
 }
 
-/// Watches the sources. The channel receives a message per change until the watcher is dropped.
-fn watch_sources() -> Result<(RecommendedWatcher, Receiver<()>)> {
-    let (sender, changes) = channel();
-    let mut watcher = notify::recommended_watcher(move |event: notify::Result<Event>| {
+/// Something that the server waits for.
+enum Event {
+    SourceChanged,
+    /// The content of the build with this 0-based number is ready.
+    Generated {
+        build: u64,
+        content: Result<GeneratedContent>,
+    },
+}
+
+/// Reports each change to the sources until the watcher is dropped.
+fn watch_sources(sender: Sender<Event>) -> Result<RecommendedWatcher> {
+    let mut watcher = notify::recommended_watcher(move |event: notify::Result<notify::Event>| {
         // Ignore reads, or the build would trigger itself.
         if event.is_ok_and(|event| !event.kind.is_access()) {
             // Sending fails only during shutdown.
-            let _ = sender.send(());
+            let _ = sender.send(Event::SourceChanged);
         }
     })?;
     for source in ["index.html", "locales", "src", "static", "crates", "Cargo.toml"] {
         watcher.watch(&workspace::root().join(source), RecursiveMode::Recursive)?;
     }
-    Ok((watcher, changes))
+    Ok(watcher)
 }
 
 fn open_in_browser(url: &str) {

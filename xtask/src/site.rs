@@ -6,55 +6,101 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::thread;
+use std::sync::mpsc::channel;
+use std::thread::{self, JoinHandle};
 
 use anyhow::{Context, Result, anyhow};
 use faultscope_devserver::RELOAD_PATH;
 use fs_err as fs;
 
-use crate::console;
-use crate::dist::single_file;
-use crate::labs::{Cli, GeneratedContent};
-use crate::postprocess::{self, html};
-use crate::{chunks, dist, tools, workspace};
-
-/// Name of the app's Cargo binary, and the stem of its output files.
-pub(crate) const APP_NAME: &str = "faultscope-page";
+use crate::content::GeneratedContent;
+use crate::lab_selection::LabSelection;
+use crate::labs::CliProfile;
+use crate::postprocess::{self, BuildMode, html};
+use crate::workspace::APP_NAME;
+use crate::{chunks, tools, workspace};
+use crate::{console, single_file, staging};
 
 /// HTML that preloads the app's script and WebAssembly module, then starts it.
 const BOOTSTRAP_HTML: &str = "<link rel=\"modulepreload\" href=\"./PROGRAM.js\" crossorigin>\
     <link rel=\"preload\" href=\"./PROGRAM_bg.wasm\" as=\"fetch\" type=\"application/wasm\" crossorigin>\n\
     <script type=\"module\">import start from './PROGRAM.js';\nawait start({ module_or_path: './PROGRAM_bg.wasm' });</script>";
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum BuildMode {
-    /// Optimised for size and cached for offline use.
-    Release,
-    /// Optimised for fast local rebuilds.
-    Development,
+/// What a site contains, and how its content is generated.
+#[derive(clap::Args, Clone, Debug, Default)]
+pub(crate) struct Options {
+    #[command(flatten)]
+    pub(crate) labs: LabSelection,
+    /// The build of the CLI that generates the content
+    #[arg(long, value_enum, default_value_t, hide = true)]
+    pub(crate) cli: CliProfile,
 }
 
 /// Builds the site that `cargo xtask serve` shows, without serving it.
-pub(crate) fn build_development() -> Result<()> {
-    let app = CompiledApp::compile(BuildMode::Development, || ())?;
-    let generated = GeneratedContent::load(&Cli::build()?)?;
-    dist::build_and_replace(&workspace::development_site(), |site| app.write_site(site, Some(&generated)))
+pub(crate) fn build_development(options: &Options) -> Result<()> {
+    let (app, content) = build(BuildMode::Development, options, &|_| ());
+    let generated = content.wait();
+    let (app, generated) = (app?, generated?);
+    staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, Some(&generated)))
+}
+
+/// Compiles the app, and returns it with the content that is still being generated.
+///
+/// The app's build has long single-threaded phases, so the helper programs and then the CLI are built meanwhile.
+/// `on_built` receives the number of the app's packages that are up to date.
+pub(crate) fn build(
+    mode: BuildMode,
+    options: &Options,
+    on_built: &dyn Fn(usize),
+) -> (Result<CompiledApp>, PendingContent) {
+    let (sender, bindgen) = channel();
+    let Options { labs, cli } = options.clone();
+    let content = thread::spawn(move || {
+        // Sending fails only if the app did not compile, and then wasm-bindgen is not needed.
+        let _ = sender.send(tools::build("faultscope-bindgen"));
+        if mode == BuildMode::Release {
+            tools::build("faultscope-split")?;
+        }
+        GeneratedContent::generate(cli, &labs)
+    });
+    let app = CompiledApp::compile(mode, &options.labs, on_built).and_then(|wasm| {
+        let bindgen = bindgen.recv().context("building xtask/bindgen panicked")??;
+        let app = CompiledApp { mode, labs: options.labs.clone(), wasm, bindgen };
+        app.generate_bindings()?;
+        Ok(app)
+    });
+    (app, PendingContent(content))
+}
+
+/// The content that another thread is generating.
+pub(crate) struct PendingContent(JoinHandle<Result<GeneratedContent>>);
+
+impl PendingContent {
+    pub(crate) fn wait(self) -> Result<GeneratedContent> {
+        self.0.join().map_err(|_| anyhow!("generating the content panicked"))?
+    }
+}
+
+/// Counts the packages that the app is built from.
+pub(crate) fn count_packages() -> Result<usize> {
+    let mut cargo = workspace::cargo();
+    cargo.args(["tree", "--package", workspace::PAGE_PACKAGE, "--target", tools::WASM_TARGET]);
+    let tree = console::read_stdout(cargo.args(["--edges=no-dev", "--prefix=none"]))?;
+    Ok(tree.lines().map(|line| line.trim_end_matches(" (*)")).collect::<BTreeSet<_>>().len())
 }
 
 /// The app's linked WebAssembly module, and the tools that post-process it.
 pub(crate) struct CompiledApp {
     mode: BuildMode,
+    labs: LabSelection,
     wasm: PathBuf,
     bindgen: PathBuf,
 }
 
 impl CompiledApp {
-    /// Compiles the app and `xtask/bindgen` in parallel.
-    ///
-    /// Calls `on_bindgen_built` once another build can use the `tools` profile without delaying the app.
-    pub(crate) fn compile(mode: BuildMode, on_bindgen_built: impl FnOnce() + Send + 'static) -> Result<Self> {
+    /// Compiles the app, and returns the path of its module.
+    fn compile(mode: BuildMode, labs: &LabSelection, on_built: &dyn Fn(usize)) -> Result<PathBuf> {
         tools::ensure_target(tools::WASM_TARGET)?;
-        let bindgen = thread::spawn(|| tools::build("faultscope-bindgen").inspect(|_| on_bindgen_built()));
         let mut cargo = workspace::cargo();
         cargo.args(["rustc", "--package", workspace::PAGE_PACKAGE, "--bin", APP_NAME]);
         cargo.args(["--target", tools::WASM_TARGET]);
@@ -64,11 +110,10 @@ impl CompiledApp {
         let profile_args: &[&str] = match mode {
             // This profile optimises for size. Splitting needs symbol names and relocations.
             BuildMode::Release => &["--profile", "page", "--", "-Cstrip=none", "-Clink-arg=--emit-relocs"],
-            BuildMode::Development => &["--profile", "serve"],
+            // Names are half of the module, and the site omits them anyway.
+            BuildMode::Development => &["--profile", "serve", "--", "-Cstrip=symbols"],
         };
-        let wasm = workspace::build_executable(&mut cargo, APP_NAME, profile_args);
-        let bindgen = bindgen.join().map_err(|_| anyhow!("building xtask/bindgen panicked"))??;
-        Ok(Self { mode, wasm: wasm?, bindgen })
+        workspace::build_observed(labs.apply(&mut cargo), APP_NAME, profile_args, on_built)
     }
 
     /// Writes the site into a directory. Without generated content it has no static pages, search index, posters or
@@ -86,7 +131,7 @@ impl CompiledApp {
                 page = page.replacen("</body>", &format!("<script>{reload}</script>\n</body>"), 1);
             }
         }
-        postprocess::finish_site(site, &page, self.mode, generated)?;
+        postprocess::finish_site(site, &page, self.mode, &self.labs, generated)?;
         // The remaining files are written last so that the service worker does not cache them.
         if self.mode == BuildMode::Release && generated.is_some() {
             let unsplit_dir = site.with_extension("unsplit");
@@ -97,13 +142,24 @@ impl CompiledApp {
         generated.map_or(Ok(()), |generated| generated.write_pictures(site))
     }
 
-    /// Writes the unsplit module and its script. They are cached next to the linked module, so that a change to
-    /// another file does not wait for wasm-bindgen.
+    /// Runs wasm-bindgen on the unsplit module, unless the module is unchanged, as it is after an edit of a lesson.
+    fn generate_bindings(&self) -> Result<()> {
+        let (cache, previous) = (self.wasm.with_extension("bindings"), self.wasm.with_extension("previous"));
+        let module = fs::read(&self.wasm)?;
+        let is_current =
+            is_newer(&cache, &self.bindgen)? && previous.exists() && fs::read(&previous)? == module;
+        if !is_current {
+            // If this is interrupted, the cache must match no module.
+            fs::write(&previous, "")?;
+            staging::build_and_replace(&cache, |bindings| self.run_bindgen(&self.wasm, bindings))?;
+            fs::write(previous, module)?;
+        }
+        Ok(())
+    }
+
+    /// Writes the unsplit module and its script.
     fn write_unsplit(&self, folder: &Path) -> Result<()> {
         let cache = self.wasm.with_extension("bindings");
-        if !is_newer(&cache, &[&self.wasm, &self.bindgen])? {
-            dist::build_and_replace(&cache, |bindings| self.run_bindgen(&self.wasm, bindings))?;
-        }
         fs::create_dir_all(folder)?;
         for file in workspace::list_files(&cache)? {
             let destination = folder.join(&file);
@@ -141,18 +197,9 @@ fn path_remapping() -> Result<String> {
     Ok(format!("build.rustflags={}", serde_json::to_string(&flags)?))
 }
 
-/// Returns whether `output` exists and was modified after all of `inputs`.
-fn is_newer(output: &Path, inputs: &[&Path]) -> Result<bool> {
-    if !output.exists() {
-        return Ok(false);
-    }
-    let written = fs::metadata(output)?.modified()?;
-    for input in inputs {
-        if fs::metadata(input)?.modified()? >= written {
-            return Ok(false);
-        }
-    }
-    Ok(true)
+/// Returns whether `output` exists and was modified after `input`.
+fn is_newer(output: &Path, input: &Path) -> Result<bool> {
+    Ok(output.exists() && fs::metadata(output)?.modified()? > fs::metadata(input)?.modified()?)
 }
 
 /// Replaces Trunk links with plain HTML and copies the linked files into the site.

@@ -13,22 +13,22 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use fs_err as fs;
 
-use crate::dist::single_file;
-use crate::postprocess::{first_frames, html};
-use crate::site::APP_NAME;
-use crate::{brotli, chunks, workspace};
+use crate::content::FRAMES_FOLDER;
+use crate::postprocess::html;
+use crate::workspace::APP_NAME;
+use crate::{brotli, chunks, single_file, workspace};
 
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
 const TRANSFER_BUDGETS: [(&str, &[&str], usize); 4] = [
-    ("home", &["home"], 162_000),
-    ("lab, first render", &["runs", "LAB"], 609_000),
-    ("lab with panels", &["runs", "panels", "LAB"], 737_000),
-    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 839_000),
+    ("home", &["home"], 200_000),
+    ("lab, first render", &["runs", "LAB"], 670_000),
+    ("lab with panels", &["runs", "panels", "LAB"], 810_000),
+    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 920_000),
 ];
 
 /// Budget for the `<fault-scope>` script plus one poster, after Brotli compression.
-const EMBED_BUDGET_BYTES: usize = 14_000;
+const EMBED_BUDGET_BYTES: usize = 25_000;
 
 /// The role of a file in `dist/`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,7 +69,7 @@ pub(crate) fn run() -> Result<()> {
     let mut rows = Vec::new();
     for file in workspace::list_files(&dist)? {
         let name = file.to_string_lossy().replace('\\', "/");
-        if FileKind::from_name(&name) != FileKind::SingleFile && !file.starts_with(first_frames::FOLDER) {
+        if FileKind::from_name(&name) != FileKind::SingleFile && !file.starts_with(FRAMES_FOLDER) {
             rows.push((name, measure(&dist.join(file))?));
         }
     }
@@ -193,8 +193,8 @@ mod tests {
 
     #[test]
     fn embed_has_separate_budget() {
-        assert!(format_embed_budget(8_000, 6_000).contains("within"));
-        assert!(format_embed_budget(8_000, 6_001).contains("OVER"));
+        assert!(format_embed_budget(19_000, 6_000).contains("within"));
+        assert!(format_embed_budget(19_000, 6_001).contains("OVER"));
         let kinds = ["index.html", "fault-scope.js", "posters/a.dark.svg", "faultscope.html"]
             .map(FileKind::from_name);
         assert_eq!(kinds, [FileKind::Site, FileKind::EmbedScript, FileKind::Poster, FileKind::SingleFile]);

@@ -1,11 +1,15 @@
 //! Installs a target and builds the helper programs on demand, so that Rust is the only prerequisite.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::Result;
 use faultscope_devserver::find_program;
+use faultscope_i18n::lab_selection::VARIABLE;
 
+use crate::lab_selection::LabSelection;
 use crate::{console, workspace};
 
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
@@ -14,14 +18,6 @@ pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 pub(crate) const PACKAGES: [&str; 5] =
     ["xtask", "faultscope-bindgen", "faultscope-compress", "faultscope-devserver", "faultscope-split"];
 
-/// The scheduling priority of a build.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Priority {
-    Normal,
-    /// Uses only processor time that other builds leave, on systems that have `nice`.
-    Idle,
-}
-
 /// Returns the arguments that select the `tools` profile. They always name the same packages, so that common
 /// dependencies get the same features and are compiled once. The CLI is built without Wasmtime.
 fn profile_args() -> impl Iterator<Item = &'static str> {
@@ -29,21 +25,30 @@ fn profile_args() -> impl Iterator<Item = &'static str> {
     ["--profile", "tools", "--no-default-features"].into_iter().chain(packages)
 }
 
-/// Builds the binary `name` of one of [`PACKAGES`] or of the CLI, and returns its path.
-pub(crate) fn build(name: &str) -> Result<PathBuf> {
-    build_at(Priority::Normal, name)
+/// Builds the binary `name` of one of [`PACKAGES`], and returns its path.
+///
+/// Each is built once per process. Cargo would otherwise make the caller wait for a build of the CLI to finish.
+pub(crate) fn build(name: &'static str) -> Result<PathBuf> {
+    static BUILT: Mutex<BTreeMap<&str, PathBuf>> = Mutex::new(BTreeMap::new());
+    let mut built = BUILT.lock().unwrap_or_else(PoisonError::into_inner);
+    if !built.contains_key(name) {
+        let mut cargo = workspace::cargo();
+        cargo.args(["build", "--quiet", "--bin", name]).args(profile_args());
+        built.insert(name, workspace::build_executable(&mut cargo, name, &[])?);
+    }
+    Ok(built[name].clone())
 }
 
-/// Like [`build`], with a scheduling priority.
-pub(crate) fn build_at(priority: Priority, name: &str) -> Result<PathBuf> {
+/// Builds an unoptimised CLI and returns its path. On systems that have `nice`, it yields to the build of the page.
+pub(crate) fn build_cli(labs: &LabSelection) -> Result<PathBuf> {
     let mut cargo = workspace::cargo();
-    if let Some(nice) = find_program("nice").filter(|_| priority == Priority::Idle) {
+    if let Some(nice) = find_program("nice") {
         let program = cargo.get_program().to_owned();
         cargo = Command::new(nice);
-        cargo.args(["-n", "19"]).arg(program).current_dir(workspace::root());
+        cargo.args(["-n", "10"]).arg(program).current_dir(workspace::root()).env_remove(VARIABLE);
     }
-    cargo.args(["build", "--quiet", "--bin", name]).args(profile_args());
-    workspace::build_executable(&mut cargo, name, &[])
+    labs.apply(&mut cargo).args(["build", "--quiet", "--bin", "faultscope"]).args(profile_args());
+    workspace::build_executable(&mut cargo, "faultscope", &[])
 }
 
 /// Returns the command that runs the unit tests of [`PACKAGES`].

@@ -1,9 +1,13 @@
 //! Workspace paths, file utilities and the Cargo command.
 
+use std::collections::BTreeSet;
+use std::io::{self, BufRead, BufReader, IsTerminal};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::{fmt, thread};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, anyhow, ensure};
+use faultscope_i18n::lab_selection;
 use fs_err as fs;
 use serde::Deserialize;
 
@@ -11,6 +15,9 @@ use crate::console;
 
 /// The package of the web app, which is built only for WebAssembly.
 pub(crate) const PAGE_PACKAGE: &str = "faultscope";
+
+/// Name of the app's Cargo binary, and the stem of its output files.
+pub(crate) const APP_NAME: &str = "faultscope-page";
 
 /// Returns the workspace root.
 ///
@@ -32,10 +39,10 @@ pub(crate) fn development_site() -> PathBuf {
     root().join("target").join("site")
 }
 
-/// Returns a command for the Cargo that started this program, set to run in the workspace root.
+/// Returns a command for the Cargo that started this program, set to run in the workspace root and to compile all labs.
 pub(crate) fn cargo() -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    command.current_dir(root());
+    command.current_dir(root()).env_remove(lab_selection::VARIABLE);
     command
 }
 
@@ -74,19 +81,67 @@ pub(crate) fn metadata(args: &[&str]) -> Result<Metadata> {
 
 /// Runs a Cargo build command, with `trailing_args` last, and returns the path of the binary `name`.
 pub(crate) fn build_executable(cargo: &mut Command, name: &str, trailing_args: &[&str]) -> Result<PathBuf> {
-    cargo.arg("--message-format=json-render-diagnostics").args(trailing_args).stderr(Stdio::inherit());
-    let messages = console::read_stdout(cargo)?;
-    messages
-        .lines()
-        .rev()
-        .find_map(|message| executable_path(message, name))
-        .with_context(|| format!("Cargo did not build `{name}`"))
+    build_observed(cargo, name, trailing_args, &|_| ())
 }
 
-/// Extracts the path of the binary `name` from a Cargo JSON message.
-fn executable_path(message: &str, name: &str) -> Option<PathBuf> {
-    let message: serde_json::Value = serde_json::from_str(message).ok()?;
-    message["executable"].as_str().filter(|_| message["target"]["name"] == name).map(PathBuf::from)
+/// Like [`build_executable`], and tells `on_built` the number of packages that are up to date so far.
+///
+/// A failure carries Cargo's output as [`Diagnostics`].
+pub(crate) fn build_observed(
+    cargo: &mut Command,
+    name: &str,
+    trailing_args: &[&str],
+    on_built: &dyn Fn(usize),
+) -> Result<PathBuf> {
+    let color = if io::stderr().is_terminal() { "--color=always" } else { "--color=never" };
+    cargo.args(["--message-format=json-render-diagnostics", color]).args(trailing_args);
+    let child = cargo.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+    let mut child = child.context("cannot start Cargo")?;
+    let (stdout, stderr) = child.stdout.take().zip(child.stderr.take()).context("Cargo has no output")?;
+    let echo = thread::spawn(move || {
+        let lines = BufReader::new(stderr).split(b'\n').map_while(Result::ok);
+        let lines = lines.map(|line| String::from_utf8_lossy(&line).into_owned());
+        lines.inspect(|line| eprintln!("{line}")).collect::<Vec<_>>().join("\n")
+    });
+    let (mut packages, mut executable) = (BTreeSet::new(), None);
+    for line in BufReader::new(stdout).lines() {
+        let Ok(artifact) = serde_json::from_str::<Artifact>(&line?) else { continue };
+        packages.extend((artifact.target.kind != ["custom-build"]).then_some(artifact.package_id));
+        on_built(packages.len());
+        executable = artifact.executable.filter(|_| artifact.target.name == name).or(executable);
+    }
+    let status = child.wait()?;
+    let output = echo.join().map_err(|_| anyhow!("printing Cargo's output panicked"))?;
+    ensure!(status.success(), Diagnostics { binary: name.to_owned(), output });
+    executable.with_context(|| format!("Cargo did not build `{name}`"))
+}
+
+/// A message of Cargo about a compiled target.
+#[derive(Deserialize)]
+struct Artifact {
+    package_id: String,
+    target: Target,
+    executable: Option<PathBuf>,
+}
+
+#[derive(Deserialize)]
+struct Target {
+    name: String,
+    kind: Vec<String>,
+}
+
+/// The error of a failed Cargo build.
+#[derive(Debug)]
+pub(crate) struct Diagnostics {
+    binary: String,
+    /// What Cargo printed, possibly with terminal colours. It has already been shown in the terminal.
+    pub(crate) output: String,
+}
+
+impl fmt::Display for Diagnostics {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "cannot build `{}`; see Cargo's messages above", self.binary)
+    }
 }
 
 /// Lists all files under `folder` recursively, as sorted relative paths.
@@ -111,15 +166,6 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn finds_executable_in_cargo_messages() {
-        let message = r#"{"target":{"name":"page"},"executable":"/t/page.wasm"}"#;
-        assert_eq!(executable_path(message, "page"), Some(PathBuf::from("/t/page.wasm")));
-        for other in [message, "{}", "Compiling"] {
-            assert_eq!(executable_path(other, "serde"), None);
-        }
-    }
 
     #[test]
     fn root_contains_workspace_manifest() {

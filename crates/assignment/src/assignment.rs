@@ -3,12 +3,12 @@
 use std::fmt;
 
 use data_encoding::BASE64URL_NOPAD;
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_framework::run::import::percent_decode;
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 
 use crate::Error;
-use crate::name::printable;
+use crate::limits::{MAX_ITEMS, MAX_QUESTIONS, printable};
 
 /// A titled list of items. It is displayed as its URL fragment, `assignment:ID;TITLE;ITEM;…;CHECKSUM`, with the title in
 /// base64url.
@@ -46,10 +46,6 @@ pub enum ItemKind {
 impl Assignment {
     /// The start of every assignment's fragment.
     pub const PREFIX: &str = "assignment:";
-    /// The greatest number of items.
-    pub const MAX_ITEMS: usize = 30;
-    /// The greatest number of generated questions, over all items.
-    pub const MAX_QUESTIONS: usize = 100;
     /// The length to which a title is cut, in characters.
     pub const MAX_TITLE_CHARS: usize = 80;
 
@@ -62,8 +58,8 @@ impl Assignment {
         let is_valid = |(index, item): (usize, &Item)| {
             item.kind != ItemKind::Skill(0) && !items[..index].iter().any(|other| other.has_topic_of(item))
         };
-        if !(1..=Self::MAX_ITEMS).contains(&items.len())
-            || items.iter().map(questions).sum::<usize>() > Self::MAX_QUESTIONS
+        if !(1..=MAX_ITEMS).contains(&items.len())
+            || items.iter().map(questions).sum::<usize>() > MAX_QUESTIONS
             || !items.iter().enumerate().all(is_valid)
         {
             return Err(Error::Size);
@@ -118,7 +114,7 @@ impl Assignment {
 }
 
 fn checksum(body: &str) -> String {
-    format!("{:08x}", stable_hash(body) as u32)
+    format!("{:08x}", hash_text(body) as u32)
 }
 
 impl fmt::Display for Assignment {

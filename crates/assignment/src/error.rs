@@ -4,8 +4,8 @@ use faultscope_framework::lab::i18n::{Lang, excerpt};
 use faultscope_practice::text;
 use faultscope_practice::text::Localize;
 
-use crate::name::printable;
-use crate::{Assignment, MAX_FILE_BYTES, Name, strings};
+use crate::limits::{MAX_FILE_BYTES, MAX_ITEMS, MAX_NAME_CHARS, MAX_QUESTIONS, printable};
+use crate::strings;
 
 /// The reason why a link, name or file is refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -49,10 +49,10 @@ impl Error {
         let message = match self {
             Self::Link => text!(strings::BAD_LINK),
             Self::Size => {
-                text!(strings::BAD_SIZE, items = Assignment::MAX_ITEMS, questions = Assignment::MAX_QUESTIONS)
+                text!(strings::BAD_SIZE, items = MAX_ITEMS, questions = MAX_QUESTIONS)
             }
             Self::UnknownItem(item) => text!(strings::UNKNOWN_ITEM, item = excerpt(item)),
-            Self::Name => text!(strings::BAD_NAME, max = Name::MAX_CHARS),
+            Self::Name => text!(strings::BAD_NAME, max = MAX_NAME_CHARS),
             Self::Unreadable(reason) => text!(strings::UNREADABLE, reason),
             Self::TooLarge => text!(strings::TOO_LARGE, max = MAX_FILE_BYTES / 1_000_000),
             Self::NotHandIn => text!(strings::NOT_HAND_IN),

@@ -12,8 +12,8 @@ use faultscope_framework::run::session::Session;
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 
-use crate::name::printable;
-use crate::scorecard::{Job, finished};
+use crate::limits::printable;
+use crate::mark::{Job, finished};
 use crate::{Answer, Mark, Status, strings};
 
 /// The range of derived seeds: short enough to read, and wide enough for a class to get distinct ones.

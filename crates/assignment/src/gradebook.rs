@@ -5,8 +5,8 @@ use std::sync::Arc;
 use faultscope_practice::{Text, text};
 use faultscope_sim::stable_hash;
 
-use crate::name::printable;
-use crate::program::without_layout;
+use crate::limits::printable;
+use crate::program::{solution, without_layout};
 use crate::{Answer, Error, Name, Scorecard, Status, Task, TaskId, TaskKind, TaskList, Work, strings};
 
 /// The number of other students or files that a note names.
@@ -127,7 +127,7 @@ impl Gradebook {
     fn program_note(&self, row: &Row, task: &Task) -> Option<Text> {
         let TaskKind::Challenge(variant, _) = task.kind else { return None };
         let program = row.programs.iter().find(|(id, _)| *id == task.id)?;
-        if program.1 == program_hash(variant.coding_task()?.solution) {
+        if program.1 == program_hash(solution(variant)?) {
             return Some(text!(strings::NOTE_REFERENCE, item = task.id.0));
         }
         let authors =

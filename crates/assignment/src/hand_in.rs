@@ -1,16 +1,14 @@
 //! The stored forms of a student's work: the hand-in file, and a compact text for learning platforms.
 
 use data_encoding::BASE64URL_NOPAD;
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use crate::limits::MAX_FILE_BYTES;
 use crate::{Answer, Assignment, Attempt, Error, Name, Work};
-
-/// The size of the largest file that is read, in bytes.
-pub const MAX_FILE_BYTES: usize = 2_000_000;
 
 const FORMAT: &str = "faultscope-hand-in";
 /// The format of a progress file, which students may hand in by mistake.
@@ -132,9 +130,9 @@ pub(crate) fn read_json(bytes: &[u8]) -> Result<Value, Error> {
 }
 
 fn checksum(content: &Value) -> Value {
-    format!("{:016x}", stable_hash(&content.to_string())).into()
+    format!("{:016x}", hash_text(&content.to_string())).into()
 }
 
 fn link_hash(assignment: &Assignment) -> u32 {
-    stable_hash(&assignment.to_string()) as u32
+    hash_text(&assignment.to_string()) as u32
 }

@@ -1,7 +1,7 @@
 //! The runs that the lab page shows for a task: to the student who does it, and to the teacher who reviews it.
 
-use faultscope_framework::analysis::fault_level::DEFAULT_DURATION_US;
 use faultscope_framework::analysis::grade::{Assignment as Goal, Grade};
+use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, trials};
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::lesson_progress::LessonProgress;
@@ -139,7 +139,7 @@ impl Scorecard {
             }
             (TaskKind::Challenge(variant, _), Answer::Program(source)) => {
                 let session = program::open(lab, *variant, source)?;
-                let (trial, failing) = (program::trials(&session, DEFAULT_DURATION_US), self.mark(index));
+                let (trial, failing) = (trials(&session, DEFAULT_DURATION_US), self.mark(index));
                 let failing = failing.and_then(|mark| mark.failing_run);
                 let violation = failing.and_then(|(level, seed)| level.check(trial(seed)).violation);
                 Some((violation.map_or_else(|| session.spec_without_cursor(), |it| it.shrink().run), None))

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::iter::Sum;
 
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_practice::Text;
 
 use crate::strings;
@@ -86,4 +86,12 @@ impl Mark {
     pub(crate) fn mismatch() -> Self {
         Self::zero(Status::Unverified, faultscope_practice::text!(strings::MISMATCH))
     }
+}
+
+/// The grading of one task. Each call does a bounded part of it, and the last returns the mark.
+pub(crate) type Job = Box<dyn FnMut() -> Option<Mark> + Send + Sync>;
+
+pub(crate) fn finished(mark: Mark) -> Job {
+    let mut mark = Some(mark);
+    Box::new(move || mark.take())
 }

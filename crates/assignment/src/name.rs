@@ -1,10 +1,11 @@
-//! Students' names, and the cleaning of other text that users supply.
+//! Students' names.
 
 use std::fmt;
 
 use unicode_normalization::UnicodeNormalization;
 
 use crate::Error;
+use crate::limits::{MAX_NAME_CHARS, printable};
 
 /// A student's name. Names that differ only in case, spacing, punctuation or Unicode form are equal.
 #[derive(Clone, Debug)]
@@ -14,16 +15,13 @@ pub struct Name {
 }
 
 impl Name {
-    /// The greatest length of a name, in characters.
-    pub const MAX_CHARS: usize = 100;
-
     /// Normalises a name (NFKC, Unicode Standard Annex #15) and removes its control characters.
     ///
     /// # Errors
     /// Returns [`Error::Name`] if it has no letter or digit, or is too long.
     pub fn new(text: &str) -> Result<Self, Error> {
         let shown = printable(&printable(text).nfkc().collect::<String>());
-        if !shown.contains(char::is_alphanumeric) || shown.chars().count() > Self::MAX_CHARS {
+        if !shown.contains(char::is_alphanumeric) || shown.chars().count() > MAX_NAME_CHARS {
             return Err(Error::Name);
         }
         let is_ignored = |ch: char| ch.is_ascii_punctuation() || " ’·\u{200C}\u{200D}".contains(ch);
@@ -57,16 +55,4 @@ impl fmt::Display for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.shown)
     }
-}
-
-/// Collapses white space, and removes the characters that are invisible or reorder the text around them. Joiners
-/// stay, because Persian and Indic spelling needs them.
-pub(crate) fn printable(text: &str) -> String {
-    let is_hidden = |ch: char| {
-        (ch.is_control() && !ch.is_whitespace())
-            || "\u{AD}\u{34F}\u{61C}\u{115F}\u{1160}\u{180E}\u{200B}\u{200E}\u{200F}\u{3164}\u{FEFF}"
-                .contains(ch)
-            || matches!(ch as u32, 0x202A..=0x202E | 0x2060..=0x206F | 0xFE00..=0xFE0F | 0xE0000..=0xE0FFF)
-    };
-    Vec::from_iter(text.replace(is_hidden, "").split_whitespace()).join(" ")
 }

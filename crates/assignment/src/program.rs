@@ -1,15 +1,16 @@
 //! Checks a student's program, one run at a time.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun};
-use faultscope_framework::lab::coding_task::OperationCost;
+use faultscope_framework::analysis::program::{
+    DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun, trials,
+};
+use faultscope_framework::lab::operation_cost::OperationCost;
 use faultscope_framework::lab::{Lab, Variant, code_setting};
 use faultscope_framework::run::session::Session;
 use faultscope_practice::text::Localize;
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 
-use crate::scorecard::{Job, finished};
+use crate::mark::{Job, finished};
 use crate::{Mark, Status, strings};
 
 /// The totals of a program's runs at one fault level.
@@ -40,12 +41,6 @@ impl LevelTotals {
     }
 }
 
-/// Returns a function from a seed to the trial of the session's program. It runs for at least `until_us` microseconds.
-pub fn trials(session: &Session, until_us: u64) -> impl Fn(u64) -> Trial + use<> {
-    let (lab, variant, settings) = (session.lab(), session.variant(), session.settings().clone());
-    move |seed| Trial { lab, variant, settings: settings.clone(), seed, faults: FaultPlan::None, until_us }
-}
-
 /// Says that a program failed the level with this title for a reason or, without one, passed every level up to it.
 pub fn describe_result(level: Text, failure: Option<Text>) -> Text {
     match failure {
@@ -59,6 +54,11 @@ pub(crate) fn open(lab: &'static Lab, variant: &dyn Variant, source: &str) -> Op
     let mut spec = RunSpec::new(lab.id, variant.info().id);
     code_setting::set(&mut spec, code_setting::encode(source)?);
     Session::at_start(lab, &spec).ok()
+}
+
+/// Returns the reference solution of a challenge.
+pub(crate) fn solution(variant: &dyn Variant) -> Option<&'static str> {
+    Some(variant.coding_task()?.solution)
 }
 
 /// Returns a program without its white space and line comments, for recognising plain copies.

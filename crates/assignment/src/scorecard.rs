@@ -1,19 +1,14 @@
 //! One student's work and the marks that replaying it gives.
+//!
+//! The replay proceeds in bounded steps, and is the same for the student, the teacher and the CLI.
 
 use std::sync::Arc;
 
 use faultscope_practice::{Question, text};
 
+use crate::mark::{Job, finished};
 use crate::{Answer, Attempt, Error, LoadedItem, Mark, Points, Status, Task, TaskKind, TaskList, Work};
 use crate::{exercise, program, strings};
-
-/// The grading of one task. Each call does a bounded part of it, and the last returns the mark.
-pub(crate) type Job = Box<dyn FnMut() -> Option<Mark> + Send + Sync>;
-
-pub(crate) fn finished(mark: Mark) -> Job {
-    let mut mark = Some(mark);
-    Box::new(move || mark.take())
-}
 
 enum Grading {
     Waiting,

@@ -5,16 +5,16 @@
 
 mod package;
 
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 use serde::{Deserialize, Serialize};
 
 pub use self::package::{APP_FILE, package};
-use crate::{Answer, Assignment, Attempt, Error, Name, Scorecard, Work};
+use crate::{Answer, Assignment, Attempt, Error, MAX_ITEMS, Name, Scorecard, Work};
 
 /// The size of `cmi.suspend_data`, in characters (SCORM 1.2 Run-Time Environment, section 3.4.4).
 const SUSPEND_DATA_CHARS: usize = 4_096;
 /// The room for the numbers of all items, each with a separator.
-const ITEM_LIST_CHARS: usize = 3 * Assignment::MAX_ITEMS;
+const ITEM_LIST_CHARS: usize = 3 * MAX_ITEMS;
 /// The length to which the platform's name and id are each shortened, in characters.
 const NAME_PART_CHARS: usize = 45;
 
@@ -65,7 +65,7 @@ impl Launch {
     fn name(&self) -> Result<Name, Error> {
         let name = String::from_iter(self.student_name.chars().take(NAME_PART_CHARS));
         Name::new(&match &self.student_id {
-            id if id.len() > NAME_PART_CHARS => format!("{name} ({:x})", stable_hash(id)),
+            id if id.len() > NAME_PART_CHARS => format!("{name} ({:x})", hash_text(id)),
             id => format!("{name} ({id})"),
         })
     }

@@ -3,12 +3,12 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::{Lab, LessonSource, Variant};
 use faultscope_framework::run::lesson::{self, Lesson};
 use faultscope_practice::{GenerateError, Question, Skill, Text, text};
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_parts;
 
 use crate::{Assignment, Error, Item, ItemKind, Points, TaskId, strings};
 
@@ -56,7 +56,8 @@ impl Task {
     /// Returns the fingerprint of what is asked under `seed`, and the question if it is a generated one.
     pub(crate) fn pose(&self, seed: u64) -> Result<(u32, Option<Question>), GenerateError> {
         let hash = |texts: &mut dyn Iterator<Item = &Text>| {
-            texts.fold(stable_hash(&seed), |hash, text| stable_hash(&(hash, text.get(Lang::En)))) as u32
+            texts.fold(hash_parts(&[seed], &[]), |hash, text| hash_parts(&[hash], &[text.get(Lang::En)]))
+                as u32
         };
         Ok(match &self.kind {
             TaskKind::Question(skill) => {
@@ -171,7 +172,7 @@ fn resolve(lab: &'static Lab, item: &Item, read: LessonReader<'_>) -> Option<(Te
             (text!(strings::EXERCISE_ITEM, title = lesson.title), vec![TaskKind::Exercise(lesson)])
         }
         ItemKind::Challenge(level) => {
-            let variant = lab.variant(&item.id).filter(|variant| variant.coding_task().is_some())?;
+            let variant = lab.variant(&item.id).filter(|variant| variant.info().traits.has_editor)?;
             let title = text!(strings::CHALLENGE_ITEM, title = variant.info().title, level = level.title());
             (title, vec![TaskKind::Challenge(variant, level)])
         }

@@ -1,9 +1,12 @@
 //! A student's answers, and the seeds that they belong to.
+//!
+//! A seed is a hash of the assignment's id, the student's name, the task and the attempt. Each attempt has a
+//! fingerprint of what was asked, so changing a skill makes older answers unverifiable rather than wrong.
 
 use std::fmt;
 
 use faultscope_practice::Response;
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 use serde::{Deserialize, Serialize};
 
 use crate::{Assignment, Name};
@@ -91,7 +94,7 @@ impl Work {
 
     /// Returns the seed of a zero-based attempt. Never show it to the student, who could open it in *Practice*.
     pub fn seed(&self, task: TaskId, attempt: usize) -> u64 {
-        stable_hash(&format!("{}/{}/{task}/{attempt}", self.assignment.id(), self.name.key()))
+        hash_text(&format!("{}/{}/{task}/{attempt}", self.assignment.id(), self.name.key()))
     }
 
     /// Returns how often the student has viewed a task's solution. Each time replaces an exercise's seed.

@@ -1,30 +1,26 @@
 //! Command-line argument definitions and value parsers.
 
-use std::env;
 use std::ops::Range;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
+use clap::{Args, Parser, Subcommand, ValueEnum};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, NemesisOptions};
-use faultscope_framework::analysis::fault_level::FaultLevel;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;
 use faultscope_history::stored::model_named;
 use faultscope_history::workload::transactions::Model;
-use faultscope_labs::LABS;
 use faultscope_scene::Theme;
 
-use crate::error::CliError;
-use crate::{suggestions, unused_options};
+use crate::prelude::*;
 
 /// Simulate, test and model-check fault-tolerant distributed protocols.
 #[derive(Debug, Parser)]
 #[command(name = "faultscope", version, disable_help_subcommand = true)]
-struct CommandLine {
+pub(crate) struct CommandLine {
     #[command(subcommand)]
-    command: Command,
+    pub(crate) command: Command,
 }
 
 /// The available subcommands.
@@ -67,6 +63,8 @@ pub(crate) enum Command {
     /// Print the frames that the web app shows while it loads.
     #[command(hide = true)]
     FirstFrames {
+        /// The lab's id.
+        lab: String,
         /// A run that the home page features, and the virtual time of its frame.
         #[arg(value_name = "TIME=RUN", value_parser = parse_featured_run)]
         featured: Vec<(u64, String)>,
@@ -646,14 +644,6 @@ impl From<LangArg> for Lang {
     }
 }
 
-/// The result of parsing the command line.
-pub(crate) enum Invocation {
-    /// Help or version text to print.
-    Print(String),
-    /// A subcommand to execute.
-    Execute(Command),
-}
-
 /// Parses `--set` values into key-value pairs, rejecting duplicate keys.
 pub(crate) fn parse_settings(set: &[String]) -> Result<Vec<(String, String)>, CliError> {
     let mut pairs: Vec<(String, String)> = Vec::new();
@@ -671,56 +661,6 @@ pub(crate) fn parse_settings(set: &[String]) -> Result<Vec<(String, String)>, Cl
         pairs.push((key.to_owned(), value.to_owned()));
     }
     Ok(pairs)
-}
-
-/// Parses the process's arguments.
-pub(crate) fn parse() -> Result<Invocation, CliError> {
-    let mut args: Vec<String> =
-        env::args_os().skip(1).map(|arg| arg.to_string_lossy().into_owned()).collect();
-    if args.first().is_some_and(|arg| arg == "help") {
-        // By convention, `help run` means `run --help`.
-        args.remove(0);
-        args.truncate(1);
-        args.push("--help".to_owned());
-    }
-    let program = CommandLine::command().arg_required_else_help(false).after_help(tools_help());
-    let parsed = suggestions::parse(&program, &args)
-        .and_then(|matches| CommandLine::from_arg_matches(&matches).map(|line| (line.command, matches)));
-    match parsed {
-        Ok((command, matches)) => {
-            let unused =
-                matches.subcommand().and_then(|(_, sub_matches)| unused_options::find(&command, sub_matches));
-            unused.map_or(Ok(Invocation::Execute(command)), |unused| Err(CliError::Input(unused)))
-        }
-        Err(error) if !error.use_stderr() => Ok(Invocation::Print(error.render().to_string())),
-        Err(error) => Err(CliError::Input(suggestions::explain(&error, &program, &args))),
-    }
-}
-
-/// Returns the names of the built-in subcommands.
-pub(crate) fn subcommands() -> Vec<String> {
-    CommandLine::command().get_subcommands().map(|command| command.get_name().to_owned()).collect()
-}
-
-fn tools_help() -> String {
-    let tools = LABS.iter().flat_map(|lab| lab.tools);
-    let lines =
-        tools.map(|tool| format!("  {} {}\n      {}\n", tool.name, tool.usage, tool.about.get(Lang::En)));
-    let lines: String = lines.collect();
-    if lines.is_empty() { lines } else { format!("Lab tools:\n{lines}") }
-}
-
-/// Reduces a clap error to one line, without the usage text.
-pub(crate) fn one_line(text: &str) -> String {
-    let is_trailer = |line: &&str| line.starts_with("Usage:") || line.starts_with("For more information");
-    let lines: Vec<&str> = text
-        .lines()
-        .map(str::trim)
-        .take_while(|line| !is_trailer(line))
-        .filter(|line| !line.is_empty())
-        .collect();
-    let line = lines.join(" ");
-    line.strip_prefix("error: ").unwrap_or(&line).to_owned()
 }
 
 /// Parses a duration into microseconds. A unit is required, because a bare number is rarely meant as

@@ -7,20 +7,18 @@
 //! random number, a full finaliser for every fingerprint word, frequent snapshots, calling `Arc::make_mut` per
 //! effect instead of per step, and monitors that rescan unchanged state.
 
-use std::io::Write;
 use std::time::Duration;
 
 use faultscope_framework::examples::benchmark::{datagrams, gossip};
+use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export::format_fingerprint;
 use faultscope_labs::bench::{PROGRAM_WORKLOAD, WORKLOADS, Workload, seek_positions};
 use faultscope_labs::{LABS, catalogue};
-use faultscope_sim::{Run, RunSpec};
-use serde_json::{Value, json};
+use faultscope_sim::Run;
 
 use crate::arguments::BenchArgs;
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::progress;
 
 /// The virtual duration of each throughput run, in microseconds.

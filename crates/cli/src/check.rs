@@ -2,27 +2,25 @@
 //! for each violated one.
 
 use std::collections::BTreeMap;
-use std::io::Write;
 
 use faultscope_framework::analysis::assumptions::{self, AssumptionViolation};
 use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::swarm::SwarmResult;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::{Aliases, Session};
-use faultscope_sim::{PropertyKind, RunSpec};
+use faultscope_framework::run::session::with_display_ids;
+use faultscope_sim::PropertyKind;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
-use serde_json::{Map, Value, json};
+use serde_json::Map;
 
 use crate::arguments::{CheckArgs, FaultsArg};
-use crate::error::{CliError, CliOutcome};
-use crate::{program, progress, run, swarm};
+use crate::prelude::*;
+use crate::{program, progress, run};
 
 /// The results for one property across all runs.
 #[derive(Clone)]
@@ -85,16 +83,8 @@ struct CheckSummary {
     properties: BTreeMap<(usize, &'static str), PropertySummary>,
 }
 
-/// Runs the trials and prints the results.
-pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    match swarm::whole_lab(args) {
-        Some(lab) => swarm::execute(args, lab, out),
-        None => check_variant(args, out),
-    }
-}
-
 /// Checks the one variant that the arguments select.
-pub(crate) fn check_variant(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let spec = run::resolve_spec(&args.selection)?;
     if !spec.actions.is_empty() {
         return Err(CliError::Input(
@@ -412,7 +402,7 @@ fn report_json(
 }
 
 fn counterexample_json(lab: &'static Lab, seed: u64, id: &str, shrunk: &ShrunkRun) -> Value {
-    let aliases = Aliases::of_run(lab, &shrunk.run);
+    let display = |text: String| with_display_ids(lab, &shrunk.run, &text).into();
     let mut fields = Map::new();
     fields.insert("seed".into(), seed.into());
     if let Some(step) = shrunk.run.cursor {
@@ -420,10 +410,10 @@ fn counterexample_json(lab: &'static Lab, seed: u64, id: &str, shrunk: &ShrunkRu
     }
     if let PropertyVerdict::Violated { evidence, at_us, .. } = &shrunk.verdict {
         fields.insert("at_us".into(), (*at_us).into());
-        fields.insert("finding".into(), aliases.apply(&lab.describe_evidence(id, evidence, Lang::En)).into());
+        fields.insert("finding".into(), display(lab.describe_evidence(id, evidence, Lang::En)));
     }
     if let Some(reason) = shrunk.reason(Lang::En) {
-        fields.insert("reason".into(), aliases.apply(&reason).into());
+        fields.insert("reason".into(), display(reason));
     }
     fields.insert("actions".into(), shrunk.run.actions.len().into());
     fields.insert("replays".into(), shrunk.replays.into());
@@ -548,7 +538,7 @@ fn write_counterexample(
         _ => shrunk.reason(Lang::En),
     };
     if let Some(message) = message {
-        writeln!(out, "  {}", Aliases::of_run(lab, &shrunk.run).apply(&message))?;
+        writeln!(out, "  {}", with_display_ids(lab, &shrunk.run, &message))?;
     }
     let minimal = if shrunk.is_minimal { "all necessary" } else { "possibly not minimal" };
     let (actions, replays) = (shrunk.run.actions.len(), shrunk.replays);

@@ -1,13 +1,10 @@
 //! `faultscope lesson --moves`: prints the feedback that a lesson's exercises give to right and wrong moves.
 
-use std::io::Write;
-
 use faultscope_framework::analysis::exercise_trials::{TrialResult, Trials};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_scaled;
 use faultscope_framework::run::attempt::AttemptState;
 
-use crate::error::CliOutcome;
+use crate::prelude::*;
 
 /// Prints the trials of one exercise of the lesson `name`, and fails if the exercise has a flaw.
 pub(crate) fn print_trials(

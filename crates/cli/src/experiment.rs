@@ -1,17 +1,14 @@
 //! `faultscope experiment`: reproduces a paper's figure or a formula over many runs.
 
-use std::io::Write;
-
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun, chart};
 use faultscope_framework::lab::experiment::TrialSample;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_labs::catalogue::{experiment, experiments};
 use faultscope_scene::{ColorToken, SvgOptions, svg};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 
 use crate::arguments::{ExperimentArgs, ExperimentFormat, parse_settings};
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::progress;
 
 /// Width of a chart in pixels.

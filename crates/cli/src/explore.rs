@@ -1,19 +1,16 @@
 //! `faultscope explore`: runs a bounded breadth-first search for a shortest counterexample.
 
-use std::io::Write;
-
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, limit_text};
-use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
+use faultscope_framework::lab::i18n::unknown_name_message;
 use faultscope_framework::render::export::property_kind_name;
-use faultscope_framework::run::session::Session;
 use faultscope_sim::{
     Bounds, DiskModel, IncompleteReason, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
 };
-use serde_json::{Map, Value, json};
+use serde_json::Map;
 
 use crate::arguments::{DisksArg, ExploreArgs, TransitionBudget};
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::strings;
 use crate::{progress, run};
 

@@ -15,23 +15,17 @@
 //!
 //! `LAB/lessons/ID.json` is a lesson bundle with only that lesson, which the app then needs before it can paint.
 
-use std::io::Write;
-
 use faultscope_core::NodeId;
+use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::opening;
 use faultscope_framework::run::playback::{Playback, PlaybackTarget};
-use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Mark, Point, Shape, SvgOptions, Theme, svg};
-use faultscope_sim::RunSpec;
 use rayon::prelude::*;
-use serde_json::json;
 
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::strings;
 
 /// A name, and a width and height in CSS pixels.
@@ -44,11 +38,15 @@ const PREVIEW_SIZE: NamedSize = ("preview", 400.0, 250.0);
 /// The radius, in pixels, below which a circle is a dot.
 const MAX_DOT_RADIUS_PX: f64 = 2.0;
 
-/// Prints the frames of every lab and lesson, and of the featured runs, each given with a virtual time in
+/// Prints the frames of a lab and its lessons, and of the featured runs, each given with a virtual time in
 /// microseconds.
-pub(crate) fn execute(featured: &[(u64, String)], out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let labs: Vec<&'static Lab> = faultscope_labs::all_labs().collect();
-    let mut lines = labs.par_iter().map(|lab| lab_frames(lab)).collect::<Result<Vec<_>, _>>()?;
+pub(crate) fn execute(
+    id: &str,
+    featured: &[(u64, String)],
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
+    let lab = faultscope_labs::lab(id).ok_or_else(|| faultscope_labs::catalogue::unknown_lab_error(id))?;
+    let mut lines = vec![lab_frames(lab)?];
     for (at_us, spec) in featured {
         lines.push(featured_frames(spec, *at_us)?);
     }
@@ -67,10 +65,8 @@ fn lab_frames(lab: &'static Lab) -> Result<String, CliError> {
     opening::seek_start(&mut session);
     lines += &render_diagram("opening", &session, &RenderOptions::default(), &[]);
     lines += &render_diagram("opening.reduced-motion", &session, &paused, &[]);
-    for lesson in lab.lessons {
-        lines += &lesson_frames(lab, lesson)?;
-    }
-    Ok(lines)
+    let lessons = lab.lessons.par_iter().map(|lesson| lesson_frames(lab, lesson));
+    Ok(lines + &lessons.collect::<Result<String, _>>()?)
 }
 
 fn lesson_frames(lab: &'static Lab, source: &LessonSource) -> Result<String, CliError> {

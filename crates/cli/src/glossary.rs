@@ -4,12 +4,11 @@ mod related;
 
 use std::cmp::Reverse;
 
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{GlossaryEntry, Lab, LessonSource};
+use faultscope_framework::lab::{GlossaryEntry, LessonSource};
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_search::{count_mentions, is_han};
 
-use crate::error::CliError;
+use crate::prelude::*;
 
 /// A built-in lesson with its text.
 pub(crate) struct ParsedLesson {

@@ -6,28 +6,23 @@ mod submissions;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::io::Write;
-use std::path::Path;
 
 use faultscope_assignment::exercise::candidate_seeds;
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::analysis::grade::{Assignment, Grade};
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::import::{ImportError, check_size, spec_from_bytes};
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::link;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::lab_of;
-use faultscope_sim::{RunSpec, stable_hash};
+use faultscope_sim::hash_text;
 use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
-use serde_json::json;
 
 use self::submissions::{Submission, load_submissions};
 use crate::arguments::{GradeArgs, GradeFormat};
-use crate::error::{CliError, CliOutcome};
-use crate::run::read_file;
-use crate::{lesson, program, strings};
+use crate::input::{load_lesson, read_file};
+use crate::prelude::*;
+use crate::{program, strings};
 
 /// The number of replacement seeds to try when the lesson's claims fail under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;
@@ -173,7 +168,7 @@ fn load_goal(name: &str) -> Result<(&'static Lab, Lesson), CliError> {
                     input_error(&"this variant has no goal: it is correct or fails without any action")
                 })?
         }
-        None => lesson::load_source(name)?,
+        None => load_lesson(name)?,
     };
     let lesson = Lesson::parse(&text).map_err(|error| input_error(&error))?;
     let lab = lab_of(&lesson.run)?;
@@ -227,7 +222,7 @@ impl TaskCache {
     /// seed of the student's link again even if the list has changed.
     fn pick_seed(&mut self, name: &str) -> u64 {
         let own = self.get_or_create(self.lesson.run.seed).as_ref().ok();
-        let fitting = candidate_seeds(stable_hash(&name), own).find(|&seed| self.get_or_create(seed).is_ok());
+        let fitting = candidate_seeds(hash_text(name), own).find(|&seed| self.get_or_create(seed).is_ok());
         fitting.unwrap_or_else(|| {
             eprintln!(
                 "faultscope: {}: found no other seed that fits; using the lesson's own",

@@ -4,21 +4,18 @@
 mod stored;
 
 use std::fs;
-use std::io::Write;
-use std::path::Path;
 
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_history::{
     Assumption, Call, Checker, Contents, History, Operation, Outcome, ReadError, ReadErrorKind, Reader,
     Value, Verdict, check,
 };
 use faultscope_history_view::{Origin, Report, RunHistory, describe_error};
 use faultscope_scene::{SvgOptions, svg};
-use serde_json::{Value as Json, json};
+use serde_json::Value as Json;
 
 use crate::arguments::HistoryArgs;
-use crate::error::{CliError, CliOutcome};
-use crate::run;
+use crate::prelude::*;
+use crate::{input, run};
 
 /// The width of the picture, in pixels.
 const PICTURE_WIDTH: f64 = 1104.0;
@@ -91,7 +88,7 @@ fn check_registers(
 }
 
 fn read_file(args: &HistoryArgs, file: &str) -> Result<Contents, CliError> {
-    let text = run::read_file(file)?;
+    let text = input::read_file(file)?;
     let mut reader = Reader::new(&text).with_initial(args.initial.as_deref().unwrap_or_default());
     loop {
         if let Some(contents) = reader.advance().map_err(|error| input_error(args, file, &error))? {

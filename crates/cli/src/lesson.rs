@@ -1,27 +1,22 @@
 //! `faultscope lesson`: prints or exports lessons and verifies their claims.
 
-use std::io::Write;
-use std::path::Path;
-
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::exercise_trials::Trials;
-use faultscope_framework::lab::cli_tool;
-use faultscope_framework::lab::i18n::{Lang, closest_match};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::{self, Answers};
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question, unchecked_numerals};
 use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;
 
 use crate::arguments::{LessonArgs, LessonFormat};
-use crate::error::{CliError, CliOutcome};
 use crate::exercise::print_trials;
+use crate::input::{load_lesson, read_file};
 use crate::lesson_pacing;
 use crate::markdown::{self, BlockContent};
-use crate::run::{read_file, render_options};
-use crate::suggestions::{format_invocation, invocation_for};
+use crate::prelude::*;
+use crate::run::render_options;
+use crate::suggestions::format_invocation;
 
 /// Checks every named lesson and Markdown file, and continues after a failed claim.
 pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
@@ -39,7 +34,7 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
         if markdown::is_markdown(name) {
             embeds.extend(markdown::embeds(name, &read_file(name)?)?);
         } else {
-            embeds.push(BlockContent::Lesson { name: name.clone(), source: load_source(name)? });
+            embeds.push(BlockContent::Lesson { name: name.clone(), source: load_lesson(name)? });
         }
     }
     if embeds.is_empty() {
@@ -193,33 +188,6 @@ fn report_failure(name: &str, error: &LessonError, out: &mut dyn Write) -> Resul
     out.flush()?;
     eprintln!("faultscope: {name}: {error}");
     Ok(CliOutcome::Failed)
-}
-
-/// Loads a lesson's source from a file or by `LAB/ID`. A retired id resolves to the lesson that replaced it.
-pub(crate) fn load_source(name: &str) -> Result<String, CliError> {
-    if name == "-" || Path::new(name).exists() {
-        return read_file(name);
-    }
-    if let Some(lesson) = name.split_once('/').and_then(|(lab, id)| faultscope_labs::lab(lab)?.lesson(id)) {
-        return Ok(lesson.text.to_owned());
-    }
-    let built_in: Vec<String> = faultscope_labs::all_labs()
-        .flat_map(|lab| lab.lessons.iter().map(|lesson| format!("{}/{}", lab.id, lesson.id)))
-        .collect();
-    let known: Vec<&str> = built_in.iter().map(String::as_str).collect();
-    let suggestion = closest_match(name, known.iter().copied())
-        .map(|closest| vec!["lesson".to_owned(), closest.to_owned()])
-        .or_else(|| invocation_for(name));
-    Err(CliError::Input(match suggestion {
-        Some(suggestion) => {
-            format!("unknown lesson “{name}”; did you mean {}?", format_invocation(&suggestion))
-        }
-        None => {
-            let lab = name.split('/').next();
-            let of_lab: Vec<&str> = known.iter().copied().filter(|id| id.split('/').next() == lab).collect();
-            cli_tool::unknown_name_message("lesson", name, if of_lab.is_empty() { &known } else { &of_lab })
-        }
-    }))
 }
 
 fn print_step(player: &Player, session: &Session, lang: Lang, out: &mut dyn Write) -> std::io::Result<()> {

@@ -1,16 +1,13 @@
 //! `faultscope labs`: lists the lab catalogue.
 
-use std::io::Write;
-
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};
-use faultscope_framework::lab::{Correctness, Lab, Variant, i18n, properties};
+use faultscope_framework::lab::{Correctness, Variant, i18n, properties};
 use faultscope_framework::render::export::property_kind_name;
-use serde_json::{Value, json};
 
 use crate::arguments::LabsArgs;
-use crate::error::{CliError, CliOutcome};
 use crate::glossary::{self, ParsedLesson, Term};
+use crate::prelude::*;
 use crate::run::unknown_lab_error;
 
 /// Prints the catalogue, or the details of one lab.
@@ -37,7 +34,7 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
     for variant in lab.variants {
         let info = variant.info();
         let (label, description) = match info.correctness {
-            _ if variant.coding_task().is_some() => ("challenge", en(info.sentence)),
+            _ if info.traits.has_editor => ("challenge", en(info.sentence)),
             Correctness::Correct => ("correct", en(info.sentence)),
             Correctness::Naive { flaw, .. } => ("naive", en(flaw)),
         };
@@ -126,7 +123,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "sentence": localized_json(lab.sentence),
         "problem": localized_json(lab.problem),
         "broken_by": localized_json(lab.broken_by),
-        "runs_user_code": lab.variants.iter().any(|variant| variant.coding_task().is_some()),
+        "runs_user_code": lab.variants.iter().any(|variant| variant.info().traits.has_editor),
         "opening": lab.opening,
         "miniature": lab.preview_spec,
         "variants": variants,

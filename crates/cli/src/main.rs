@@ -16,12 +16,14 @@ mod first_frames;
 mod glossary;
 mod grade;
 mod history;
+mod input;
+mod invocation;
 mod lesson;
 mod lesson_pacing;
 mod list;
 mod markdown;
+mod prelude;
 mod program;
-mod program_file;
 mod progress;
 mod quiz;
 mod rules;
@@ -38,8 +40,9 @@ mod why;
 use std::io::{self, BufWriter, Write};
 use std::process::ExitCode;
 
-use arguments::{Command, Invocation};
+use arguments::Command;
 use error::{CliError, CliOutcome};
+use invocation::Invocation;
 
 /// The stack size for commands. A user's program may need most of 2 MiB, and on Windows the main thread has only 1 MiB.
 const STACK_BYTES: usize = 8 << 20;
@@ -54,7 +57,7 @@ fn main() -> ExitCode {
 fn execute() -> ExitCode {
     let stdout = io::stdout();
     let mut out = BufWriter::with_capacity(1 << 16, stdout.lock());
-    let result = match arguments::parse() {
+    let result = match invocation::parse() {
         Ok(Invocation::Print(text)) => {
             out.write_all(text.as_bytes()).map_err(CliError::Output).map(|()| CliOutcome::Passed)
         }
@@ -72,7 +75,10 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Labs(args) => list::execute(args, out),
         Command::Search(args) => search::execute(args, out),
         Command::Run(args) => run::execute(args, out),
-        Command::Check(args) => check::execute(args, out),
+        Command::Check(args) => match swarm::whole_lab(args) {
+            Some(lab) => swarm::execute(args, lab, out),
+            None => check::execute(args, out),
+        },
         Command::Explore(args) => explore::execute(args, out),
         Command::Rules(args) => rules::execute(args, out),
         Command::Why(args) => why::execute(args, out),
@@ -83,7 +89,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),
         Command::Interpreter { file } => program::write_interpreter(file),
-        Command::FirstFrames { featured } => first_frames::execute(featured, out),
+        Command::FirstFrames { lab, featured } => first_frames::execute(lab, featured, out),
         Command::Tool(args) => tools::run(args, out),
     }
 }

@@ -1,16 +1,13 @@
 //! Finds the fenced `faultscope` blocks of a Markdown file, and reads them as `static/fault-scope.js` does.
 
-use std::path::Path;
-
 use faultscope_framework::lab::cli_tool::unknown_name_message;
 use faultscope_framework::lab::units::parse_scaled;
 use faultscope_framework::run::{import, lesson};
 use faultscope_practice::PracticeLink;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
 
-use crate::error::CliError;
-use crate::lesson::load_source;
-use crate::run::read_file;
+use crate::input::{load_lesson, read_file};
+use crate::prelude::*;
 
 /// The attributes of `<fault-scope>` that only a block without steps may set.
 const RUN_ATTRIBUTES: &[&str] =
@@ -187,7 +184,7 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
     let Some((id, line)) = lesson_id else { return Ok(BlockContent::Run(spec)) };
     let name = format!("{}/{id}", lab.id);
     Ok(BlockContent::Lesson {
-        source: load_source(&name).map_err(|error| error_at(line, error.to_string()))?,
+        source: load_lesson(&name).map_err(|error| error_at(line, error.to_string()))?,
         name,
     })
 }

@@ -1,28 +1,26 @@
 //! Checks and grades a user's program, one fault level at a time.
 
-use std::fs;
-use std::io::Write;
-use std::ops::Range;
-use std::path::Path;
+pub(crate) mod file;
 
-use faultscope_assignment::program::{LevelTotals, describe_result, trials};
-use faultscope_framework::analysis::efficiency::Measurement;
-use faultscope_framework::analysis::failure_report::FailureReport;
-use faultscope_framework::analysis::fault_level::{CheckPlan, DEFAULT_DURATION_US, FaultLevel};
+use std::fs;
+use std::ops::Range;
+
+use faultscope_assignment::program::{LevelTotals, describe_result};
+use faultscope_framework::analysis::program::{
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, trials,
+};
 use faultscope_framework::analysis::shrink::ShrunkRun;
-use faultscope_framework::lab::coding_task::OperationCost;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::operation_cost::OperationCost;
 use faultscope_framework::lab::{code_setting, linearizability};
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::Session;
+use faultscope_framework::run::session::NodeRoles;
 use faultscope_practice::text::Localize;
-use faultscope_sim::RunSpec;
+use faultscope_sim::ScheduledAction;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
-use serde_json::{Value, json};
 
+use self::file::Submitted;
 use crate::arguments::{CheckArgs, FaultsArg};
-use crate::error::{CliError, CliOutcome};
-use crate::program_file::{self, Submitted};
+use crate::prelude::*;
 use crate::progress;
 
 /// The number of seeds that run in parallel before looking for a violation. It is fixed so that the output does not
@@ -233,6 +231,35 @@ pub(crate) fn measure(
     Ok(if report.has_passed() { CliOutcome::Passed } else { CliOutcome::Failed })
 }
 
+/// Rejects overrides that would move an action of the `original` run to another kind of node.
+pub(crate) fn check_action_targets(
+    mut original: RunSpec,
+    spec: &RunSpec,
+    has_node: bool,
+) -> Result<(), CliError> {
+    let Some(lab) = faultscope_labs::lab(&spec.lab) else { return Ok(()) };
+    let program = |spec: &RunSpec| spec.settings.iter().find(|(key, _)| key == code_setting::KEY).cloned();
+    // A run spec without a program, as `check` prints it, describes a run of the program in `--node`.
+    if has_node && program(&original).is_none() {
+        original.settings.extend(program(spec));
+    }
+    let (before, after) = (NodeRoles::of_run(lab, &original), NodeRoles::of_run(lab, spec));
+    for ScheduledAction { action, .. } in &spec.actions {
+        // A node that no longer exists is reported when the run is opened.
+        let Some(node) = before.changed_node(&after, action).filter(|&node| after.contains(node)) else {
+            continue;
+        };
+        let [was, is] = [&before, &after].map(|roles| roles.name(node));
+        return Err(CliError::Input(format!(
+            "{action}: {node} is {} in the given run, but {} with these options; remove that action, or write the \
+             options into the run spec",
+            was.unwrap_or("not a service"),
+            is.unwrap_or("not a service"),
+        )));
+    }
+    Ok(())
+}
+
 /// Returns the run spec of a goal that names a coding task as `LAB:VARIANT`, with optional settings.
 pub(crate) fn challenge_spec(goal: &str) -> Option<RunSpec> {
     goal.parse().ok().filter(is_coding_task)
@@ -250,7 +277,7 @@ pub(crate) fn grade(
     lang: Lang,
 ) -> Result<(&'static str, String), String> {
     let mut spec = goal.clone();
-    match program_file::read_submission(path, lang)? {
+    match file::read_submission(path, lang)? {
         Submitted::Program(value) => code_setting::set(&mut spec, value),
         Submitted::Refused(reason) => return Ok(("refused", reason)),
     }

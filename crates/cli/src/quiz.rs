@@ -1,16 +1,14 @@
 //! `faultscope quiz`: prints generated questions as text, JSON, a worksheet, its key or Moodle XML.
 
-use std::io::{self, Write};
+use std::io;
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::{Lang, excerpt};
+use faultscope_framework::lab::i18n::excerpt;
 use faultscope_framework::run::link::encode_link;
 use faultscope_practice::export::{Entry, Quiz};
 use faultscope_practice::{Answer, Question, Skill, Text};
-use serde_json::{Value, json};
 
 use crate::arguments::{QuizArgs, QuizFormat};
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::run::unknown_lab_error;
 
 /// The greatest number of seeds, since all questions are held in memory.

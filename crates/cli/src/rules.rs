@@ -1,16 +1,11 @@
 //! `faultscope rules`: shows what fails when each protocol rule is disabled.
 
-use std::io::Write;
-
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::analysis::ablation::{RuleAblation, size};
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
-use serde_json::json;
 
 use crate::arguments::RulesArgs;
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::{progress, run};
 
 /// Prints one line per switchable rule, in the format that labs store: the rule id, the violated property and

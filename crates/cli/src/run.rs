@@ -1,30 +1,24 @@
 //! `faultscope run`: simulates one run and prints it in the requested format.
 
-use std::fmt::Display;
-use std::fs;
-use std::io::{self, Read, Write};
-use std::path::Path;
-
 use faultscope_framework::analysis::check::Trial;
-use faultscope_framework::analysis::fault_level::CheckPlan;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::coding_task::FINAL_READS_US;
-use faultscope_framework::lab::i18n::{Lang, excerpt};
+use faultscope_framework::lab::i18n::excerpt;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::lab::{Variant, code_setting, config_builder};
+use faultscope_framework::lab::{Variant, config_builder};
 use faultscope_framework::render::export::AnimationOptions;
 use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
-use faultscope_framework::run::session::{Services, Session, SessionEvent};
+use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_framework::run::{import, link};
 use faultscope_labs::{LABS, catalogue};
-use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, ScheduledAction};
+use faultscope_sim::MAX_SPEC_BYTES;
 
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
-use crate::error::{CliError, CliOutcome};
-use crate::{program_file, progress, script, suggestions};
+use crate::input::{read_bytes, read_file};
+use crate::prelude::*;
+use crate::{program, progress, script, suggestions};
 
 /// The default end time of a run, in microseconds.
 const DEFAULT_UNTIL_US: u64 = 10_000_000;
@@ -40,8 +34,6 @@ const MAX_STEPS: u64 = 20_000_000;
 const DIAGRAM_SIZE: (u32, u32) = (760, 520);
 /// The default width of a space-time diagram, in pixels.
 const SPACETIME_WIDTH: u32 = 1104;
-/// The maximum size of a list, script or lesson file.
-const MAX_FILE_BYTES: u64 = 256 << 20;
 /// The number of progress bar updates per run.
 const PROGRESS_TICKS: u64 = 200;
 
@@ -95,8 +87,7 @@ pub(crate) fn end_time_us(spec: &RunSpec, requested_us: Option<u64>) -> Result<u
         return Ok(until_us);
     }
     let session = open_without_actions(spec)?;
-    let is_finite = CheckPlan::new(session.variant(), session.settings()).is_finite;
-    let after_us = if is_finite { FINAL_READS_US } else { AFTER_ACTIONS_US };
+    let after_us = session.variant().final_reads_us(session.settings()).unwrap_or(AFTER_ACTIONS_US);
     let default_us = DEFAULT_UNTIL_US.max(last_us.saturating_add(after_us));
     if default_us <= MAX_IMPLICIT_UNTIL_US {
         return Ok(default_us);
@@ -245,33 +236,11 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
         spec.settings.push((key, value));
     }
     if let Some(file) = &selection.node {
-        program_file::set_node(&mut spec, file)?;
+        program::file::set_node(&mut spec, file)?;
     }
     check_overridden_settings(&spec, &parse_settings(&selection.set)?)?;
-    check_action_targets(original, &spec, selection.node.is_some())?;
+    program::check_action_targets(original, &spec, selection.node.is_some())?;
     Ok(spec)
-}
-
-/// Rejects overrides that would move an action of the `original` run to another kind of node.
-fn check_action_targets(mut original: RunSpec, spec: &RunSpec, has_node: bool) -> Result<(), CliError> {
-    let Some(lab) = faultscope_labs::lab(&spec.lab) else { return Ok(()) };
-    let program = |spec: &RunSpec| spec.settings.iter().find(|(key, _)| key == code_setting::KEY).cloned();
-    // A run spec without a program, as `check` prints it, describes a run of the program in `--node`.
-    if has_node && program(&original).is_none() {
-        original.settings.extend(program(spec));
-    }
-    let (before, after) = (Services::of_run(lab, &original), Services::of_run(lab, spec));
-    for ScheduledAction { action, .. } in &spec.actions {
-        let Some(node) = before.changed_node(&after, action) else { continue };
-        let [was, is] = [&before, &after].map(|services| services.name(node));
-        return Err(CliError::Input(format!(
-            "{action}: {node} is {} in the given run, but {} with these options; remove that action, or write the \
-             options into the run spec",
-            was.unwrap_or("not a service"),
-            is.unwrap_or("not a service"),
-        )));
-    }
-    Ok(())
 }
 
 /// Rejects a setting in `given` that another setting overrides. An overridden setting in the run spec only causes
@@ -357,35 +326,6 @@ pub(crate) fn unknown_lab_error(id: &str) -> CliError {
     } else {
         unknown
     })
-}
-
-/// Reads a UTF-8 file, or stdin for `-`.
-pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
-    let file_error = |reason: &dyn Display| CliError::Input(format!("{name}: {reason}"));
-    let bytes = read_bytes(name, MAX_FILE_BYTES).map_err(|error| file_error(&error))?;
-    if bytes.len() as u64 > MAX_FILE_BYTES {
-        return Err(file_error(&format_args!("the file exceeds the limit of {} MB", MAX_FILE_BYTES >> 20)));
-    }
-    decode_utf8(name, bytes)
-}
-
-/// Converts the contents of the file `name` to text.
-pub(crate) fn decode_utf8(name: &str, bytes: Vec<u8>) -> Result<String, CliError> {
-    String::from_utf8(bytes).map_err(|error| {
-        let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|&byte| byte == b'\n').count();
-        CliError::Input(format!("{name}, line {line}: invalid UTF-8; save the file as UTF-8"))
-    })
-}
-
-/// Reads a file or stdin, stopping one byte past the limit so that callers can detect oversized input.
-pub(crate) fn read_bytes(name: impl AsRef<Path>, max_bytes: u64) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    if name.as_ref() == Path::new("-") {
-        io::stdin().take(max_bytes + 1).read_to_end(&mut bytes)?;
-    } else {
-        fs::File::open(name)?.take(max_bytes + 1).read_to_end(&mut bytes)?;
-    }
-    Ok(bytes)
 }
 
 /// Simulates up to `until_us`. Returns the last step number and whether that time was reached.

@@ -1,14 +1,12 @@
 //! `faultscope search`: finds labs, lessons and glossary terms, or prints the site's search index.
 
-use std::io::Write;
-
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::{Correctness, Lab};
+use faultscope_framework::lab::Correctness;
+use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_search::{Document, Index, Kind, Target};
 
 use crate::arguments::SearchArgs;
-use crate::error::{CliError, CliOutcome};
 use crate::glossary::{self, ParsedLesson, Term, mentions};
+use crate::prelude::*;
 
 /// The maximum number of results of each kind.
 const MAX_RESULTS: usize = 6;

@@ -12,7 +12,7 @@ use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::experiment;
 
-use crate::arguments::{RunFormat, one_line};
+use crate::arguments::RunFormat;
 
 /// Names that other tools use for each subcommand.
 const SYNONYMS: [(&str, &[&str]); 6] = [
@@ -63,6 +63,19 @@ pub(crate) fn explain(error: &clap::Error, program: &Command, args: &[String]) -
 /// Parses arguments that exclude the program name.
 pub(crate) fn parse(program: &Command, args: &[String]) -> Result<ArgMatches, clap::Error> {
     program.clone().try_get_matches_from(iter::once(&"faultscope".to_owned()).chain(args))
+}
+
+/// Reduces a clap error to one line, without the usage text.
+fn one_line(text: &str) -> String {
+    let is_trailer = |line: &&str| line.starts_with("Usage:") || line.starts_with("For more information");
+    let lines: Vec<&str> = text
+        .lines()
+        .map(str::trim)
+        .take_while(|line| !is_trailer(line))
+        .filter(|line| !line.is_empty())
+        .collect();
+    let line = lines.join(" ");
+    line.strip_prefix("error: ").unwrap_or(&line).to_owned()
 }
 
 /// Returns the first unrecognised argument and, if possible, a corrected argument list.

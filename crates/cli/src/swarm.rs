@@ -1,13 +1,10 @@
 //! `faultscope check LAB --swarm` without a variant: checks every correct variant and combines the reports.
 
-use std::io::Write;
-
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use serde_json::{Value, json};
+use faultscope_framework::lab::{Correctness, Variant};
 
 use crate::arguments::{CheckArgs, parse_settings};
 use crate::check;
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 
 /// The keys of a JSON report whose values add up over variants.
 const COUNTS: [&str; 8] = [
@@ -39,7 +36,7 @@ pub(crate) fn execute(args: &CheckArgs, lab: &Lab, out: &mut dyn Write) -> Resul
     let (variants, skipped): (Vec<_>, Vec<_>) = correct.partition(has_given);
     if variants.is_empty() {
         // This reports the unknown setting.
-        return check::check_variant(args, out);
+        return check::execute(args, out);
     }
     let (mut reports, mut not_passed) = (Vec::new(), Vec::new());
     for variant in &variants {

@@ -1,15 +1,12 @@
 //! Dispatches to lab-specific tools.
 
-use std::io::Write;
-
 use faultscope_framework::lab::cli_tool;
 use faultscope_framework::lab::cli_tool::ToolError;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
-use crate::arguments::subcommands;
-use crate::error::{CliError, CliOutcome};
-use crate::run::read_file;
+use crate::input::read_file;
+use crate::invocation::subcommands;
+use crate::prelude::*;
 use crate::suggestions;
 
 /// Runs the tool named by the first argument, passing it the rest.

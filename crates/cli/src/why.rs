@@ -1,20 +1,16 @@
 //! `faultscope why`: finds the counterfactual causes of a violated or unmet property.
 
-use std::io::Write;
-
 use faultscope_framework::analysis::explain::{
     Cause, CauseSearch, CounterfactualEdit, Explanation, MAX_REPLAYS,
 };
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::coding_task::TracedStep;
-use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
+use faultscope_framework::lab::failure_trace::TracedStep;
+use faultscope_framework::lab::i18n::unknown_name_message;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::property_kind_name;
-use faultscope_framework::run::session::Session;
-use serde_json::{Value, json};
 
 use crate::arguments::WhyArgs;
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::strings;
 use crate::{progress, run};
 
@@ -110,9 +106,9 @@ fn write_report(
     writeln!(
         out,
         "{title}{step_label}: {}",
-        search.session().aliases().apply(&search.describe_violation(lang))
+        search.session().with_display_ids(&search.describe_violation(lang))
     )?;
-    for step in search.traced_steps(lang) {
+    for step in search.traced_steps(lang).unwrap_or_default() {
         writeln!(out, "   [{}] {}", step.number, step.label())?;
     }
     for (number, cause) in (1..).zip(&explanation.causes) {
@@ -120,7 +116,7 @@ fn write_report(
             out,
             "{number}. [{}] {}",
             cause.step(),
-            search.session().aliases().apply(&search.describe_cause(cause, lang))
+            search.session().with_display_ids(&search.describe_cause(cause, lang))
         )?;
     }
     writeln!(out, "{}", search.describe_verification(explanation, lang))
@@ -138,13 +134,13 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
         "verdict": verdict,
         "step": search.verdict().step_and_time().map(|(step, _)| step),
         "at_us": search.verdict().step_and_time().map(|(_, at_us)| at_us),
-        "finding": search.session().aliases().apply(&search.describe_violation(lang)),
+        "finding": search.session().with_display_ids(&search.describe_violation(lang)),
         "causes": causes.collect::<Vec<_>>(),
         "replays": explanation.replays,
         "complete": !explanation.hit_replay_limit,
     });
-    if search.session().variant().coding_task().is_some() {
-        report["steps"] = search.traced_steps(lang).iter().map(TracedStep::to_json).collect();
+    if let Some(steps) = search.traced_steps(lang) {
+        report["steps"] = steps.iter().map(TracedStep::to_json).collect();
     }
     report
 }
@@ -153,7 +149,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
 fn cause_json(search: &CauseSearch, cause: &Cause, lang: Lang) -> Value {
     let part = |part: &faultscope_framework::analysis::explain::CauseFactor| json!({"step": part.step, "at_us": part.at_us, "kind": change_kind_name(&part.change)});
     json!({
-        "words": search.session().aliases().apply(&search.describe_cause(cause, lang)),
+        "words": search.session().with_display_ids(&search.describe_cause(cause, lang)),
         "parts": cause.factors.iter().map(part).collect::<Vec<_>>(),
         "without": search.counterfactual(cause).map(|spec| format!("#{spec}")),
     })

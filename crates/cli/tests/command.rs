@@ -168,6 +168,11 @@ fn temp_file(name: &str, bytes: &[u8]) -> String {
     path.to_string_lossy().into_owned()
 }
 
+/// Runs `lesson --moves` on a temporary file.
+fn invoke_moves(name: &str, lesson: &str) -> Output {
+    invoke(&["lesson", &temp_file(name, lesson.as_bytes()), "--moves"])
+}
+
 #[test]
 fn run_round_trips_through_file() {
     let (lab, _) = find_variant("right");
@@ -501,10 +506,7 @@ fn moves_prints_feedback_and_fails_an_exercise_that_lacks_an_offer() {
     assert!(text.contains("solution: do.n2.leave => solved") && text.contains("Not yet: "), "{text}");
     let lesson = "run raft:basic;r1;s1;servers=1;clients=0\nstep\n  until n1.role = leader\n  text: Go\n  goal\n    \
                   reach reply ok\n    within 1s\n    allow do 1\n    solve do do.n1.write.x.1\n";
-    let path = std::env::temp_dir().join(format!("faultscope-moves-{}.lesson", std::process::id()));
-    std::fs::write(&path, lesson).expect("a file");
-    let output = invoke(&["lesson", &path.to_string_lossy(), "--moves"]);
-    std::fs::remove_file(&path).expect("the file should exist");
+    let output = invoke_moves("moves.lesson", lesson);
     let error = utf8(&output.stderr);
     assert_eq!(output.status.code(), Some(1), "{error}");
     assert!(error.contains("needs “offer do.n1.write.x.1”") && error.contains("its only button"), "{error}");
@@ -518,10 +520,7 @@ fn moves_fails_an_exercise_that_most_buttons_solve() {
              reach any.status = paused\n    within 100ms\n    allow pause 1\n    offer {buttons}\n      text: Freeze\n    \
              solve do pause.n1\n"
         );
-        let path = std::env::temp_dir().join(format!("faultscope-buttons-{}.lesson", std::process::id()));
-        std::fs::write(&path, lesson).expect("a file");
-        let output = invoke(&["lesson", &path.to_string_lossy(), "--moves"]);
-        std::fs::remove_file(&path).expect("the file should exist");
+        let output = invoke_moves("buttons.lesson", &lesson);
         let error = utf8(&output.stderr);
         let verdict = (output.status.success(), error.contains("most of the buttons"));
         assert_eq!(verdict, (!is_flawed, is_flawed), "{error}");
@@ -535,10 +534,7 @@ fn moves_fails_a_miss_without_a_reason_from_the_run() {
             "run raft:basic;r1;s1;servers=2;clients=0\nstep\n  text: Go\n  goal\n    reach n1.status = paused\n    \
              within 100ms\n    allow pause 1\n    {miss}\n      text: No\n    solve do pause.n1\n"
         );
-        let path = std::env::temp_dir().join(format!("faultscope-reason-{}.lesson", std::process::id()));
-        std::fs::write(&path, lesson).expect("a file");
-        let output = invoke(&["lesson", &path.to_string_lossy(), "--moves"]);
-        std::fs::remove_file(&path).expect("the file should exist");
+        let output = invoke_moves("reason.lesson", &lesson);
         let error = utf8(&output.stderr);
         let verdict = (output.status.success(), error.contains("after “pause.n2” has no reason"));
         assert_eq!(verdict, (!is_flawed, is_flawed), "{miss}: {error}");
@@ -553,13 +549,7 @@ fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
             "story x\ntitle\n  en: X\n  zh: 测试\nrun {lab}:{variant}\nstep\n  {predicate}\n  en: X\n  zh: 测试\n"
         )
     };
-    let folder = std::env::temp_dir().join(format!("faultscope-lessons-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).expect("a folder");
-    let file = |name: &str, predicate: &str| {
-        let path = folder.join(name);
-        std::fs::write(&path, lesson(predicate)).expect("a file");
-        path.to_string_lossy().into_owned()
-    };
+    let file = |name: &str, predicate: &str| temp_file(name, lesson(predicate).as_bytes());
     let (good, violated, bad) = (
         file("good", "until time >= 1ms"),
         file("broken", "claim time >= 1ms"),
@@ -570,7 +560,6 @@ fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
     assert_eq!(output.status.code(), Some(1));
     assert!(utf8(&output.stderr).contains("line 7: “time >= 1ms” does not hold"), "{}", utf8(&output.stderr));
     assert_rejected(&["lesson", &bad], &["line 7", "unitl", "did you mean “until”?"]);
-    std::fs::remove_dir_all(&folder).expect("the directory should be removable");
 }
 
 /// Every submission gets one line, and an unreadable one does not stop the others.
@@ -848,11 +837,8 @@ fn reports_detected_format_of_invalid_file() {
 #[test]
 fn script_error_includes_file_and_line() {
     let (lab, _) = find_variant("right");
-    let path = std::env::temp_dir().join(format!("faultscope-script-{}", std::process::id()));
-    std::fs::write(&path, "@1 heal\n@2 crush.n1\n").expect("a file");
-    let name = path.to_string_lossy().into_owned();
+    let name = temp_file("script", b"@1 heal\n@2 crush.n1\n");
     assert_rejected(&["run", &lab, "--script", &name], &[&format!("{name}:2:"), "did you mean “crash”?"]);
-    std::fs::remove_file(&path).expect("the file should be removable");
 }
 
 #[test]

@@ -20,6 +20,7 @@ use std::cell::Ref;
 
 use embed::Clip;
 use faultscope_core::NodeId;
+use faultscope_framework::run::lesson_progress;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
@@ -115,6 +116,23 @@ impl SelectionState {
     }
 }
 
+/// Returns the initial mode: *Learn* for an unmodified lab or a lesson, unless the page is embedded or the
+/// user prefers *Inspect*.
+fn initial_view_mode(session: &Session, environment: &Environment) -> ViewMode {
+    let is_untouched = session.run().actions().is_empty()
+        && session.step() <= session.boot_steps()
+        && session.panels().is_empty();
+    let is_lesson = lesson_progress::find_link_token(session.panels()).is_some()
+        || session.user_lesson().is_some()
+        || session.panels().iter().any(|panel| panel == RECORDER_PARAM);
+    // *Learn* has the most space for the editor.
+    let has_editor = session.traits().has_editor && session.panels().is_empty();
+    let is_plain = (environment.is_lab_link || is_untouched || is_lesson || has_editor)
+        && session.comparison().is_none();
+    let prefers_inspect = environment.is_embedded || environment.prefers_inspect;
+    if is_plain && !prefers_inspect { ViewMode::Learn } else { ViewMode::Inspect }
+}
+
 impl Controller {
     /// Creates the controller of a page and opens its first run, as [`Controller::open`] does.
     pub fn new(
@@ -122,7 +140,7 @@ impl Controller {
         requested_lesson: Option<&str>,
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
-        let view_mode = ViewMode::for_session(&run.read(), &environment);
+        let view_mode = initial_view_mode(&run.read(), &environment);
         let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
         let mut controller = Self {
             environment,
@@ -152,9 +170,9 @@ impl Controller {
         self.open_requested_lesson(requested_lesson);
         self.restore_panels();
         self.open_comparison();
-        // Dropping a binary acts like *Run*.
-        let is_binary = self.run.read().settings().binary_digest().is_some();
-        let plays = is_binary && !self.environment.is_embedded && self.lesson.state == LessonState::About;
+        // Dropping the file that a run needs acts like *Run*.
+        let needs_file = self.run.read().settings().needs_file();
+        let plays = needs_file && !self.environment.is_embedded && self.lesson.state == LessonState::About;
         self.start_loading(if plays { AfterLoading::Play } else { AfterLoading::Stay });
         self.start_opening();
         if std::mem::take(&mut self.resumes_playback) {

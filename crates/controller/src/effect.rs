@@ -7,9 +7,9 @@ use faultscope_sim::RunSpec;
 
 use crate::highlight::ResolvedHighlight;
 use crate::intent::Intent;
+use crate::panes::Pane;
 use crate::session_handle::SessionHandle;
 use crate::url::HistoryEntry;
-use crate::view::panes::Pane;
 
 /// A request to the page, which performs the effects of one input in order.
 pub enum Effect {

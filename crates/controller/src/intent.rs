@@ -11,7 +11,7 @@ use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomF
 use faultscope_sim::{Action, ScheduledAction};
 
 use crate::highlight::Highlight;
-use crate::view::panes::Pane;
+use crate::panes::Pane;
 use crate::view_mode::ViewMode;
 
 /// The item selected in the diagram, a lane or a list.
@@ -140,10 +140,9 @@ pub enum Intent {
     Lesson(LessonIntent),
     /// Opens a run spec and animates it up to its cursor.
     OpenAndPlay(String),
-    /// Opens a run spec of the same lab at its cursor, or plays it from the start if it has none.
-    ShowRun(String),
-    /// Opens a run spec of the same lab, simulates it up to its cursor, and moves back to this step.
-    ShowRunAt(String, u64),
+    /// Opens a run spec of the same lab, simulates it up to its cursor, and moves back to the step, if one is given. A run
+    /// with neither plays from the start.
+    ShowRunAt(String, Option<u64>),
     /// Plays the displayed run from the start with another program, given as the value of the code setting.
     RunProgram(String),
     /// Highlights an item wherever it appears, or clears the highlight.

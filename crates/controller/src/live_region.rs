@@ -5,7 +5,7 @@
 
 use std::cell::RefCell;
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{MonitorStatus, Property, PropertyKind, StepKind};
@@ -84,9 +84,11 @@ impl LiveRegion {
         self.text = describe_step(session, lang);
         if steps > MAX_STEPS_PER_ANNOUNCEMENT {
             let count = format_thousands(steps);
-            let summary = strings::ANNOUNCE_SUMMARY.fill(
+            let summary = fill!(
+                strings::ANNOUNCE_SUMMARY,
                 lang,
-                &[("count", &count), ("what", &describe_events_since(session, self.start_step, lang))],
+                count,
+                what = describe_events_since(session, self.start_step, lang)
             );
             self.text = format!("{summary} {}", self.text);
         }
@@ -107,7 +109,7 @@ fn describe_step(session: &Session, lang: Lang) -> String {
     if violations.is_empty() {
         description
     } else {
-        strings::ANNOUNCE_VIOLATING_STEP.fill(lang, &[("step", &description), ("what", &violations)])
+        fill!(strings::ANNOUNCE_VIOLATING_STEP, lang, step = description, what = violations)
     }
 }
 
@@ -126,11 +128,11 @@ fn describe_events_since(session: &Session, start_step: u64, lang: Lang) -> Stri
         .iter()
         .zip(templates)
         .filter(|((_, count), _)| *count > 0)
-        .map(|((_, count), text)| text.fill(lang, &[("count", &format_thousands(*count))]))
+        .map(|((_, count), text)| fill!(text, lang, count = format_thousands(*count)))
         .collect();
     let violations = format_violations(session, start_step + 1, session.step(), lang);
     if !violations.is_empty() {
-        parts.push(strings::ANNOUNCE_VIOLATIONS.fill(lang, &[("what", &violations)]));
+        parts.push(fill!(strings::ANNOUNCE_VIOLATIONS, lang, what = violations));
     }
     parts.join(strings::LIST_SEPARATOR.get(lang))
 }

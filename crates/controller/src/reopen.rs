@@ -1,10 +1,10 @@
 //! Reopens a run with another variant, setting or seed, keeping the actions that still apply.
 
-use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::open_error::OpenError;
+use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::run::link_recovery;
-use faultscope_framework::run::session::{Services, Session, SessionEvent};
-use faultscope_sim::RunSpec;
+use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
+use faultscope_sim::{RunSpec, ScheduledAction};
 
 /// The result of reopening a run.
 pub struct ReopenedRun {
@@ -21,10 +21,11 @@ fn base_spec(session: &Session) -> RunSpec {
 /// Reopens the run with another variant of the same lab.
 pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedRun, OpenError> {
     let mut spec = RunSpec { variant: variant.to_owned(), ..base_spec(session) };
-    // Each task has its own JavaScript program, but only the user knows which tasks a binary solves.
-    if session.settings().binary_digest().is_none() {
-        spec.settings.retain(|(key, _)| key != code_setting::KEY);
-    }
+    // Each variant has its own code, but only the user knows which variants a file suits.
+    let settings = session.settings();
+    spec.settings.retain(|(key, _)| {
+        settings.needs_file() || !matches!(settings.get(key), Some(SettingValue::Code(_)))
+    });
     reopen(session, spec, None)
 }
 
@@ -41,30 +42,18 @@ pub(crate) fn with_seed(session: &Session, seed: u64) -> Result<ReopenedRun, Ope
     open_lenient(RunSpec { seed, ..base_spec(session) }, None)
 }
 
-/// Returns the run spec with another value of the code setting, and the actions that it omits. A JavaScript program has
-/// only the services that it names, so an edit can renumber or remove them.
-pub(crate) fn spec_with_program(session: &Session, code: String) -> (RunSpec, Vec<String>) {
-    let (mut spec, mut omitted) = (session.spec_without_cursor(), Vec::new());
-    code_setting::set(&mut spec, code);
-    let services = Services::of_run(session.lab(), &spec);
-    remove_stale_actions(&mut spec, &session.services(), &services, &mut omitted);
-    (spec, omitted)
-}
-
-/// Moves to `omitted` the actions on an id that has become a service, or is no longer the same one.
-fn remove_stale_actions(spec: &mut RunSpec, before: &Services, after: &Services, omitted: &mut Vec<String>) {
-    spec.actions.retain(|scheduled| {
-        let applies = scheduled.action.nodes().into_iter().all(|id| before.name(id) == after.name(id));
-        omitted.extend((!applies).then(|| scheduled.action.to_string()));
-        applies
-    });
+/// Removes the actions on a node whose role in `spec` differs from that in `old`, and returns them as text.
+pub(crate) fn remove_stale_actions(old: &Session, spec: &mut RunSpec) -> Vec<String> {
+    let (before, after) = (NodeRoles::new(old), NodeRoles::of_run(old.lab(), spec));
+    let is_stale = |it: &mut ScheduledAction| before.changed_node(&after, &it.action).is_some();
+    spec.actions.extract_if(.., is_stale).map(|it| it.action.to_string()).collect()
 }
 
 /// Opens the successor of `old`. Also omits the actions on an id that now belongs to another kind of node.
 fn reopen(old: &Session, spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun, OpenError> {
     let ReopenedRun { session, mut omitted } = open_lenient(spec, required_key)?;
     let mut spec = base_spec(&session);
-    remove_stale_actions(&mut spec, &old.services(), &session.services(), &mut omitted);
+    omitted.extend(remove_stale_actions(old, &mut spec));
     if spec.actions.len() == session.run().actions().len() {
         return Ok(ReopenedRun { session, omitted });
     }

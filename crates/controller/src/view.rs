@@ -1,18 +1,13 @@
 //! The calculations behind the page's components: forms, labels, gestures and geometry. The markup is in the page.
 
-pub mod binary;
-pub mod bug_search;
 pub mod diagram;
-pub mod efficiency;
 pub mod embed;
 pub mod error_excerpt;
-pub mod failure;
 pub mod home;
 pub mod icon;
 pub mod import;
 pub mod lab_link;
 pub mod panels;
-pub mod panes;
 pub mod panic_report;
 pub mod spacetime;
 pub mod theme;

@@ -10,6 +10,7 @@
 
 use std::borrow::Borrow;
 use std::cmp::Ordering;
+use std::collections::VecDeque;
 use std::ops::{Bound, Index, RangeBounds};
 use std::{fmt, slice, vec};
 
@@ -18,6 +19,30 @@ use serde::{Serialize, Serializer};
 mod persistent;
 
 pub use persistent::{PersistentMap, PersistentSet};
+
+/// A sequence that can keep only its latest items.
+pub trait PushBounded<T> {
+    /// Appends `item`, and drops the oldest one if there were already `limit`, which must be positive.
+    fn push_bounded(&mut self, item: T, limit: usize);
+}
+
+impl<T> PushBounded<T> for Vec<T> {
+    fn push_bounded(&mut self, item: T, limit: usize) {
+        if self.len() >= limit {
+            self.remove(0);
+        }
+        self.push(item);
+    }
+}
+
+impl<T> PushBounded<T> for VecDeque<T> {
+    fn push_bounded(&mut self, item: T, limit: usize) {
+        if self.len() >= limit {
+            self.pop_front();
+        }
+        self.push_back(item);
+    }
+}
 
 /// Binary-searches sorted `entries`. Returns the index of `key`, or its insertion index as the error.
 fn find<E, Q: Ord + ?Sized>(entries: &[E], key: &Q, key_of: impl Fn(&E) -> &Q) -> Result<usize, usize> {

@@ -4,11 +4,16 @@
 //! [`Effects`]. This crate contains no protocol implementation, so the simulator and the framework are not
 //! rebuilt when a protocol changes.
 
+// The derive macros refer to this crate by its name.
+extern crate self as faultscope_core;
+
 pub mod collections;
 mod id;
+mod params;
 mod protocol;
 mod rules;
 
+pub use faultscope_derive::{Command, Message, Note, Reply, SerializeDisplay, Timer};
 pub use id::{NodeId, ParseNodeIdError};
 pub use protocol::{
     Command, Effect, Effects, Environment, Input, Message, NodeConfig, Note, Outcome, PlainData, Protocol,

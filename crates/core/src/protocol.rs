@@ -5,34 +5,35 @@ use std::hash::Hash;
 use std::ops::Range;
 use std::sync::Arc;
 
+use faultscope_derive::{Command, Note, Reply};
 use serde::Serialize;
 
 use crate::NodeId;
 use crate::rules::CitedRules;
 
-/// A value that is cloned, compared, hashed and serialised purely by content.
+/// A value that is cloned, compared and hashed purely by content.
 ///
 /// Use fixed-width integers only: `usize` hashes and prints differently on wasm32.
-pub trait PlainData: Clone + Debug + Eq + Ord + Hash + Serialize + Send + Sync + 'static {}
+pub trait PlainData: Clone + Debug + Eq + Hash + Send + Sync + 'static {}
 
-impl<T: Clone + Debug + Eq + Ord + Hash + Serialize + Send + Sync + 'static> PlainData for T {}
+impl<T: Clone + Debug + Eq + Hash + Send + Sync + 'static> PlainData for T {}
 
-/// A message from one node to another.
-pub trait Message: PlainData {
+/// A message from one node to another. Usually [derived](derive@crate::Message).
+pub trait Message: PlainData + Serialize {
     /// Returns the message's conventional name, such as `RequestVote`. Must match its serde variant name.
     fn name(&self) -> &'static str;
     /// Returns whether this is a response to another message. Diagrams draw responses as hollow shapes.
     fn is_reply(&self) -> bool;
 }
 
-/// The key by which a node sets and cancels a timer.
-pub trait Timer: PlainData {
+/// The key by which a node sets and cancels a timer. Usually [derived](derive@crate::Timer).
+pub trait Timer: PlainData + Ord + Serialize {
     /// Returns the timer's conventional name, such as `election timeout`.
     fn name(&self) -> &'static str;
 }
 
-/// An operation submitted to a node by a client workload or by the user.
-pub trait Command: PlainData {
+/// An operation submitted to a node by a client workload or by the user. Usually [derived](derive@crate::Command).
+pub trait Command: PlainData + Serialize {
     /// Returns the operation's name, such as `write`.
     fn name(&self) -> &'static str;
 }
@@ -49,14 +50,36 @@ pub enum Outcome {
     Info,
 }
 
-/// The response to a command.
-pub trait Reply: PlainData {
+/// The response to a command. Usually [derived](derive@crate::Reply).
+pub trait Reply: PlainData + Serialize {
     /// Returns the outcome of the command.
     fn outcome(&self) -> Outcome;
 }
 
-/// A trace event emitted by a state machine, such as a decision, a role change or an applied rule.
-pub trait Note: PlainData {
+/// A trace event emitted by a state machine, such as a decision, a role change or an applied rule. Usually
+/// [derived](derive@crate::Note).
+///
+/// # Examples
+///
+/// ```
+/// use faultscope_core::Note;
+///
+/// faultscope_core::rules! { switchable { Majority = "majority", } descriptive {} }
+///
+/// #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, Note)]
+/// enum Election {
+///     #[note(decision, cites(Majority))]
+///     BecameLeader { term: u64 },
+///     #[note(name = if *is_granted { "voted" } else { "refused vote" })]
+///     Answered { is_granted: bool },
+/// }
+///
+/// let won = Election::BecameLeader { term: 1 };
+/// assert_eq!((won.name(), won.is_decision()), ("became leader", true));
+/// assert_eq!(won.rules().ids(), ["majority"]);
+/// assert_eq!(Election::Answered { is_granted: false }.name(), "refused vote");
+/// ```
+pub trait Note: PlainData + Serialize {
     /// Returns a short name, such as `became leader`.
     fn name(&self) -> &'static str;
     /// Returns the protocol rules that were applied, most relevant first. See [`cite!`](crate::cite).
@@ -76,26 +99,8 @@ pub trait Note: PlainData {
 }
 
 /// An empty type for protocols that have no commands, replies or notes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Command, Reply, Note)]
 pub enum Uninhabited {}
-
-impl Command for Uninhabited {
-    fn name(&self) -> &'static str {
-        match *self {}
-    }
-}
-
-impl Reply for Uninhabited {
-    fn outcome(&self) -> Outcome {
-        match *self {}
-    }
-}
-
-impl Note for Uninhabited {
-    fn name(&self) -> &'static str {
-        match *self {}
-    }
-}
 
 /// A protocol state machine. A value is the volatile state of one node and is dropped when the node crashes.
 ///
@@ -110,29 +115,13 @@ impl Note for Uninhabited {
 /// use faultscope_core::{Effects, Input, Message, Protocol, Timer, Uninhabited};
 /// use serde::Serialize;
 ///
-/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+/// #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Message)]
 /// pub struct Heartbeat;
 ///
-/// impl Message for Heartbeat {
-///     fn name(&self) -> &'static str {
-///         "Heartbeat"
-///     }
-///
-///     fn is_reply(&self) -> bool {
-///         false
-///     }
-/// }
-///
-/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Timer)]
 /// pub struct Tick;
 ///
-/// impl Timer for Tick {
-///     fn name(&self) -> &'static str {
-///         "tick"
-///     }
-/// }
-///
-/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+/// #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 /// pub struct Server {
 ///     pub received: u64,
 /// }
@@ -210,7 +199,7 @@ pub trait Protocol: PlainData {
 }
 
 /// An input to a state machine.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<P: Protocol> {
     /// A message from another node.
     Message {
@@ -231,7 +220,7 @@ pub enum Input<P: Protocol> {
 }
 
 /// A side effect requested by a state machine. Effects are applied in order.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Effect<P: Protocol> {
     /// Sends a message once all earlier forced writes are durable.
     Send {

@@ -1,9 +1,7 @@
 //! Protocol rules that a run can disable individually, to show why each is needed.
 
-use serde::Serialize;
-
 /// A bit set of disabled rules, indexed by position in the protocol's rule list.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct DisabledRules(pub u64);
 
 impl DisabledRules {

@@ -1,6 +1,6 @@
 //! Localised descriptions of verdicts and errors.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_history::{
     Assumption, Call, History, Operation, Outcome, ReadError, ReadErrorKind, Value, Verdict, Violation,
 };
@@ -113,7 +113,7 @@ impl Report {
             }
             Verdict::Linearizable => vec![sentence(strings::ORDERED)],
             Verdict::Undecided(keys) if self.keys.len() > 1 => {
-                let keys = strings::UNDECIDED_KEYS.fill(lang, &[("keys", &list(keys, 0, lang))]);
+                let keys = fill!(strings::UNDECIDED_KEYS, lang, keys = list(keys, 0, lang));
                 vec![sentence(strings::OUT_OF_BUDGET), keys]
             }
             Verdict::Undecided(_) => vec![sentence(strings::OUT_OF_BUDGET)],
@@ -125,9 +125,11 @@ impl Report {
 
     fn explain_alternatives(&self, violation: &Violation, lang: Lang) -> Vec<String> {
         let describe = |assumption: &Assumption| match assumption {
-            Assumption::Initial(value) => strings::OTHER_INITIAL.fill(
+            Assumption::Initial(value) => fill!(
+                strings::OTHER_INITIAL,
                 lang,
-                &[("value", &abbreviate(value, 0)), ("initial", &abbreviate(&self.history.initial, 0))],
+                value = abbreviate(value, 0),
+                initial = abbreviate(&self.history.initial, 0)
             ),
             Assumption::NilMatchesAnything => strings::KNOSSOS_ACCEPTS.get(lang).to_owned(),
         };
@@ -145,18 +147,20 @@ impl Report {
     fn explain_violation(&self, violation: &Violation, lang: Lang) -> Vec<String> {
         let mut sentences = Vec::new();
         if violation.key != Value::Nil {
-            sentences.push(strings::REFUTED_KEY.fill(lang, &[("key", &abbreviate(&violation.key, 0))]));
+            sentences.push(fill!(strings::REFUTED_KEY, lang, key = abbreviate(&violation.key, 0)));
         }
         let Some(operation) = violation.operation.map(|index| &self.history.operations[index]) else {
             sentences.push(strings::NO_OPERATION.get(lang).to_owned());
             return sentences;
         };
         let location = if self.origin == Origin::File { strings::AT_LINE } else { strings::AT_STEP };
-        let number = operation.completed.unwrap_or(operation.invoked).location.to_string();
         let values: [(&str, &str); 3] = [
             ("call", &label(operation, lang)),
             ("process", &process_name(operation)),
-            ("location", &location.fill(lang, &[("number", &number)])),
+            (
+                "location",
+                &fill!(location, lang, number = operation.completed.unwrap_or(operation.invoked).location),
+            ),
         ];
         let text = if violation.is_first { strings::FIRST_OPERATION } else { strings::SOME_OPERATION };
         sentences.push(text.fill(lang, &values));
@@ -193,13 +197,8 @@ fn explain_values(operation: &Operation, violation: &Violation, lang: Lang) -> O
         1 => strings::ONLY_VALUE,
         _ => strings::ONLY_VALUES,
     };
-    let clause = clause.fill(lang, &[("values", &values)]);
-    Some(
-        text.fill(
-            lang,
-            &[("value", &abbreviate(observed, skipped)), ("values", &values), ("possible", &clause)],
-        ),
-    )
+    let clause = fill!(clause, lang, values);
+    Some(fill!(text, lang, value = abbreviate(observed, skipped), values, possible = clause))
 }
 
 fn list(values: &[Value], skipped: usize, lang: Lang) -> String {
@@ -248,7 +247,7 @@ pub(crate) fn label(operation: &Operation, lang: Lang) -> String {
     };
     match operation.outcome {
         Outcome::Ok => call,
-        Outcome::Failed => strings::FAILED_CALL.fill(lang, &[("call", &call)]),
+        Outcome::Failed => fill!(strings::FAILED_CALL, lang, call),
         Outcome::Unknown => call + " ?",
     }
 }
@@ -258,7 +257,7 @@ pub fn describe_error(error: &ReadError, lang: Lang) -> String {
     let (message, text) = match &error.kind {
         ReadErrorKind::Empty => return strings::ERROR_EMPTY.get(lang).to_owned(),
         ReadErrorKind::Results => return strings::ERROR_RESULTS.get(lang).to_owned(),
-        ReadErrorKind::Initial(text) => return strings::ERROR_INITIAL.fill(lang, &[("text", text)]),
+        ReadErrorKind::Initial(text) => return fill!(strings::ERROR_INITIAL, lang, text),
         ReadErrorKind::Prefix(text) => (strings::ERROR_PREFIX, text.clone()),
         ReadErrorKind::KeyName(name) => (strings::ERROR_KEY_NAME, (*name).to_owned()),
         ReadErrorKind::Transaction => (strings::ERROR_TRANSACTION, String::new()),
@@ -275,6 +274,6 @@ pub fn describe_error(error: &ReadError, lang: Lang) -> String {
         ReadErrorKind::StillOpen(line) => (strings::ERROR_STILL_OPEN, line.to_string()),
         ReadErrorKind::Mismatch(line) => (strings::ERROR_MISMATCH, line.to_string()),
     };
-    let message = message.fill(lang, &[("text", &text)]);
-    strings::ERROR_AT_LINE.fill(lang, &[("line", &error.line.to_string()), ("message", &message)])
+    let message = fill!(message, lang, text);
+    fill!(strings::ERROR_AT_LINE, lang, line = error.line, message)
 }

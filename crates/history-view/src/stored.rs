@@ -1,6 +1,6 @@
 //! Localised descriptions of the judgment of a stored Maelstrom run.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_history::Outcome;
 use faultscope_history::isolation::Dependency;
 use faultscope_history::stored::{
@@ -63,10 +63,10 @@ impl StoredReport {
     /// Says what was checked, and what could not be.
     pub fn explanation(&self, lang: Lang) -> Vec<String> {
         let judgment = &self.judgment;
-        let assumption = |line: u64| strings::ASSUMED_FINAL.fill(lang, &[("line", &line.to_string())]);
+        let assumption = |line: u64| fill!(strings::ASSUMED_FINAL, lang, line);
         let sentences = [
-            Some(strings::WORKLOAD.fill(lang, &[("workload", self.run.workload.id())])),
-            self.model().map(|model| strings::MODEL.fill(lang, &[("model", model.id())])),
+            Some(fill!(strings::WORKLOAD, lang, workload = self.run.workload.id())),
+            self.model().map(|model| fill!(strings::MODEL, lang, model = model.id())),
             (judgment.is_valid() == Some(true)).then(|| guarantee(self.run.workload).get(lang).to_owned()),
             judgment.obstacle.map(|obstacle| describe_obstacle(obstacle, lang)),
             judgment.assumed_final_line.map(assumption),
@@ -106,11 +106,11 @@ impl StoredReport {
             let key =
                 edge.as_ref().map(|(_, key)| cut(&key.to_string(), 0, QUOTED_CHARS)).unwrap_or_default();
             text += if lang == Lang::En { " " } else { "" };
-            text += &sentence.fill(lang, &[("from", &from), ("to", &to), ("key", &key)]);
+            text += &fill!(sentence, lang, from, to, key);
         }
         let ellipsis = (operations.len() > MAX_LISTED).then(|| "…".to_owned());
         AnomalyText {
-            summary: frame.fill(lang, &[("name", anomaly.kind.id()), ("text", &text)]),
+            summary: fill!(frame, lang, name = anomaly.kind.id(), text),
             operations: operations
                 .take(MAX_LISTED)
                 .map(|operation| quote(operation, lang))
@@ -124,8 +124,7 @@ impl StoredReport {
 fn quote(operation: &StoredOperation, lang: Lang) -> String {
     let kind = if operation.completed.is_some() { operation.outcome.id() } else { "invoke" };
     let text = format!("{} :{kind} :{} {}", operation.process, operation.function, operation.value());
-    strings::ERROR_AT_LINE
-        .fill(lang, &[("line", &operation.line().to_string()), ("message", &cut(&text, 0, QUOTED_CHARS))])
+    fill!(strings::ERROR_AT_LINE, lang, line = operation.line(), message = cut(&text, 0, QUOTED_CHARS))
 }
 
 fn describe_obstacle(obstacle: Obstacle, lang: Lang) -> String {
@@ -137,7 +136,7 @@ fn describe_obstacle(obstacle: Obstacle, lang: Lang) -> String {
         Obstacle::OmittedResult(line) => (strings::OMITTED_RESULT, line.to_string()),
         Obstacle::TooLarge => (strings::TOO_LARGE, String::new()),
     };
-    sentence.fill(lang, &[("text", &text)])
+    fill!(sentence, lang, text)
 }
 
 const fn guarantee(workload: Workload) -> LocalizedText {

@@ -5,6 +5,10 @@
 //! complete history and explains a violation. [`Reader`] and [`Checker`] do the same work incrementally.
 //! A [`Reader`] also accepts the runs of Maelstrom's other workloads, which [`stored`] judges.
 //!
+//! Because the history is complete, the checker searches depth-first and stops at the first order that works. The labs'
+//! monitors use another checker, in `faultscope_sim`, which judges each response as it arrives. To explain a monitor's
+//! violation, the run is replayed, and the operations that its `HistorySource` reports are checked here.
+//!
 //! ```
 //! use faultscope_history::{DEFAULT_BUDGET, Value, Verdict, check, read};
 //!
@@ -22,6 +26,7 @@
 
 mod assumption;
 mod check;
+mod error;
 pub mod isolation;
 mod model;
 mod read;
@@ -30,5 +35,6 @@ pub mod workload;
 
 pub use assumption::Assumption;
 pub use check::{Checker, DEFAULT_BUDGET, Verdict, Violation, check};
+pub use error::{ReadError, ReadErrorKind};
 pub use model::{Call, Event, History, Operation, Outcome, Value};
-pub use read::{Contents, ReadError, ReadErrorKind, Reader, read};
+pub use read::{Contents, Reader, read};

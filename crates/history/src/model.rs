@@ -30,6 +30,14 @@ impl Value {
         if let Self::Integer(number) = self { Some(*number) } else { None }
     }
 
+    /// Returns the text of a keyword, symbol or string.
+    pub(crate) fn name(&self) -> Option<&str> {
+        match self {
+            Self::Text(name) | Self::Other(name) => Some(name.strip_prefix(':').unwrap_or(name)),
+            _ => None,
+        }
+    }
+
     /// Returns the items of a list. As in Clojure, and in the JSON that Go writes, `nil` is an empty one.
     pub(crate) fn items(&self) -> Option<&[Self]> {
         match self {

@@ -11,97 +11,17 @@ mod maelstrom;
 mod pairing;
 
 use self::pairing::Function;
+use crate::error::{ReadError, ReadErrorKind, excerpt};
 use crate::stored::StoredRun;
 use crate::{History, Outcome, Value};
 
 /// The number of bytes after which one call of [`Reader::advance`] starts no further entry.
 const BATCH_BYTES: usize = 16_384;
-/// The number of characters of the input that an error quotes.
-const EXCERPT_CHARS: usize = 40;
 
 /// Names that other tools give the field `key`. Ignoring such a field would merge all keys into one register.
 const KEY_SYNONYMS: [&str; 5] = ["k", "Key", "reg", "register", "object"];
 /// Names that other tools give the result of a read. Ignoring such a field would make every read return nil.
 const RESULT_SYNONYMS: [&str; 4] = ["result", "output", "ret", "val"];
-
-/// A reason why a text cannot be checked.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("line {line}: {kind}")]
-pub struct ReadError {
-    /// The line, counted from 1.
-    pub line: u64,
-    /// The cause.
-    pub kind: ReadErrorKind,
-}
-
-/// The kinds of [`ReadError`]. Strings are short excerpts of the input.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ReadErrorKind {
-    /// There is no client operation. The error's line number is meaningless.
-    #[error("no client operations")]
-    Empty,
-    /// The text is not valid EDN or JSON.
-    #[error("invalid EDN or JSON: {0}")]
-    Syntax(String),
-    /// The entry or list that starts on this line is never closed.
-    #[error("unclosed entry or list")]
-    Unclosed,
-    /// The entry or line is not an operation.
-    #[error("not an operation: {0}")]
-    NotAnOperation(String),
-    /// This operation follows text that is neither a timestamp nor one of Jepsen's loggers.
-    #[error("unknown text before the operation {0}")]
-    Prefix(String),
-    /// This field is missing or has an impossible value.
-    #[error("missing or invalid field `{0}`")]
-    Field(&'static str),
-    /// There is no field `key`, but this one seems to hold the key.
-    #[error("the field `{0}` should be named `key`")]
-    KeyName(&'static str),
-    /// The text is a checker's report, such as Jepsen's `results.edn`.
-    #[error("a checker's results, not a history")]
-    Results,
-    /// The operation is a transaction, but not one of `txn-rw-register`.
-    #[error("a transaction")]
-    Transaction,
-    /// Reads return collections such as this one, although none is ever written.
-    #[error("not a register: a read returns {0}")]
-    NotARegister(String),
-    /// This JSON number is too large to be compared exactly.
-    #[error("inexact number {0}")]
-    Inexact(String),
-    /// The given initial value is malformed or does not suit the history. The error's line number is meaningless.
-    #[error("invalid initial value {0}")]
-    Initial(String),
-    /// This function does not belong to a supported workload, or not to that of the earlier operations.
-    #[error("unsupported function {0}")]
-    Unsupported(String),
-    /// This value has the wrong shape for its function or for the rest of the history.
-    #[error("unexpected value {0}")]
-    Value(String),
-    /// This value cannot occur in the detected Maelstrom workload.
-    #[error("unexpected value {0} for the workload")]
-    WorkloadValue(String),
-    /// A process completes an operation that it has not invoked.
-    #[error("completion without an invocation")]
-    NotInvoked,
-    /// A process invokes an operation while its operation on this line is open.
-    #[error("the process's operation on line {0} is still open")]
-    StillOpen(u64),
-    /// A completion differs in function, key or argument from its invocation on this line.
-    #[error("the completion does not match its invocation on line {0}")]
-    Mismatch(u64),
-}
-
-impl ReadErrorKind {
-    pub(crate) fn workload_value(value: &Value) -> Self {
-        Self::WorkloadValue(excerpt(&value.to_string()))
-    }
-
-    pub(crate) fn at(self, line: u64) -> ReadError {
-        ReadError { line, kind: self }
-    }
-}
 
 /// The history in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -134,15 +54,15 @@ impl Entry {
             let is_results = field("valid?").or_else(|| field("valid")).is_some();
             return Err(if is_results { ReadErrorKind::Results.at(line) } else { invalid("process") });
         };
-        if name(&process) == Some("nemesis") {
+        if process.name() == Some("nemesis") {
             return Ok(None);
         }
-        let outcome = match field("type").as_ref().and_then(name) {
+        let outcome = match field("type").as_ref().and_then(Value::name) {
             Some("invoke") => None,
             other => Some(other.and_then(outcome).ok_or(invalid("type"))?),
         };
         let (function, value) = (field("f"), field("value"));
-        let function = function.as_ref().and_then(name);
+        let function = function.as_ref().and_then(Value::name);
         if function != Some("txn") && value.as_ref().is_some_and(is_transaction) {
             return Err(ReadErrorKind::Transaction.at(line));
         }
@@ -161,7 +81,7 @@ impl Entry {
         if key.is_none() && supported.is_some() && outcome.is_none() {
             reject_key_synonyms(&|name| field(name).is_some()).map_err(|kind| kind.at(line))?;
         }
-        let is_final = field("final?").map(|flag| name(&flag) == Some("true"));
+        let is_final = field("final?").map(|flag| flag.name() == Some("true"));
         let time_ns = field("time").as_ref().and_then(Value::integer);
         Ok(Some(Self {
             line,
@@ -187,28 +107,13 @@ fn reject_key_synonyms(has_field: &dyn Fn(&str) -> bool) -> Result<(), ReadError
 fn is_transaction(value: &Value) -> bool {
     let is_micro_operation = |item: &Value| {
         matches!(item, Value::List(parts)
-            if parts.len() == 3 && matches!(name(&parts[0]), Some("r" | "w" | "append" | "read" | "write")))
+            if parts.len() == 3 && matches!(parts[0].name(), Some("r" | "w" | "append" | "read" | "write")))
     };
     matches!(value, Value::List(items) if !items.is_empty() && items.iter().all(is_micro_operation))
 }
 
-/// Returns the text of a keyword, symbol or string.
-pub(crate) fn name(value: &Value) -> Option<&str> {
-    match value {
-        Value::Text(name) | Value::Other(name) => Some(name.strip_prefix(':').unwrap_or(name)),
-        _ => None,
-    }
-}
-
 fn outcome(name: &str) -> Option<Outcome> {
     [Outcome::Ok, Outcome::Failed, Outcome::Unknown].into_iter().find(|outcome| outcome.id() == name)
-}
-
-fn excerpt(text: &str) -> String {
-    let line = text.trim_start().lines().next().unwrap_or_default();
-    let mut chars = line.chars().map(|ch| if ch.is_control() { ' ' } else { ch });
-    let head: String = chars.by_ref().take(EXCERPT_CHARS).collect();
-    if chars.next().is_some() { head + "…" } else { head }
 }
 
 /// Reads a history in any supported format.

@@ -4,6 +4,7 @@
 //! with a comment giving its catalogue location, which the compiler then shows for an unhandled variant, an
 //! unknown field or an unused string.
 
+mod command;
 pub(crate) mod error;
 mod formatter;
 mod names;
@@ -16,7 +17,8 @@ use std::{env, fs, io};
 use crate::{Entry, parse};
 use error::CodegenError;
 use text::{
-    LANGUAGES, OPTIONAL, TEXT_TYPE, child, heading, location_comment, required_child, text_expr, text_exprs,
+    LANGUAGES, OPTIONAL, TEXT_TYPE, child, heading, id_and_constant, location_comment, required_child,
+    text_expr, text_exprs,
 };
 
 /// Compiles every catalogue of the current crate; call it from a build script. For example,
@@ -74,23 +76,48 @@ fn find_catalogs(folder: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// Generates the Rust source for one catalogue. `resolve_import` resolves imported catalogues by name.
-fn generate<'a>(
-    path: &'a Path,
-    text: &'a str,
-    resolve_import: &dyn Fn(&str) -> Option<(&'a Path, &'a str)>,
-) -> Result<String, CodegenError> {
+/// A function that finds the path and text of a catalogue by its name.
+type Resolver<'r, 'a> = &'r dyn Fn(&str) -> Option<(&'a Path, &'a str)>;
+
+/// Returns the path and blocks of the catalogue that an `import` or `from` line names.
+fn imported<'a>(
+    line: &Entry<'_>,
+    resolve: Resolver<'_, 'a>,
+) -> Result<(&'a Path, Vec<Entry<'a>>), CodegenError> {
+    let error = || CodegenError::new(line.line, format!("cannot find {}.i18n", line.rest));
+    let (path, text) = resolve(line.rest).ok_or_else(error)?;
+    Ok((path, parse(text)?))
+}
+
+/// Completes a block that has a `from` line with the other catalogue's block of the same keyword and id.
+fn inherit<'a>(entry: &mut Entry<'a>, resolve: Resolver<'_, 'a>) -> Result<(), CodegenError> {
+    let Some(from) = child(entry, "from") else { return Ok(()) };
+    let id = id_and_constant(entry).0;
+    let is_original = |other: &Entry<'_>| other.keyword == entry.keyword && id_and_constant(other).0 == id;
+    let original = imported(from, resolve)?.1.into_iter().find(is_original).ok_or_else(|| {
+        CodegenError::new(from.line, format!("{}.i18n has no block `{} {id}`", from.rest, entry.keyword))
+    })?;
+    entry.rest = original.rest;
+    // The first child with a keyword counts, so the block's own lines take precedence.
+    entry.children.extend(original.children);
+    Ok(())
+}
+
+/// Generates the Rust source for one catalogue.
+fn generate<'a>(path: &'a Path, text: &'a str, resolve: Resolver<'_, 'a>) -> Result<String, CodegenError> {
     let mut generated = Generator { file: file_name(path), ..Generator::default() };
-    let entries = parse(text)?;
+    let mut entries = parse(text)?;
+    entries.iter_mut().try_for_each(|entry| inherit(entry, resolve))?;
     entries.iter().try_for_each(|entry| generated.add_entry(entry))?;
     generated.rule_check = names::rule_check(&generated.file, &entries)?;
+    generated.settings += &setting::functions(&generated.file, &entries);
+    generated.commands = command::modules(&generated.file, &entries)?;
     let Some(lab) = entries.iter().find(|entry| entry.keyword == "lab") else { return Ok(generated.items()) };
     if let Some(import) = child(lab, "import") {
-        let (path, text) = resolve_import(import.rest)
-            .ok_or_else(|| CodegenError::new(import.line, format!("cannot find {}.i18n", import.rest)))?;
+        let (path, blocks) = imported(import, resolve)?;
         let mut other = Generator { file: file_name(path), ..Generator::default() };
         let shared = |entry: &&Entry<'_>| matches!(entry.keyword, "message" | "rule" | "timer");
-        parse(text)?.iter().filter(shared).try_for_each(|entry| other.add_entry(entry))?;
+        blocks.iter().filter(shared).try_for_each(|entry| other.add_entry(entry))?;
         for (list, imported) in [
             (&mut generated.kinds, other.kinds),
             (&mut generated.rules, other.rules),
@@ -126,9 +153,7 @@ struct Generator {
     experiments: String,
     settings: String,
     commands: String,
-    command_names: String,
     timer_names: String,
-    arguments: String,
     functions: String,
     property_ids: String,
     evidence: String,
@@ -140,9 +165,7 @@ impl Generator {
     fn add_entry(&mut self, entry: &Entry<'_>) -> Result<(), CodegenError> {
         check_children(entry)?;
         let location = location_comment(&self.file, entry);
-        let id = entry.rest.split_whitespace().next().unwrap_or_default();
-        let constant = |name: &str| name.to_uppercase().replace('-', "_");
-        let name = constant(heading(entry).split(' ').next_back().unwrap_or_default());
+        let (id, name) = id_and_constant(entry);
         match entry.keyword {
             // A property shared by several labs has its strings defined once, next to its monitor.
             "property" if id.contains("::") => {
@@ -185,7 +208,7 @@ impl Generator {
                 self.timers += &format!("({id:?}, {}),\n", text_expr(entry)?);
                 self.timer_names += &format!(
                     "#[allow(dead_code)] pub(crate) const {}: &str = {id:?};\n",
-                    constant(&id.replace(' ', "-"))
+                    id.to_uppercase().replace([' ', '-'], "_")
                 );
             }
             "legend" => {
@@ -250,18 +273,6 @@ impl Generator {
                 );
             }
             "setting" => self.settings += &setting::items(entry, id, &name, &location)?,
-            "command" | "argument" => {
-                if entry.keyword == "command" {
-                    self.command_names +=
-                        &format!("#[allow(dead_code)] pub(crate) const {name}: &str = {id:?};\n");
-                }
-                let list = if entry.keyword == "command" { &mut self.commands } else { &mut self.arguments };
-                *list += &format!(
-                    "{location}pub(crate) const {name}: faultscope_framework::lab::schema::CommandStrings =\n\
-                     faultscope_framework::lab::schema::CommandStrings {{ name: {id:?}, title: {} }};\n",
-                    text_expr(entry)?
-                );
-            }
             "text" => {
                 self.texts +=
                     &format!("{location}pub(crate) const {name}: {TEXT_TYPE} =\n{};\n", text_expr(entry)?);
@@ -274,7 +285,7 @@ impl Generator {
 
     /// Returns the source of all named constants and functions.
     fn items(&self) -> String {
-        let mut items = format!("{}{}{}", self.texts, self.functions, self.rule_check);
+        let mut items = format!("{}{}{}{}", self.texts, self.functions, self.rule_check, self.commands);
         if !self.settings.is_empty() {
             // A setting's type, bounds and default may name whatever the including module imports.
             items += &format!(
@@ -288,10 +299,7 @@ impl Generator {
             ("stall", &self.stall_reasons),
             ("variant", &self.variants),
             ("experiment", &self.experiments),
-            ("command", &self.commands),
-            ("command_name", &self.command_names),
             ("timer_name", &self.timer_names),
-            ("argument", &self.arguments),
         ] {
             if !list.is_empty() {
                 items += &format!("pub(crate) mod {name} {{\n{list}}}\n");
@@ -392,12 +400,16 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
         "property" => &["en:", "zh:", "description", "evidence", "unmet"],
         "term" => &["en:", "zh:", "legend"],
         "variant" => &["en:", "zh:", "description", "flaw", "code"],
-        "setting" => &["en:", "zh:", "type", "default", "at-most", "help", "option"],
+        "setting" => {
+            &["en:", "zh:", "type", "default", "param", "at-most", "help", "option", "from", "unlisted"]
+        }
+        "command" => &["en:", "zh:", "target", "takes", "repeats", "unlisted"],
+        "argument" => &["en:", "zh:", "type", "default", "options", "ids"],
         "experiment" => &["en:", "zh:", "question", "method", "source"],
         "scope" => &["modelled", "omitted"],
         "metric" => &["expression", "en:", "zh:"],
-        "rule" | "timer" | "legend" | "command" | "argument" | "text" | "stall" | "claim" => LANGUAGES,
-        "message" | "field" | "rules" => &[],
+        "rule" | "timer" | "legend" | "text" | "stall" | "claim" => LANGUAGES,
+        "message" | "field" | "rules" | "commands" => &[],
         "format" => return Ok(()),
         word => return Err(CodegenError::new(entry.line, format!("unknown block “{word}”"))),
     };
@@ -528,6 +540,7 @@ rules Rule
             ("let owner =", "let owner", 18, "expected let NAME = EXPRESSION"),
             ("let owner =", "lte owner =", 18, "unexpected “lte”"),
             ("owner.name\n", "owner.name\n    let owner = 1\n", 19, "“owner” is already bound"),
+            ("text waits  en: waits  zh: 等待", "setting waits\n  from b", 15, "cannot find b.i18n"),
             ("\nrule", "\n rule", 8, "indentation"),
         ] {
             assert!(SAMPLE.contains(from), "{from}");

@@ -43,7 +43,9 @@
 //! | `format NAME TYPE` | the function `NAME` | see below |
 //! | `variant ID`† | `variant::ID` | `description`†, (`flaw`†, `code`) |
 //! | `setting KEY`† | `setting::KEY` | `help`†, and see [Settings](#settings) |
-//! | `command ID`†, `argument ID`† | `command::ID` and the pattern `command_name::ID`, `argument::ID` | |
+//! | `command ID`† | `command::ID`, `command::Parsed::Id` and `command_name::ID` | see [Commands](#commands) |
+//! | `commands TYPE` | that commands are parsed into the enum `TYPE` instead of `command::Parsed` | |
+//! | `argument ID`† | `argument::ID` | see [Commands](#commands) |
 //! | `experiment ID`† | `experiment::ID` | `question`†, `method`†, `source`† |
 //! | `lab ID` | `LAB` | `family NAME`, `title`†, `description`†, `problem`†, `broken-by`† |
 //!
@@ -78,13 +80,13 @@
 //! # Settings
 //!
 //! A `setting` block declares the setting's type, bounds and default. Bounds and defaults are Rust expressions,
-//! evaluated at compile time with the imports of the module that includes the catalogue. If the protocol has a
-//! default for the parameter, refer to it instead of repeating it.
+//! evaluated at compile time with the imports of the module that includes the catalogue. `param FIELD` takes the
+//! place of `default`: the setting then has the default of that field of the protocol's `Params`, and is copied into it.
 //!
 //! ```text
 //! setting replicas  en: Replicas  zh: 副本数
 //!   type u8 1..=9
-//!   default Params::DEFAULT.replicas
+//!   param replicas
 //!   at-most servers
 //!   help  en: How many servers store each key.  zh: 每个键存放在几台服务器上。
 //! ```
@@ -100,7 +102,51 @@
 //!
 //! A choice has one `option ID VALUE`† per option, and a Rust type such as `bool` or a protocol's enum as its
 //! `type`. The value may be omitted if it is the enum's variant of the same name. Without a `type`, the block
-//! also defines the enum `setting::Key`. Without a `default`, the first option is the default.
+//! also defines the enum `setting::Key`. Without `param` or `default`, the first option is the default.
+//!
+//! The line `from NAME` takes the rest of a block from the setting with the same key in `NAME.i18n`.
+//!
+//! | Function | Returns |
+//! |---|---|
+//! | `setting::all()` | the settings in the order of their blocks, which the page shows, except those with the line `unlisted` |
+//! | `setting::params(settings)` | the default `Params` with the disabled rules and every `param` copied into it |
+//! | `setting::apply(settings, params)` | the same, starting from `params` |
+//!
+//! The settings in `experiments.i18n` have no `all`, because each experiment lists its own.
+//!
+//! # Commands
+//!
+//! ```text
+//! command write  en: Write  zh: 写入
+//!   target Client
+//!   takes value
+//! argument value  en: Value  zh: 值
+//!   type u32 0..=999
+//!   default 7
+//! ```
+//!
+//! `command::ALL` lists the commands in the order of their blocks. `command::parse(commands, words)` accepts one of
+//! `commands`, and returns a variant of the enum `command::Parsed`, here `Write { value: u32 }`. The model matches on it
+//! without a wildcard, so a command that it does not handle is a compile error. `command::parse_listed(words)` accepts
+//! any of `command::ALL`.
+//!
+//! If the protocol's enum has a variant with the same name and fields for every command, name it in a block such as
+//! `commands Command`. Both functions then return that enum, and the model needs no `match`.
+//!
+//! | Child of `command` | Gives |
+//! |---|---|
+//! | `target TARGET, TARGET…` | the nodes that accept it, as variants of `CommandTarget`, such as `Client` or `Role(1)` |
+//! | (`takes ARGUMENT…`) | the arguments, in order. Use an argument's second word if it has one |
+//! | (`repeats COUNT`) | how many more times the last argument, a server, may be given. Its field is then a `Vec` |
+//! | (`unlisted`) | that it is not in `command::ALL` |
+//!
+//! | Children of `argument` | Is read as |
+//! |---|---|
+//! | `type INTEGER MIN..=MAX` and `default`, the form's initial value | `u8`, `u16`, `u32`, `u64` or `usize` |
+//! | `type server`, or `type server ROLE` | `NodeId` |
+//! | `options ID…` | the enum `argument::Id`, which the block defines |
+//! | `options ID…` and `type ENUM` | the enum's variant of the same name |
+//! | `type INTEGER`, and `options ID…` or `ids EXPRESSION` of type `&[&str]` | the option's 0-based position |
 //!
 //! # Properties, evidence and rules
 //!
@@ -150,6 +196,7 @@
 //! `all:`, the header `format NAME TYPE lang` keeps the language parameter.
 
 pub mod codegen;
+pub mod lab_selection;
 pub mod locales;
 
 use std::fmt;

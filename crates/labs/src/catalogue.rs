@@ -103,28 +103,33 @@ pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
 }
 
 macro_rules! catalogue {
-    ($($name:ident: $first:literal,)*) => {
+    ($($id:literal => $name:ident: $first:literal,)*) => {
         /// The labs with built-in protocols, in home page order. Not available on the web, where it would
         /// defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
-        pub static LABS: &[&Lab] = &[$(&crate::$name::LAB),*];
+        pub static LABS: &[&Lab] = &[$(#[cfg(lab = $id)] &crate::$name::LAB),*];
 
         /// The summaries of the labs with built-in protocols, in home page order.
-        pub static LAB_SUMMARIES: &[LabSummary] = &[$(LabSummary::from_lab(&crate::$name::LAB, $first)),*];
+        pub static LAB_SUMMARIES: &[LabSummary] =
+            &[$(#[cfg(lab = $id)] LabSummary::from_lab(&crate::$name::LAB, $first)),*];
 
         /// The id and the opening scenario of every lab, including the coding lab. Opening a link needs no more, so
         /// it does not download the summaries.
         pub static OPENINGS: &[(&str, &str)] = &[
-            $((crate::$name::LAB.id, crate::$name::LAB.opening),)*
+            $(#[cfg(lab = $id)] ($id, crate::$name::LAB.opening),)*
             (CODING_LAB_ID, crate::playground::LAB.opening),
         ];
 
         /// The id and the title of every lab with a built-in protocol, for links that need no more of its summary.
-        pub static TITLES: &[(&str, LocalizedText)] = &[$((crate::$name::LAB.id, crate::$name::LAB.title)),*];
+        pub static TITLES: &[(&str, LocalizedText)] = &[$(#[cfg(lab = $id)] ($id, crate::$name::LAB.title)),*];
+
+        /// The ids of the labs that this build leaves out. Only `--labs` of `cargo xtask` leaves out any.
+        pub const OMITTED_LABS: &[&str] = &[$(#[cfg(not(lab = $id))] $id),*];
 
         mod chunks {
             use super::{Lab, ChunkLoadError};
             $(
+                #[cfg(lab = $id)]
                 #[wasm_split_helpers::wasm_split($name, fallible)]
                 pub(super) fn $name() -> Result<&'static Lab, ChunkLoadError> {
                     Ok(&crate::$name::LAB)
@@ -146,7 +151,7 @@ macro_rules! catalogue {
                 return Ok(Some(lab));
             }
             let lab = match id {
-                $(stringify!($name) => chunks::$name().await?,)*
+                $(#[cfg(lab = $id)] $id => chunks::$name().await?,)*
                 CODING_LAB_ID => {
                     let (lab, interpreter) = chunks::playground().await?;
                     interpreter.await.map_err(|_| ChunkLoadError)?;
@@ -163,27 +168,27 @@ macro_rules! catalogue {
 }
 
 catalogue! {
-    raft: "basic",
-    paxos: "single",
-    election: "bully",
-    lock: "ttl-fenced",
-    commit: "2pc",
-    saga: "orchestrated",
-    ring: "ring",
-    replication: "quorum-ack",
-    queue: "eligible-leader-replicas",
-    detector: "heartbeat",
-    balance: "round-robin",
-    quorum: "strict",
-    recovery: "coordinated",
-    mapreduce: "mapreduce",
-    failover: "witness",
-    incident: "whole",
-    clocks: "vector",
-    broadcast: "causal",
-    isolation: "repeatable-read",
-    crdt: "or-set",
-    byzantine: "oral",
+    "raft" => raft: "basic",
+    "paxos" => paxos: "single",
+    "election" => election: "bully",
+    "lock" => lock: "ttl-fenced",
+    "commit" => commit: "2pc",
+    "saga" => saga: "orchestrated",
+    "ring" => ring: "ring",
+    "replication" => replication: "quorum-ack",
+    "queue" => queue: "eligible-leader-replicas",
+    "detector" => detector: "heartbeat",
+    "balance" => balance: "round-robin",
+    "quorum" => quorum: "strict",
+    "recovery" => recovery: "coordinated",
+    "mapreduce" => mapreduce: "mapreduce",
+    "failover" => failover: "witness",
+    "incident" => incident: "whole",
+    "clocks" => clocks: "vector",
+    "broadcast" => broadcast: "causal",
+    "isolation" => isolation: "repeatable-read",
+    "crdt" => crdt: "or-set",
+    "byzantine" => byzantine: "oral",
 }
 
 /// Loads the lab that `link` refers to, if any. An invalid link is reported later, when the run is opened.

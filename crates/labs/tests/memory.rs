@@ -4,6 +4,7 @@
 
 use faultscope_framework::lab::Correctness;
 use faultscope_labs::LABS;
+use faultscope_labs::catalogue::OMITTED_LABS;
 use faultscope_sim::IndexEntry;
 use faultscope_testing::by_tier;
 
@@ -28,6 +29,7 @@ const LARGE_RUNS: [&str; 7] = [
 #[test]
 fn snapshot_estimate_matches_allocation() {
     let mut specs: Vec<String> = LARGE_RUNS.map(str::to_owned).into();
+    specs.retain(|spec| !OMITTED_LABS.iter().any(|id| spec.starts_with(&format!("{id}:"))));
     for lab in LABS {
         let infos = lab.variants.iter().map(|variant| variant.info());
         let correct = infos.filter(|info| info.correctness == Correctness::Correct);
@@ -37,7 +39,7 @@ fn snapshot_estimate_matches_allocation() {
     for spec in specs {
         let session = faultscope_labs::catalogue::open_at_start(&spec);
         let mut run = session.unwrap_or_else(|error| panic!("{spec}: {error}")).run().clone();
-        let steps = run.play_until(u64::MAX, by_tier(12_000, 20_000, 200_000));
+        let steps = run.play_until(u64::MAX, by_tier(20_000, 200_000));
         let (_, estimated) = run.snapshot_usage();
         // Keep the head alive, so that memory it shares with the snapshots is not counted.
         let _head = run.head().clone();

@@ -5,13 +5,19 @@
 //! every language, so the page, the exports and the tests all read the same facts.
 //!
 //! This crate knows no protocol. The skills themselves are in `faultscope_skills`.
+//!
+//! A figure is a set of tables, a ring or a timeline. It is not the lab's diagram, which often shows the answer. The
+//! page draws it as SVG with a button over each choice, and *Watch it happen* plays the question's `Replay` in the
+//! lab's diagram. The tests' oracles see only the text and the figure, which shows that those suffice to answer.
 
 pub mod export;
 pub mod figure;
 mod link;
 mod marking;
 mod picture;
+pub mod prelude;
 mod question;
+mod rejection;
 mod simulation;
 mod skill;
 mod strings;
@@ -22,6 +28,7 @@ pub use link::PracticeLink;
 pub use marking::{ChoiceState, Feedback, Remark, Response};
 pub use picture::{Picture, draw_choice_state};
 pub use question::{Answer, Choice, Question, Replay};
+pub use rejection::{OrReject, Rejection, require};
 pub use simulation::Simulation;
-pub use skill::{GenerateError, Generator, OrReject, Rejection, STREAK_TO_COMPLETE, Skill, require};
+pub use skill::{GenerateError, Generator, STREAK_TO_COMPLETE, Skill};
 pub use text::Text;

@@ -5,7 +5,6 @@
 
 mod diagnosis;
 mod node;
-pub(crate) mod stop;
 mod streams;
 #[cfg(test)]
 mod tests;
@@ -16,8 +15,8 @@ use faultscope_wasi::Module;
 pub use faultscope_wasi::{MAX_MEMORY_BYTES, MAX_MODULE_BYTES, ModuleError};
 use sha2::{Digest, Sha256};
 
-pub use self::stop::Stop;
 use crate::entry::LiveNode;
+pub use crate::stop::Stop;
 
 /// The name of a binary's only timer, which expires at the earliest deadline of its runtime.
 pub const WAKE_TIMER: &str = "\"wake\"";

@@ -2,11 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::binary::stop::Stop;
-use crate::limits;
-
-/// The file name under which a program is compiled, as it appears in stack traces.
-pub(crate) const FILE_NAME: &str = "node.js";
+use crate::stop::Stop;
 
 /// A call of the node API. JSON values are kept as text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -106,19 +102,6 @@ pub enum FailureKind {
     /// A cause that only a binary has.
     #[error("{0}")]
     Binary(Stop),
-}
-
-impl Failure {
-    /// Creates a failure from an exception's text, followed by its stack trace.
-    pub(crate) fn from_exception(description: &str) -> Self {
-        let (message, stack) = description.split_once('\n').unwrap_or((description, ""));
-        let position = stack.split_once(FILE_NAME).and_then(|(_, rest)| rest.split([':', ')', '\n']).nth(1));
-        let kind = match message {
-            "InternalError: out of memory" => FailureKind::OutOfMemory,
-            _ => FailureKind::Exception(limits::error_line(message)),
-        };
-        Self { kind, line: position.and_then(|line| line.parse().ok()) }
-    }
 }
 
 impl From<FailureKind> for Failure {

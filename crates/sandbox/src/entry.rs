@@ -3,10 +3,10 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, Mutex, Weak};
 
-use crate::binary::stop::Stop;
 use crate::effect::{Effect, Failure, FailureKind};
 use crate::limits::{self, MAX_RETAINED_BYTES};
 use crate::program::Program;
+use crate::stop::Stop;
 
 /// What stays the same from a node's boot to its crash. See [`crate::BootParams`].
 #[derive(PartialEq, Eq)]

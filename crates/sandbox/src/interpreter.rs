@@ -2,9 +2,12 @@
 
 use std::sync::OnceLock;
 
-use crate::effect::{FILE_NAME, Failure, FailureKind};
+use crate::effect::{Failure, FailureKind};
 use crate::instance::{Export, Instance, Trap};
+use crate::limits::MAX_LOG_LENGTH;
 
+/// The file name under which a program is compiled, as it appears in stack traces.
+const FILE_NAME: &str = "node.js";
 const RUNTIME_SOURCE: &str = include_str!("runtime.js");
 const MAX_HEAP_BYTES: i32 = 16 << 20;
 /// The stack limit. It is small enough for QuickJS to report an overflow before a browser's own stack runs out.
@@ -142,8 +145,7 @@ impl Interpreter {
                     call_for_text(instance, api, function, argument)
                 };
                 let description = call(api.describe, exception);
-                let failure =
-                    description.map_or(FailureKind::Internal.into(), |it| Failure::from_exception(&it));
+                let failure = description.map_or(FailureKind::Internal.into(), |it| exception_failure(&it));
                 let output = call(api.flush, api.flush).unwrap_or_default();
                 Execution { output, fuel, failure: Some(failure) }
             }
@@ -256,4 +258,17 @@ fn call_for_text(
     instance.call(Export::FreeString, &[address])?;
     instance.call(Export::FreeValue, &[result])?;
     Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+/// Creates a failure from an exception's text, followed by its stack trace. The message is shortened, and its control
+/// characters are replaced.
+fn exception_failure(description: &str) -> Failure {
+    let (message, stack) = description.split_once('\n').unwrap_or((description, ""));
+    let position = stack.split_once(FILE_NAME).and_then(|(_, rest)| rest.split([':', ')', '\n']).nth(1));
+    let printable = message.chars().take(MAX_LOG_LENGTH).map(|ch| if ch < ' ' { ' ' } else { ch });
+    let kind = match message {
+        "InternalError: out of memory" => FailureKind::OutOfMemory,
+        _ => FailureKind::Exception(printable.collect()),
+    };
+    Failure { kind, line: position.and_then(|line| line.parse().ok()) }
 }

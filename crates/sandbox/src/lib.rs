@@ -8,6 +8,10 @@
 //!
 //! `runtime.js` implements the API that a program sees, and `docs/reference/playground.md` documents it.
 //!
+//! The page runs the interpreter's module on the browser's engine. The CLI runs it on Wasmtime or, without that
+//! feature, on Wasmi. The module meters itself, so all three give the same results, even when a program exceeds its CPU
+//! or memory limit.
+//!
 //! # Examples
 //!
 //! ```
@@ -33,6 +37,7 @@ mod pool;
 mod process;
 mod program;
 mod script;
+mod stop;
 #[cfg(test)]
 mod tests;
 

@@ -34,11 +34,6 @@ pub(crate) const fn retained_bytes(input_bytes: usize, output_bytes: usize, effe
     160 + input_bytes + output_bytes + 48 * effect_count
 }
 
-/// Shortens an exception's message and replaces its control characters.
-pub(crate) fn error_line(message: &str) -> String {
-    message.chars().take(MAX_LOG_LENGTH).map(|ch| if ch < ' ' { ' ' } else { ch }).collect()
-}
-
 /// The names of a node's pending timers, sorted.
 #[derive(Default)]
 pub(crate) struct Timers(Vec<Arc<str>>);

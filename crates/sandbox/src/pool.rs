@@ -2,6 +2,9 @@
 //!
 //! Each live node has a WebAssembly memory. Chromium allows about 120 of those in a page and its workers together, so
 //! the pool stays little larger than one cluster unless two runs are open.
+//!
+//! The results of recent binary processes are kept even if no run refers to them, so seeking across a restart executes
+//! nothing. A fork replays each server whose inputs change, from its last start.
 
 use std::sync::Arc;
 

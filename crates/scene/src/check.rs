@@ -1,9 +1,7 @@
 //! Legibility checks for tests: overlapping text and marks outside the viewport.
 
+use crate::collision::{TOLERANCE, visible_text};
 use crate::{Mark, Rect, Scene, Shape, Text};
-
-/// The overlap in pixels that is ignored, since text bounds are already conservative.
-const TOLERANCE: f64 = 0.5;
 
 /// Returns every pair of visible texts whose bounds overlap, in paint order.
 #[must_use]
@@ -31,11 +29,6 @@ pub fn overlaps(scene: &Scene) -> Vec<(String, String)> {
     found.into_iter().map(|(_, _, one, other)| (one.content.to_string(), other.content.to_string())).collect()
 }
 
-/// Returns the box used for overlap checks, if the mark is visible text.
-pub(crate) fn text_collision_box(mark: &Mark) -> Option<Rect> {
-    visible_text(mark).map(|text| text.bounds().inflated(-TOLERANCE / 2.0))
-}
-
 /// Describes every visible mark that extends outside the viewport.
 #[must_use]
 pub fn out_of_view(scene: &Scene) -> Vec<String> {
@@ -49,13 +42,6 @@ pub fn out_of_view(scene: &Scene) -> Vec<String> {
 
 fn visible_texts(scene: &Scene) -> impl Iterator<Item = &Text> {
     scene.marks().filter_map(visible_text)
-}
-
-fn visible_text(mark: &Mark) -> Option<&Text> {
-    match &mark.shape {
-        Shape::Text(text) if mark.style.is_visible() && !text.content.trim().is_empty() => Some(text),
-        _ => None,
-    }
 }
 
 fn describe(mark: &Mark) -> String {

@@ -24,6 +24,7 @@
 //! o'clock).
 
 mod check;
+mod collision;
 mod color_token;
 mod geometry;
 mod hit;

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::check::text_collision_box;
+use crate::collision::text_collision_box;
 use crate::{
     ColorToken, HitTarget, Icon, Identity, Layer, Mark, Point, Rect, Segment, Shape, Style, Text, TextStyle,
 };
@@ -57,19 +57,6 @@ impl Scene {
         self.hidden_texts = 0;
         for layer in &mut self.layers {
             layer.clear();
-        }
-    }
-
-    /// Returns the number of marks in each layer, for use with [`Scene::truncate_layers`].
-    #[must_use]
-    pub fn layer_lengths(&self) -> [usize; Layer::ALL.len()] {
-        std::array::from_fn(|layer| self.layers[layer].len())
-    }
-
-    /// Truncates each layer to the given length.
-    pub fn truncate_layers(&mut self, lengths: [usize; Layer::ALL.len()]) {
-        for (layer, length) in self.layers.iter_mut().zip(lengths) {
-            layer.truncate(length);
         }
     }
 
@@ -297,10 +284,6 @@ mod tests {
         assert_eq!(order, [2, 4, 1, 3].map(HitTarget::Node));
         assert_eq!(scene.layer(Layer::Nodes).len(), 2);
         assert_eq!(scene.len(), 4);
-        let lengths = scene.layer_lengths();
-        scene.pen(Layer::Nodes, HitTarget::Node(9)).circle(Point::default(), 1.0, style);
-        scene.truncate_layers(lengths);
-        assert!(scene.len() == 4 && scene.marks().all(|mark| mark.hit_target != HitTarget::Node(9)));
         scene.clear();
         assert!(scene.is_empty() && scene.bounds().is_none());
     }

@@ -282,6 +282,16 @@ impl InboxOrder {
 }
 
 impl Action {
+    /// Creates a crash of `node` that none of its pending writes survives.
+    pub const fn crash(node: NodeId) -> Self {
+        Self::Crash { node, keep: 0 }
+    }
+
+    /// Creates a command, written as in a link without its node: `transfer.10.n2.n3`.
+    pub fn command(node: NodeId, command: &str) -> Self {
+        Self::Command { node, tokens: command.split('.').map(str::to_owned).collect() }
+    }
+
     /// Returns whether the action only issues a command or chooses among normal behaviours, such as which
     /// message arrives next, rather than injecting or repairing a fault.
     pub const fn is_benign(&self) -> bool {

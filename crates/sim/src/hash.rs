@@ -2,6 +2,11 @@
 //!
 //! `derive(Hash)` writes integers at their native width and lengths as `usize`. [`StableHasher`] widens all
 //! of them to 64 bits, so that wasm32 and native builds agree.
+//!
+//! Rust does not promise that `Hash` feeds a hasher the same data in every version. Whatever is stored or published
+//! should therefore use [`hash_text`] or [`hash_parts`], which define their own encoding. Run fingerprints and message
+//! sizes cannot, because they cover every protocol's derived `Hash`. This module's tests fail if a new Rust version
+//! would change them.
 
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
@@ -109,7 +114,26 @@ impl Hasher for StableHasher {
     }
 }
 
-/// Hashes one value with [`StableHasher`].
+/// Hashes a text. The result is the same on every platform and with every Rust version, so it may be stored.
+pub fn hash_text(text: &str) -> u64 {
+    hash_parts(&[], &[text])
+}
+
+/// Hashes the numbers, and then each text as its UTF-8 bytes and a `0xff` terminator. The result is the same on every
+/// platform and with every Rust version, so it may be stored.
+pub fn hash_parts(numbers: &[u64], texts: &[&str]) -> u64 {
+    let mut hasher = StableHasher::new(0);
+    for &number in numbers {
+        hasher.write_word(number);
+    }
+    for text in texts {
+        hasher.write(text.as_bytes());
+        hasher.write_word(0xff);
+    }
+    hasher.finish()
+}
+
+/// Hashes one value with [`StableHasher`]. The result may change with the Rust version, so do not store it.
 pub fn stable_hash<T: Hash + ?Sized>(value: &T) -> u64 {
     let mut hasher = StableHasher::new(0);
     value.hash(&mut hasher);
@@ -201,10 +225,16 @@ mod tests {
     }
 
     #[track_caller]
-    fn assert_hashes_as(value: impl Hash, words: &[u64]) {
+    fn assert_hashes_as<T: Hash>(value: T, words: &[u64]) {
         let mut expected = StableHasher::new(0);
         words.iter().for_each(|&word| expected.write_word(word));
-        assert_eq!(stable_hash(&value), expected.finish(), "this Rust version changes fingerprints");
+        assert_eq!(
+            stable_hash(&value),
+            expected.finish(),
+            "this Rust version hashes `{}` differently, which changes the fingerprint in every link; \
+             make `StableHasher` restore the former words instead of updating this test or the golden runs",
+            std::any::type_name::<T>()
+        );
     }
 
     /// Rust does not guarantee this encoding, but every fingerprint depends on it.
@@ -221,26 +251,37 @@ mod tests {
         }
         #[derive(Hash)]
         struct Fields(u8, u64, u16);
+        #[derive(Hash)]
+        struct Id(u16);
 
         assert_hashes_as(Message::Ping, &[0]);
         assert_hashes_as(Message::Vote { term: 7, granted: false }, &[1, 7, 0]);
         assert_hashes_as(Single::Only(7), &[7]);
         assert_hashes_as(Fields(7, 8, 9), &[7, 8, 9]);
+        // Unlike a slice of integers, a slice of a derived type arrives item by item.
+        assert_hashes_as(vec![Id(7), Id(8)], &[2, 7, 8]);
     }
 
     /// Rust does not guarantee these encodings either.
     #[test]
     fn std_types_hash_as_assumed() {
-        use std::collections::{BTreeMap, VecDeque};
+        use std::collections::{BTreeMap, BTreeSet, VecDeque};
+        use std::sync::Arc;
 
         assert_hashes_as((None::<u8>, Some(7_u8), ()), &[0, 1, 7]);
         assert_hashes_as([Ok(7_u8), Err(8_u8)], &[2, 0, 7, 1, 8]);
-        assert_hashes_as((Box::new('a'), std::sync::Arc::new(true), 3..5_u64), &[97, 1, 3, 5]);
+        assert_hashes_as((Box::new('a'), Arc::new(true), 3..5_u64), &[97, 1, 3, 5]);
         assert_hashes_as(VecDeque::from([7_u16, 8]), &[2, 7, 8]);
         assert_hashes_as(BTreeMap::from([(7_u8, 8_u8)]), &[1, 7, 8]);
+        assert_hashes_as(BTreeSet::from([7_u8, 8]), &[2, 7, 8]);
+        assert_hashes_as((-1_i32, 7_usize, 7_u128), &[u64::MAX, 7, 7, 0]);
+        assert_hashes_as(vec![true, false], &[2, 1, 0]);
         // Strings and integer slices arrive as one block of bytes, to which `write` appends the size.
         assert_hashes_as("ab", &[0x6261, 2, 0xff]);
         assert_hashes_as(vec![7_u16, 8], &[2, 0x0008_0007, 4]);
+        assert_hashes_as([7_u64, 8], &[2, 7, 8, 16]);
+        assert_hashes_as(vec!["ab".to_owned()], &[1, 0x6261, 2, 0xff]);
+        assert_hashes_as((Arc::<str>::from("ab"), Arc::<[u8]>::from([7])), &[0x6261, 2, 0xff, 1, 7, 1]);
     }
 
     /// If these golden values change, so do all fingerprints and the behaviour of every link.
@@ -248,6 +289,16 @@ mod tests {
     fn matches_golden_values() {
         assert_eq!(stable_hash(&(1_u32, "n1", Some(false))), 0x4e4c_569c_5055_caef);
         assert_eq!(KeyedRandom::new(42, "latency", 3, 7).in_range(&(10_000..15_000)), 10_040);
+    }
+
+    /// If these values change, so do assignment links, hand-in checksums and students' seeds.
+    #[test]
+    fn stored_hashes_match_golden_values() {
+        assert_eq!(hash_text(""), 0xcbe4_2f8d_6a68_b607);
+        assert_eq!(hash_text("Ada"), 0xa0bc_8495_9ef8_9d17);
+        assert_eq!(hash_text("Week 1: 一致性"), 0x88d5_7cc9_c1fd_6bfc);
+        assert_eq!(hash_parts(&[42, 7], &[]), 0x1bc2_c90e_b672_1f90);
+        assert_eq!(hash_parts(&[42], &["basic"]), 0x41c8_6780_7dfd_4a3b);
     }
 
     #[test]

@@ -8,10 +8,20 @@
 //! To stay deterministic, the crate never reads the system clock, stores floats in its state or iterates over
 //! a hash map. It is independent of any protocol, renderer or language: errors and evidence are plain values
 //! that higher layers localise.
+//!
+//! # Fault model
+//!
+//! - A partition or loss drops a message halfway through its flight. A message past that point arrives.
+//! - A frozen or slow node queues its inputs, including expired timers, in order of arrival. Real hosts differ: libuv
+//!   before 1.45 ran timers first, and Redis reads sockets first. The actions `first.n1.timers` and `first.n1.messages`
+//!   therefore select an order. Random faults pick one, and the search tries both.
+//! - A crash clears the node's inbox, outbox and timers. The action states how many of the earliest pending writes
+//!   survive. If the config sets `has_durable_notes`, the crash step emits the notes of those writes.
+//! - Random faults are ordinary actions, and are chosen without knowledge of a variant's flaw.
+//! - Node ids are never reused.
 
 mod action;
 mod action_syntax;
-mod config;
 mod hash;
 pub mod linearizability;
 mod monitor;
@@ -29,13 +39,16 @@ mod type_erasure;
 mod typed_view;
 mod world;
 
+use std::sync::Arc;
+
 pub use action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
-pub use config::{SERVICE_ROLE, SimConfig};
-pub use hash::{KeyedRandom, StableHasher, stable_hash};
+use faultscope_core::NodeId;
+pub use hash::{KeyedRandom, StableHasher, hash_parts, hash_text, stable_hash};
 pub use monitor::{
-    FnMonitor, HistorySource, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,
+    FnMonitor, HistorySource, Monitor, MonitorState, MonitorStatus, NodeDigestFn, Observation, Property,
+    PropertyKind,
 };
-pub use names::{Evidence, EvidenceKey, IntoEvidence, MonitorState, PropertyId};
+pub use names::{Evidence, EvidenceKey, IntoEvidence, PropertyId};
 pub use nemesis::Nemesis;
 pub use network::{
     DeliveryOutcome, DroppedMessage, InFlightMessage, Latency, LatencyDistribution, LinkConfig, LinkSelector,
@@ -55,8 +68,68 @@ pub use search::{
 };
 pub use step_index::{IndexEntry, StepEntries};
 pub use type_erasure::{
-    ClientWorkload, Factory, Machine, MachineCore, MakeCommand, NodeSpec, ParseCommandError, Payload,
-    TypedFactory, WorkloadGate,
+    ClientWorkload, Factory, InterchangeableNodes, Machine, MachineCore, MakeCommand, NodeSpec,
+    ParseCommandError, Payload, TypedFactory, WorkloadGate,
 };
-pub use typed_view::{ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld};
+pub use typed_view::{
+    InFlight, ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld,
+};
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};
+
+/// The role of a service: a reliable node that the servers use, but that is not under test.
+///
+/// Services are numbered after the servers but do not count as servers, and no server can join a cluster that has
+/// any. Random faults, faults of a zone, and network-wide loss, duplication and reordering spare them.
+pub const SERVICE_ROLE: u8 = u8::MAX;
+
+/// The initial configuration of a run.
+#[derive(Clone)]
+pub struct SimConfig {
+    /// The seed of all randomness.
+    pub seed: u64,
+    /// The initial nodes: servers, then services, then clients, each sorted by number.
+    pub nodes: Vec<NodeSpec>,
+    /// The servers that every node knows about at boot.
+    pub servers: Arc<[NodeId]>,
+    /// The ids of the client nodes.
+    pub clients: Arc<[NodeId]>,
+    /// The maximum number of servers, including those that join later with role 0.
+    pub max_servers: usize,
+    /// The factory that creates nodes and parses commands.
+    pub factory: Arc<dyn Factory>,
+    /// The default link behaviour.
+    pub network: NetworkConfig,
+    /// The default disk behaviour.
+    pub disk: DiskConfig,
+    /// Whether the notes that wait for a forced write describe that write. If it survives a crash, the crash step
+    /// then emits them. Otherwise they describe what the node does afterwards, and a crash discards them.
+    pub has_durable_notes: bool,
+    /// Whether scheduling is manual after boot, so that every delivery, timer and write completion requires
+    /// an action.
+    pub manual: bool,
+    /// The properties to check.
+    pub properties: Vec<Property>,
+    /// The nodes that symmetry reduction may permute, if any.
+    pub symmetry: Option<InterchangeableNodes>,
+}
+
+impl SimConfig {
+    /// Returns whether a node is subject to random faults. See [`NodeSpec::may_fail`].
+    pub fn may_fail(&self, id: NodeId) -> bool {
+        // A client's code is beyond the end of the list.
+        self.nodes.get(usize::from(id.code()) - 1).is_none_or(NodeSpec::may_fail)
+    }
+
+    /// Returns the initial servers in the zone with this 0-based index.
+    pub fn servers_in_zone(&self, zone: u16) -> impl Iterator<Item = NodeId> {
+        let servers = self.nodes.iter().filter(|node| !node.id.is_client() && node.may_fail());
+        servers.filter(move |node| node.zone == zone).map(|node| node.id)
+    }
+}
+
+impl NodeSpec {
+    /// Returns whether the node is subject to random faults, which it is unless it has the [`SERVICE_ROLE`].
+    pub const fn may_fail(&self) -> bool {
+        self.role != SERVICE_ROLE
+    }
+}

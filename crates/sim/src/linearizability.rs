@@ -13,6 +13,9 @@
 //!
 //! Linearizability is local (Herlihy and Wing, theorem 1), so each object is checked separately. The work per
 //! response is bounded, and the checker reports when it exceeds the bound.
+//!
+//! This checker keeps every possible order so that it can judge each response as it arrives. `faultscope_history` has a
+//! second checker, for complete histories.
 
 use std::fmt::Debug;
 

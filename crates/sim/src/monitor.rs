@@ -2,12 +2,12 @@
 #![expect(clippy::disallowed_macros, reason = "tests enable this crate's debug assertions")]
 
 use std::any::Any;
-use std::hash::Hasher;
+use std::hash::{Hash, Hasher};
 
 use serde_json::Value;
 
 use crate::hash::StableHasher;
-use crate::names::{Evidence, IntoEvidence, MonitorState, PropertyId};
+use crate::names::{Evidence, IntoEvidence, PropertyId};
 use crate::node::Node;
 use crate::world::{Step, World};
 
@@ -70,6 +70,11 @@ impl Observation {
         observations.fold(Self::NotApplicable, Self::combine)
     }
 }
+
+/// The state of a monitor, which snapshots clone and the search hashes.
+pub trait MonitorState: Clone + Hash + Send + Sync + 'static {}
+
+impl<S: Clone + Hash + Send + Sync + 'static> MonitorState for S {}
 
 /// Checks one property. Monitors are cloned into snapshots and are part of the search state.
 pub trait Monitor: Send + Sync {

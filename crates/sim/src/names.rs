@@ -6,14 +6,10 @@
 use std::fmt::{self, Display};
 use std::hash::Hash;
 
-use faultscope_core::Protocol;
-
-use crate::monitor::{Property, PropertyKind};
-use crate::typed_view::{ObserveFn, TypedMonitor};
-
 /// The id of a property, such as `money-conserved`.
 ///
-/// Its methods create the property with a [`TypedMonitor::boxed`] monitor. [`Property::new`] takes any other.
+/// Its methods create the property with a [`TypedMonitor`](crate::TypedMonitor).
+/// [`Property::new`](crate::Property::new) takes any other monitor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PropertyId(&'static str);
 
@@ -27,32 +23,6 @@ impl PropertyId {
     pub const fn as_str(self) -> &'static str {
         self.0
     }
-
-    /// Creates an invariant from its monitor's initial state and observation function.
-    pub fn always<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
-        Property::new(self, PropertyKind::Always, TypedMonitor::boxed(state, observe))
-    }
-
-    /// Creates a liveness property whose obligation exists from the start.
-    pub fn eventually<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
-        Property::new(self, PropertyKind::Eventually, TypedMonitor::boxed(state, observe))
-    }
-
-    /// Creates a liveness property that has no obligation until a request is made.
-    pub fn eventually_on_request<S: MonitorState, P: Protocol>(
-        self,
-        state: S,
-        observe: ObserveFn<S, P>,
-    ) -> Property {
-        let mut property = self.eventually(state, observe);
-        property.had_obligation = false;
-        property
-    }
-
-    /// Creates a reachability property.
-    pub fn sometimes<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
-        Property::new(self, PropertyKind::Sometimes, TypedMonitor::boxed(state, observe))
-    }
 }
 
 impl Display for PropertyId {
@@ -60,11 +30,6 @@ impl Display for PropertyId {
         f.write_str(self.0)
     }
 }
-
-/// The state of a monitor, which snapshots clone and the search hashes.
-pub trait MonitorState: Clone + Hash + Send + Sync + 'static {}
-
-impl<S: Clone + Hash + Send + Sync + 'static> MonitorState for S {}
 
 /// Named values that describe a violation or an example, to be substituted into a message.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use faultscope_core::NodeId;
 
+use crate::SimConfig;
 use crate::action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
-use crate::config::SimConfig;
 use crate::hash::KeyedRandom;
 use crate::network::{Latency, LatencyDistribution, LinkSelector};
 
@@ -221,7 +221,7 @@ impl FaultGenerator<'_> {
         let victim = self.random_server();
         let zone = self.maybe_zone();
         let remaining = self.nemesis.max_down.saturating_sub(self.servers_down_at(at_us));
-        if let Some(zone) = zone.filter(|zone| self.servers_in_zone(*zone).len() <= remaining) {
+        if let Some(zone) = zone.filter(|zone| self.config.servers_in_zone(*zone).count() <= remaining) {
             return self.crash_zone(zone, at_us, end_us);
         }
         if remaining > 0 {
@@ -237,7 +237,7 @@ impl FaultGenerator<'_> {
     }
 
     fn crash_zone(&mut self, zone: u16, at_us: u64, end_us: u64) {
-        let servers = self.servers_in_zone(zone);
+        let servers: Vec<NodeId> = self.config.servers_in_zone(zone).collect();
         let is_reserved = |node: &NodeId| {
             self.reservations.iter().any(|&(kind, victim, until)| {
                 kind == FaultKind::Crash && victim == Some(*node) && until >= at_us
@@ -261,13 +261,6 @@ impl FaultGenerator<'_> {
         // With more zones than nodes, some zones are empty.
         let zone = self.below(usize::from(zones)) as u16;
         self.config.nodes.iter().any(|node_spec| node_spec.zone == zone).then_some(zone)
-    }
-
-    fn servers_in_zone(&self, zone: u16) -> Vec<NodeId> {
-        let node_specs = self.config.nodes.iter().filter(|node_spec| {
-            node_spec.zone == zone && !node_spec.id.is_client() && !self.config.is_service(node_spec.id)
-        });
-        node_specs.map(|node_spec| node_spec.id).collect()
     }
 
     fn lose_disk(&mut self, at_us: u64, end_us: u64) {

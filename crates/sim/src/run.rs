@@ -2,12 +2,17 @@
 //!
 //! A run stores an index of its steps, periodic snapshots and its latest state (the head). Earlier states are
 //! reconstructed by replaying from the nearest snapshot.
+//!
+//! Logs and traces are not stored either, but replayed on demand. The memory that snapshots take is an estimate, which
+//! large protocols and monitors refine with `unshared_bytes` and `with_snapshot_bytes`. `crates/labs/tests/memory.rs`
+//! compares it with the allocator's count. Apart from protocol logs that grow with the run, a million steps take less
+//! than 64 MB.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use crate::SimConfig;
 use crate::action::{Action, ActionTime, ScheduledAction, sort_by_time};
-use crate::config::SimConfig;
 use crate::monitor::{ChangeFilter, Property};
 use crate::node::EffectList;
 use crate::recorder::Recorder;
@@ -187,6 +192,22 @@ impl Run {
             played += 1;
         }
         played
+    }
+
+    /// Like [`Run::play_with_observer`], but stops after the first step for which `find` returns a value, and
+    /// returns that. Returns `None` if there is none up to `until_us`.
+    pub fn play_until_found<T>(
+        &mut self,
+        until_us: u64,
+        mut find: impl FnMut(&SimState, &Step) -> Option<T>,
+    ) -> Option<T> {
+        let (mut step, mut effects) = (Step::default(), EffectList::new());
+        while self.play_into(until_us, &mut step, &mut effects) {
+            if let Some(found) = find(&self.head, &step) {
+                return Some(found);
+            }
+        }
+        None
     }
 
     fn play_into(&mut self, until_us: u64, step: &mut Step, effects: &mut EffectList) -> bool {

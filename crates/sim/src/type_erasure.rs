@@ -15,6 +15,7 @@ use faultscope_core::{
     Command, Effect, Effects, Environment, Input, Message, NodeConfig, NodeId, Note, Outcome, PlainData,
     Protocol, Reply, Timer, Uninhabited,
 };
+use serde::Serialize;
 use serde_json::Value;
 
 use crate::hash::{StableHasher, stable_hash};
@@ -108,9 +109,8 @@ impl Payload {
         self.0.hash_into(hasher);
     }
 
-    /// Serialises the value, even if it is stable state, for symmetry reduction.
-    pub(crate) fn symmetry_json(&self) -> Value {
-        self.0.symmetry_json()
+    pub(crate) fn as_any(&self) -> &dyn Any {
+        self.0.as_any()
     }
 }
 
@@ -128,7 +128,6 @@ trait ErasedValue: Send + Sync {
     fn as_any(&self) -> &dyn Any;
     fn metadata(&self) -> PayloadMetadata;
     fn value(&self) -> Value;
-    fn symmetry_json(&self) -> Value;
     fn hash_into(&self, hasher: &mut StableHasher);
 }
 
@@ -143,21 +142,26 @@ struct StableTag;
 
 trait PayloadKind<T: PlainData>: Send + Sync + 'static {
     fn metadata(value: &T) -> PayloadMetadata;
-
-    fn value(value: &T) -> Value {
-        to_json(value)
-    }
+    fn value(value: &T) -> Value;
 }
 
 impl<T: Message> PayloadKind<T> for MessageTag {
     fn metadata(value: &T) -> PayloadMetadata {
         PayloadMetadata { name: value.name(), is_reply: value.is_reply(), ..PayloadMetadata::default() }
     }
+
+    fn value(value: &T) -> Value {
+        to_json(value)
+    }
 }
 
 impl<T: Command> PayloadKind<T> for CommandTag {
     fn metadata(value: &T) -> PayloadMetadata {
         PayloadMetadata { name: value.name(), ..PayloadMetadata::default() }
+    }
+
+    fn value(value: &T) -> Value {
+        to_json(value)
     }
 }
 
@@ -171,6 +175,10 @@ impl<T: Reply> PayloadKind<T> for ReplyTag {
         };
         PayloadMetadata { name, outcome: Some(outcome), ..PayloadMetadata::default() }
     }
+
+    fn value(value: &T) -> Value {
+        to_json(value)
+    }
 }
 
 impl<T: Note> PayloadKind<T> for NoteTag {
@@ -182,6 +190,10 @@ impl<T: Note> PayloadKind<T> for NoteTag {
             skips_fingerprint: value.is_unhashed(),
             ..PayloadMetadata::default()
         }
+    }
+
+    fn value(value: &T) -> Value {
+        to_json(value)
     }
 }
 
@@ -206,9 +218,6 @@ impl<T: PlainData, K: PayloadKind<T>> ErasedValue for TaggedValue<T, K> {
     fn value(&self) -> Value {
         K::value(&self.0)
     }
-    fn symmetry_json(&self) -> Value {
-        if SYMMETRY_SUPPORTED { to_json(&self.0) } else { Value::Null }
-    }
     fn hash_into(&self, hasher: &mut StableHasher) {
         self.0.hash(hasher);
     }
@@ -220,7 +229,7 @@ pub(crate) const SYMMETRY_SUPPORTED: bool = cfg!(not(target_arch = "wasm32"));
 
 /// Serialises a plain value. This cannot fail, because plain values have no floats and only string-like map
 /// keys.
-fn to_json<T: PlainData>(value: &T) -> Value {
+fn to_json<T: Serialize>(value: &T) -> Value {
     match serde_json::to_value(value) {
         Ok(value) => value,
         Err(error) => unreachable!("plain values should serialise to JSON: {error}"),
@@ -284,9 +293,9 @@ pub trait MachineCore: Send + Sync {
     fn timer_value(&self, slot: TimerSlot) -> Value;
     #[doc(hidden)]
     fn hash_state(&self, hasher: &mut StableHasher);
-    /// Serialises the state and the unordered set of timers for symmetry reduction.
+    /// Serialises the unordered set of timers for symmetry reduction.
     #[doc(hidden)]
-    fn symmetry_json(&self) -> (Value, Vec<Value>);
+    fn timer_values(&self) -> Vec<Value>;
     #[doc(hidden)]
     fn estimated_bytes(&self) -> u32;
     /// Calls [`Protocol::unshared_bytes`].
@@ -433,12 +442,8 @@ impl<P: Protocol> MachineCore for TypedMachine<P> {
         hasher.write_word(timers.fold(0, u64::wrapping_add));
     }
 
-    fn symmetry_json(&self) -> (Value, Vec<Value>) {
-        if !SYMMETRY_SUPPORTED {
-            return (Value::Null, Vec::new());
-        }
-        let state = self.state.as_ref().map_or(Value::Null, to_json);
-        (state, self.timers.iter().flatten().map(to_json).collect())
+    fn timer_values(&self) -> Vec<Value> {
+        if SYMMETRY_SUPPORTED { self.timers.iter().flatten().map(to_json).collect() } else { Vec::new() }
     }
 
     fn estimated_bytes(&self) -> u32 {
@@ -550,6 +555,22 @@ pub struct TypedFactory<P: Protocol> {
     pub parse_command: fn(&[&str]) -> Result<P::Command, ParseCommandError>,
 }
 
+impl<P: Protocol> TypedFactory<P> {
+    /// Creates a factory without a workload, whose nodes receive only scheduled commands.
+    pub fn new(
+        params: P::Params,
+        parse_command: fn(&[&str]) -> Result<P::Command, ParseCommandError>,
+    ) -> Self {
+        Self { params: Arc::new(params), workload: None, parse_command }
+    }
+
+    /// Makes every client issue the commands of `workload`.
+    #[must_use]
+    pub fn with_workload(self, workload: ClientWorkload<P>) -> Self {
+        Self { workload: Some(workload), ..self }
+    }
+}
+
 impl<P: Protocol<Command = Uninhabited>> TypedFactory<P> {
     /// Creates a factory for a protocol that accepts no commands.
     pub fn without_commands(params: P::Params) -> Self {
@@ -557,7 +578,7 @@ impl<P: Protocol<Command = Uninhabited>> TypedFactory<P> {
             let word = tokens.first().copied().unwrap_or_default().to_owned();
             Err(ParseCommandError::Unknown { word, known: Vec::new() })
         };
-        Self { params: Arc::new(params), workload: None, parse_command }
+        Self::new(params, parse_command)
     }
 }
 
@@ -605,5 +626,29 @@ impl<P: Protocol> Factory for TypedFactory<P> {
 
     fn has_colocated_clients(&self) -> bool {
         self.workload.as_ref().is_some_and(|workload| workload.is_colocated)
+    }
+}
+
+/// A declaration of symmetry. Only a protocol that makes one has to serialise its state.
+#[derive(Clone, Debug)]
+pub struct InterchangeableNodes {
+    /// Groups of nodes. Permuting a group's ids maps any execution to another valid one.
+    pub groups: Vec<Vec<NodeId>>,
+    /// Serialises a node's volatile or durable state.
+    pub(crate) serialize_state: fn(&dyn Any) -> Value,
+}
+
+impl InterchangeableNodes {
+    /// Declares groups of nodes that run the protocol `P`. A search of any other protocol panics.
+    pub fn new<P: Protocol<Stable: Serialize> + Serialize>(groups: Vec<Vec<NodeId>>) -> Self {
+        let serialize_state = |state: &dyn Any| {
+            if !SYMMETRY_SUPPORTED {
+                return Value::Null;
+            }
+            let volatile = state.downcast_ref::<P>().map(to_json);
+            let json = volatile.or_else(|| state.downcast_ref::<P::Stable>().map(to_json));
+            json.expect("symmetry should be declared for the protocol that the nodes run")
+        };
+        Self { groups, serialize_state }
     }
 }

@@ -11,8 +11,8 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::hash::StableHasher;
-use crate::monitor::{Monitor, Observation};
-use crate::names::MonitorState;
+use crate::monitor::{Monitor, MonitorState, Observation, Property, PropertyKind};
+use crate::names::PropertyId;
 use crate::network::InFlightMessage;
 use crate::node::Node;
 use crate::type_erasure::{Payload, SYMMETRY_SUPPORTED};
@@ -61,6 +61,16 @@ pub struct TypedEnvelope<'a, T, B> {
     pub body: &'a B,
 }
 
+/// A message in flight with its typed body.
+pub type InFlight<'a, M> = TypedEnvelope<'a, InFlightMessage, M>;
+
+impl<'a, M: 'static> InFlight<'a, M> {
+    /// Returns the message with its body, or `None` if that has another type.
+    pub fn new(envelope: &'a InFlightMessage) -> Option<Self> {
+        Some(Self { envelope, body: envelope.body.get()? })
+    }
+}
+
 impl<T, B> Deref for TypedEnvelope<'_, T, B> {
     type Target = T;
 
@@ -96,10 +106,8 @@ impl<'a, P: Protocol> TypedWorld<'a, P> {
     }
 
     /// Returns the messages in flight.
-    pub fn messages_in_flight(self) -> impl Iterator<Item = TypedEnvelope<'a, InFlightMessage, P::Message>> {
-        self.erased
-            .messages_in_flight()
-            .filter_map(|envelope| Some(TypedEnvelope { envelope, body: envelope.body.get()? }))
+    pub fn messages_in_flight(self) -> impl Iterator<Item = InFlight<'a, P::Message>> {
+        self.erased.messages_in_flight().filter_map(InFlight::new)
     }
 
     /// Returns the commands that await a reply, with their operation ids.
@@ -227,5 +235,33 @@ impl<S: MonitorState, P: Protocol> Monitor for TypedMonitor<S, P> {
 
     fn symmetry_json(&self) -> Option<Value> {
         Some(self.serializer?(&self.state))
+    }
+}
+
+impl PropertyId {
+    /// Creates an invariant from its monitor's initial state and observation function.
+    pub fn always<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
+        Property::new(self, PropertyKind::Always, TypedMonitor::boxed(state, observe))
+    }
+
+    /// Creates a liveness property whose obligation exists from the start.
+    pub fn eventually<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
+        Property::new(self, PropertyKind::Eventually, TypedMonitor::boxed(state, observe))
+    }
+
+    /// Creates a liveness property that has no obligation until a request is made.
+    pub fn eventually_on_request<S: MonitorState, P: Protocol>(
+        self,
+        state: S,
+        observe: ObserveFn<S, P>,
+    ) -> Property {
+        let mut property = self.eventually(state, observe);
+        property.had_obligation = false;
+        property
+    }
+
+    /// Creates a reachability property.
+    pub fn sometimes<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
+        Property::new(self, PropertyKind::Sometimes, TypedMonitor::boxed(state, observe))
     }
 }

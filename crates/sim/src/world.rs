@@ -16,8 +16,8 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 pub(crate) use search_support::MessageDigest;
 
+use crate::SimConfig;
 use crate::action::Action;
-use crate::config::SimConfig;
 use crate::hash::{KeyedRandom, StableHasher};
 use crate::network::{
     DeliveryOutcome, DroppedMessage, InFlightMessage, InFlightMessages, NetworkConfig, NetworkPartition,
@@ -391,7 +391,7 @@ impl World {
     }
 
     fn server_count(&self) -> usize {
-        self.servers.iter().rposition(|node| !self.config.is_service(node.id)).map_or(0, |last| last + 1)
+        self.servers.iter().rposition(|node| self.config.may_fail(node.id)).map_or(0, |last| last + 1)
     }
 
     /// Returns the clients, sorted by number.
@@ -1050,7 +1050,7 @@ impl EffectContext<'_> {
             let probability_ppm = override_ppm.unwrap_or(probability_ppm);
             !is_manual
                 && probability_ppm > 0
-                && (override_ppm.is_some() || !(config.is_service(from) || config.is_service(to)))
+                && (override_ppm.is_some() || (config.may_fail(from) && config.may_fail(to)))
                 && KeyedRandom::new(seed, purpose, stream_id, ordinal).chance_ppm(probability_ppm)
         };
         let latency = overrides.and_then(|overrides| overrides.latency.as_ref()).unwrap_or(&network.latency);

@@ -10,7 +10,7 @@ mod search;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use faultscope_core::{Command, Effects, Input, Message, NodeId, Note, Outcome, Protocol, Reply, Timer};
+use faultscope_core::{Command, Effects, Input, Message, NodeId, Note, Protocol, Reply, Timer};
 use faultscope_sim::{
     Action, ActionTime, ClientWorkload, DiskConfig, Evidence, FaultKind, FnMonitor, Latency, Nemesis,
     NetworkConfig, NodeSpec, Observation, ParseCommandError, Property, PropertyId, PropertyKind, Run,
@@ -24,74 +24,39 @@ struct Toy {
     waiting: Vec<(u64, u64)>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Message)]
 enum ToyMessage {
-    Count { value: u64 },
-    Ask { op: u64 },
-    Done { op: u64 },
+    Count {
+        value: u64,
+    },
+    Ask {
+        op: u64,
+    },
+    #[message(reply)]
+    Done {
+        op: u64,
+    },
 }
 
-impl Message for ToyMessage {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Count { .. } => "Count",
-            Self::Ask { .. } => "Ask",
-            Self::Done { .. } => "Done",
-        }
-    }
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Done { .. })
-    }
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Timer)]
 enum ToyTimer {
     Beat,
     Retry(u64),
 }
 
-impl Timer for ToyTimer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Beat => "beat",
-            Self::Retry(_) => "retry",
-        }
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Command)]
 enum ToyCommand {
     Add,
 }
 
-impl Command for ToyCommand {
-    fn name(&self) -> &'static str {
-        "add"
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Reply)]
+#[reply(ok)]
 struct ToyReply;
 
-impl Reply for ToyReply {
-    fn outcome(&self) -> Outcome {
-        Outcome::Ok
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Note)]
 enum ToyNote {
     Counted,
     Overdue,
-}
-
-impl Note for ToyNote {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Counted => "counted",
-            Self::Overdue => "overdue",
-        }
-    }
 }
 
 /// Makes the toy read its clock on every heartbeat.
@@ -224,7 +189,7 @@ fn toy_config(seed: u64, servers: u16, disk_us: std::ops::Range<u64>) -> SimConf
             PropertyKind::Always,
             FnMonitor::boxed(Vec::new(), monotone),
         )],
-        symmetry: Vec::new(),
+        symmetry: None,
     }
 }
 

@@ -1,15 +1,17 @@
-//! Test tiers, property-test configuration and WASI programs shared by the workspace's tests.
+//! Test tiers, the sample of labs, property-test configuration and WASI programs shared by the workspace's tests.
 
 pub mod modules;
 
 use proptest::test_runner::{Config, RngSeed};
 
-/// The thoroughness of a test run, selected by `FAULTSCOPE_TIER=quick|full|exhaustive`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// The ids of the labs for a test that is too slow to run on all: the three core labs, and one whose diagram has
+/// hotspots. Whatever depends on the lab must also have a test that runs on every lab.
+pub const SAMPLE_LABS: [&str; 4] = ["raft", "ring", "commit", "clocks"];
+
+/// The thoroughness of a test run, selected by `FAULTSCOPE_TIER=full|exhaustive`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tier {
-    /// The tier of `cargo xtask test`: all golden runs and lessons, but few seeds and samples.
-    Quick,
-    /// The tier of `cargo xtask test --full`, and the default of plain `cargo test`.
+    /// The default, which CI runs.
     Full,
     /// More seeds and fuzz inputs, for releases.
     Exhaustive,
@@ -23,18 +25,16 @@ impl Tier {
     pub fn current() -> Self {
         let Some(name) = std::env::var_os("FAULTSCOPE_TIER") else { return Self::Full };
         match name.to_str() {
-            Some("quick") => Self::Quick,
             Some("full") => Self::Full,
             Some("exhaustive") => Self::Exhaustive,
-            _ => panic!("FAULTSCOPE_TIER should be quick, full or exhaustive, not {name:?}"),
+            _ => panic!("FAULTSCOPE_TIER should be full or exhaustive, not {name:?}"),
         }
     }
 }
 
 /// Returns the argument that corresponds to [`Tier::current`].
-pub fn by_tier<T>(quick: T, full: T, exhaustive: T) -> T {
+pub fn by_tier<T>(full: T, exhaustive: T) -> T {
     match Tier::current() {
-        Tier::Quick => quick,
         Tier::Full => full,
         Tier::Exhaustive => exhaustive,
     }
@@ -45,7 +45,7 @@ pub fn by_tier<T>(quick: T, full: T, exhaustive: T) -> T {
 /// The seed is fixed, so failures reproduce without a regression file.
 pub fn proptest_config(cases: u32) -> Config {
     Config {
-        cases: by_tier(cases.div_ceil(4), cases, cases * 50),
+        cases: by_tier(cases, cases * 50),
         rng_seed: RngSeed::Fixed(1),
         failure_persistence: None,
         ..Config::default()

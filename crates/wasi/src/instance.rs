@@ -6,34 +6,10 @@ use std::sync::Arc;
 use crate::engine::{FUEL, Machine, STACK, START};
 use crate::host::Host;
 use crate::image::Image;
-use crate::{EngineError, Module};
+use crate::{EngineError, Module, State};
 
 /// The number of calls to `sched_yield` in one run from which a program counts as spinning.
 const SPINNING_YIELDS: u32 = 100;
-
-/// Why a run ended. Every state except [`Blocked`](Self::Blocked) is final.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum State {
-    /// The program is waiting for input or for time to pass.
-    Blocked {
-        /// When the wait ends without input. It is later than the time of the run.
-        wake_at_us: Option<u64>,
-    },
-    /// The program exited with this status. A Go program exits with 2 after a panic.
-    Exited(u32),
-    /// The program used all its fuel.
-    OutOfFuel,
-    /// The program used all its fuel while yielding to other threads, as Go's runtime does after `signal.Notify`.
-    Spinning,
-    /// The program needed more than [`MAX_MEMORY_BYTES`](crate::MAX_MEMORY_BYTES), or than the system could provide.
-    OutOfMemory,
-    /// The program wrote more than [`MAX_OUTPUT_BYTES`](crate::MAX_OUTPUT_BYTES).
-    TooMuchOutput,
-    /// The program nested its calls too deeply.
-    StackOverflow,
-    /// An instruction trapped. A Rust program traps after a panic.
-    Trapped,
-}
 
 /// The result of [`Instance::run`].
 #[derive(Clone, Debug, PartialEq, Eq)]

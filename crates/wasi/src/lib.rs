@@ -9,6 +9,11 @@
 //!
 //! Two things are not deterministic: the bit pattern of a NaN, and whether a restarted Go program traps when `unsafe`
 //! code accesses memory that it never allocated.
+//!
+//! The rewritten program counts its fuel and stack depth, and calls one host function for all of WASI and for memory
+//! growth. One `Host` serves every engine. Go keeps its stacks in linear memory, so a Go program's whole state can be
+//! copied. That restarts an instance without a new memory, and moves it from Wasmi to Wasmtime once a background thread
+//! has compiled the module. Other programs need Wasmi's resumable calls.
 
 mod engine;
 mod error;
@@ -16,14 +21,16 @@ mod host;
 mod image;
 mod instance;
 mod module;
+mod state;
 #[cfg(test)]
 mod tests;
 
 #[cfg(not(target_family = "wasm"))]
 pub use engine::native::config as engines;
 pub use error::{EngineError, ModuleError};
-pub use instance::{Instance, Output, State};
+pub use instance::{Instance, Output};
 pub use module::Module;
+pub use state::State;
 
 /// The size limit of a module's file.
 pub const MAX_MODULE_BYTES: usize = 64 << 20;

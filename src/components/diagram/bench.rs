@@ -1,11 +1,7 @@
 //! The rendering benchmark at `#bench:diagram`, which simulates, draws and paints 1,000 nodes and 2,000
 //! messages every frame.
 
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
-
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::Selection;
 use faultscope_core::collections::sort_by;
 use faultscope_framework::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
@@ -16,11 +12,10 @@ use faultscope_framework::run::session::CursorPosition;
 use faultscope_sim::Run;
 use gloo::render::{AnimationFrame, request_animation_frame};
 use wasm_bindgen::prelude::wasm_bindgen;
-use web_sys::Element;
-use yew::prelude::*;
 
 use super::{DiagramCanvas, PaintOptions};
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
+use crate::prelude::*;
 
 /// The virtual time per frame: about a twentieth of real time.
 const FRAME_US: u64 = 800;

@@ -1,30 +1,27 @@
 //! The diagram's canvas and the state kept outside Yew: its size, the current scene, and any drag or gesture
 //! in progress.
 
-use std::cell::{Cell, RefCell};
-
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::{Selection, Tool};
+use faultscope_controller::intent::Tool;
 use faultscope_controller::view::diagram::geometry::{
     center_of, draw_partition_line, node_centers, owning_subject, target_at, with_drag,
 };
 use faultscope_controller::view::diagram::gesture::{Gesture, GestureEvent};
 use faultscope_controller::view::diagram::hotspots::HotspotGesture;
-use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Hotspot;
 use faultscope_framework::render::diagram::{Frame, Motion, render_with_hotspots};
-use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_scene::{HitTarget, Point, Scene, SvgOptions, Theme, svg};
+use faultscope_framework::run::session::CursorPosition;
+use faultscope_scene::{HitTarget, Point, Scene, SvgOptions, svg};
 use faultscope_sim::NodePosition;
 use serde_json::json;
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
+use wasm_bindgen::JsValue;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::NodeRef;
 
 use super::painter::Painter;
 use super::popover::Popover;
+use crate::prelude::*;
 
 /// The smallest width and height, in scene units, at which presentation mode lays out the diagram before
 /// enlarging it. Every lab shows all of its data at this size.
@@ -145,7 +142,7 @@ impl DiagramCanvas {
         options.highlight.outline(&mut scene, session);
         if let Some((from, to)) = self.gesture.borrow().line() {
             let positions = node_centers(&scene);
-            draw_partition_line(&mut scene, from, to, &positions, &session.aliases());
+            draw_partition_line(&mut scene, from, to, &positions, &|id| session.display_id(id));
         }
         self.present(scene, session.cursor_position(), options);
     }

@@ -1,19 +1,13 @@
 //! The diagram's accessible equivalent for screen readers and keyboards: a button for each node, in-flight
 //! message and hotspot.
 
-use faultscope_controller::intent::{Intent, Overlay, Selection};
 use faultscope_controller::view::diagram::hotspots::activate;
-use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Hotspot;
-use faultscope_framework::lab::units::format_time;
-use faultscope_framework::run::session::Session;
 use faultscope_sim::{InFlightMessage, Node};
-use yew::prelude::*;
 
-use crate::components::panels::PanelProps;
-use crate::strings;
+use crate::components::panels::{PanelProps, name_and_id};
+use crate::prelude::*;
 
 /// The maximum number of nodes listed around the selection. The others appear only as a count, but keyboard
 /// shortcuts can still select them.
@@ -41,14 +35,14 @@ pub(crate) fn accessible_list(props: &PanelProps, hotspots: &[Hotspot]) -> Html 
             <ul>
                 { for nodes.into_iter().map(|item| row(item, props)) }
                 if omitted_nodes > 0 {
-                    <li key="more">{ strings::MORE_NODES.fill(lang, &[("count", &omitted_nodes.to_string())]) }</li>
+                    <li key="more">{ fill!(strings::MORE_NODES, lang, count = omitted_nodes) }</li>
                 }
             </ul>
             <p class="label">{ strings::MESSAGES.get(lang) }</p>
             <ul>
                 { for messages.into_iter().map(|item| row(item, props)) }
                 if omitted > 0 {
-                    <li key="more">{ strings::MORE_MESSAGES.fill(lang, &[("count", &count)]) }</li>
+                    <li key="more">{ fill!(strings::MORE_MESSAGES, lang, count) }</li>
                 }
             </ul>
             if !hotspots.is_empty() {
@@ -68,13 +62,11 @@ fn hotspot_row(index: usize, hotspot: &Hotspot, props: &PanelProps) -> Html {
 
 fn row(item: ListEntry, props: &PanelProps) -> Html {
     let is_selected = props.selection == item.selection;
-    let onclick = {
-        let (on_intent, selection) = (props.on_intent.clone(), item.selection);
-        Callback::from(move |_: MouseEvent| {
+    let onclick =
+        callback!([on_intent = props.on_intent.clone(), selection = item.selection], move |_: MouseEvent| {
             on_intent.emit(Intent::Select(selection));
             on_intent.emit(Intent::Overlay(Some(Overlay::Actions)));
-        })
-    };
+        });
     html! {
         <li key={item.key.clone()}>
             <button type="button" data-item={item.key} aria-pressed={is_selected.to_string()} {onclick}>
@@ -99,12 +91,6 @@ fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<ListE
         .collect();
     let omitted = nodes.len() - items.len();
     (items, omitted)
-}
-
-/// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
-pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
-    let (name, id) = (session.node_name(node, lang), session.aliases().get(node));
-    if name.ends_with(&id) { name } else { strings::NAME_AND_ID.fill(lang, &[("name", &name), ("id", &id)]) }
 }
 
 /// Describes a node's name, role, status and annotation.
@@ -145,5 +131,5 @@ pub(crate) fn describe_message(session: &Session, flight: &InFlightMessage, lang
         (false, false) => strings::MESSAGE_IN_FLIGHT,
     };
     let time = format_time(flight.arrives_us.saturating_sub(session.now_us()));
-    text.fill(lang, &[("message", &message), ("from", &from), ("to", &to), ("time", &time)])
+    fill!(text, lang, message, from, to, time)
 }

@@ -9,7 +9,6 @@ pub(crate) mod list;
 mod painter;
 mod pointer;
 mod popover;
-pub(crate) mod test_api;
 
 pub(crate) use canvas::{DiagramCanvas, PaintOptions};
 pub(crate) use list::accessible_list;

@@ -9,12 +9,13 @@ use faultscope_core::collections::VecMap;
 use faultscope_scene::theme::hex;
 use faultscope_scene::{
     Anchor, ArcSweep, ColorToken, HALO_WIDTH, HATCH_PITCH, HATCH_WIDTH, Icon, IconPaint, Mark, Point, Rect,
-    Scene, Segment, Shape, Style, Text, TextStyle, Theme, arc_sweep,
+    Scene, Segment, Shape, Style, Text, TextStyle, arc_sweep,
 };
 use js_sys::Array;
 use wasm_bindgen::prelude::*;
 use web_sys::CanvasRenderingContext2d as Context;
 
+use crate::prelude::*;
 use crate::state::preferences::are_colors_forced;
 
 #[wasm_bindgen]

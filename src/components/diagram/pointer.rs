@@ -2,17 +2,15 @@
 //!
 //! The wheel is never captured. Touch scrolls the page unless it starts on something draggable or draws a partition.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{Selection, Tool};
+use faultscope_controller::intent::Tool;
 use faultscope_controller::view::diagram::geometry::selection_of;
 use faultscope_controller::view::diagram::gesture::GestureEvent;
 use gloo::events::{EventListener, EventListenerOptions};
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, MouseEvent, PointerEvent, TouchEvent};
+use web_sys::{Event, MouseEvent, PointerEvent, TouchEvent};
 use yew::Callback;
 
 use super::canvas::DiagramCanvas;
+use crate::prelude::*;
 
 /// The canvas's event listeners, which are removed on drop.
 pub(crate) struct PointerListeners {

@@ -1,14 +1,12 @@
 //! Positions the selection's popover so that it covers as little as possible and avoids the selected item.
 
-use std::cell::{Cell, RefCell};
-
-use faultscope_controller::intent::Selection;
 use faultscope_controller::view::diagram::geometry::center_of;
 use faultscope_controller::view::diagram::popover::{PopoverSide, best_side, clearance_around, corner, fits};
 use faultscope_scene::{HitTarget, Point, Scene};
-use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::NodeRef;
+
+use crate::prelude::*;
 
 /// The popover element and its last placement.
 #[derive(Default)]

@@ -1,18 +1,16 @@
 //! The introduction to a lab and its variant: summary, flaw, assumptions and commands.
 
-use faultscope_controller::intent::{Intent, LessonIntent, Overlay};
+use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::experiment::{Experiment, ProductPreset};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fault_kind_label};
-use faultscope_framework::lab::{CodeLine, Correctness, Lab};
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
+use faultscope_framework::lab::i18n::fault_kind_label;
+use faultscope_framework::lab::{CodeLine, Correctness};
 
 use super::PanelProps;
 use super::command::Commands;
 use super::variants::correctness_icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`About`].
 #[derive(Clone, PartialEq, Properties)]
@@ -40,7 +38,7 @@ pub(super) fn About(props: &AboutProps) -> Html {
                 <h3>{ correctness_icon(info.correctness == Correctness::Correct && disabled_rules.is_empty()) }{ info.title.get(lang) }</h3>
                 <p>{ info.sentence.get(lang) }</p>
                 if !disabled_rules.is_empty() {
-                    <p class="flaw">{ strings::WITHOUT_RULES.fill(lang, &[("rules", &disabled_rules.join(", "))]) }</p>
+                    <p class="flaw">{ fill!(strings::WITHOUT_RULES, lang, rules = disabled_rules.join(", ")) }</p>
                 }
                 if let Correctness::Naive { flaw, .. } = info.correctness {
                     <p class="flaw">{ flaw.get(lang) }</p>
@@ -90,7 +88,7 @@ fn assumptions(session: &Session, lang: Lang) -> Html {
     let max_down = assumptions::max_tolerated_down(session);
     let down = (max_down > 0).then(|| {
         let text = if max_down < servers { strings::MAX_DOWN } else { strings::ALL_DOWN };
-        text.fill(lang, &[("down", &max_down.to_string()), ("servers", &servers.to_string())])
+        fill!(text, lang, down = max_down, servers)
     });
     let faults = assumes.faults.iter().map(|kind| fault_kind_label(*kind).get(lang).to_owned());
     let rules = session.variant().setting_constraints().iter().map(|rule| &rule.description);
@@ -132,7 +130,7 @@ fn products(lab: &'static Lab, panel: &PanelProps) -> Html {
         }
         let run =
             |product: &ProductPreset| html! { <a href={url::fragment(product.run)}>{ product.name }</a> };
-        html! { <li>{ for measured.into_iter().map(run) }<button type="button" onclick={open_evidence(lab, id, panel)}>{ strings::MEASURED_IN.fill(lang, &[("experiment", title.get(lang))]) }</button></li> }
+        html! { <li>{ for measured.into_iter().map(run) }<button type="button" onclick={open_evidence(lab, id, panel)}>{ fill!(strings::MEASURED_IN, lang, experiment = title.get(lang)) }</button></li> }
     };
     html! {
         <details class="more fidelity products">

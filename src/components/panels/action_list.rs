@@ -1,18 +1,14 @@
 //! An editor for the run's past and scheduled actions, which can be added, removed or moved in time. The
 //! opened run is kept as a separate branch.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::{format_scaled, format_thousands, parse_scaled};
+use faultscope_framework::lab::units::{format_scaled, parse_scaled};
 use faultscope_sim::{Action, ActionTime, ScheduledAction};
 use web_sys::HtmlInputElement;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The maximum number of actions listed around the cursor.
 const MAX_LISTED: usize = 100;
@@ -55,8 +51,8 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
         html! {
             <li key={format!("{index} {}", scheduled.action)} class={(at_us > now_us).then_some("later")}>
                 <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label} value={format_scaled(at_us, 3)} {onchange} />
-                <button type="button" class="action-text" onclick={seek} title={strings::ACTION_LIST_SEEK.fill(lang, &[("what", &description)])}>{ &description }</button>
-                <button type="button" class="close" onclick={remove} aria-label={strings::ACTION_LIST_REMOVE.fill(lang, &[("what", &description)])}>{ icon(Icon::Close) }</button>
+                <button type="button" class="action-text" onclick={seek} title={fill!(strings::ACTION_LIST_SEEK, lang, what = description)}>{ &description }</button>
+                <button type="button" class="close" onclick={remove} aria-label={fill!(strings::ACTION_LIST_REMOVE, lang, what = description)}>{ icon(Icon::Close) }</button>
             </li>
         }
     };
@@ -66,7 +62,7 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
             <h3 class="label">{ strings::ACTION_LIST_TITLE.get(lang) }</h3>
             if visible == 0 { <p class="note">{ strings::ACTION_LIST_EMPTY.get(lang) }</p> }
             <ol class="action-list">{ for (first..last).map(row) }</ol>
-            if hidden > 0 { <p class="note">{ strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]) }</p> }
+            if hidden > 0 { <p class="note">{ fill!(strings::MORE, lang, count = format_thousands(hidden as u64)) }</p> }
             <AddForm {now_us} {boot_steps} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
         </>
     }
@@ -113,15 +109,11 @@ fn AddForm(props: &AddFormProps) -> Html {
             }
         })
     };
-    let input_value = |event: &InputEvent| event.target_unchecked_into::<HtmlInputElement>().value();
-    let on_time_input = {
-        let setter = time_text.setter();
-        Callback::from(move |event: InputEvent| setter.set(Some(input_value(&event))))
-    };
-    let on_action_input = {
-        let setter = action_text.setter();
-        Callback::from(move |event: InputEvent| setter.set(input_value(&event)))
-    };
+    let on_time_input = callback!([setter = time_text.setter()], move |event: InputEvent| {
+        setter.set(Some(field_value(&event)));
+    });
+    let on_action_input =
+        callback!([setter = action_text.setter()], move |event: InputEvent| setter.set(field_value(&event)));
     html! {
         <form class={classes!("add-action", parse_error.is_some().then_some("wrong"))} {onsubmit}>
             <div class="control">

@@ -2,12 +2,9 @@
 //! and shows a term's definition.
 
 use faultscope_controller::highlight::Highlight;
-use faultscope_controller::intent::Intent;
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::panels::annotated_text::{TextSegment, split_affixes, split_segments};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
+
+use crate::prelude::*;
 
 /// The maximum number of nodes whose role names are recognised in the text.
 const MAX_NAMED_NODES: usize = 24;
@@ -36,8 +33,7 @@ pub(super) fn AnnotatedText(props: &AnnotatedTextProps) -> Html {
     let terms = session.lab().terms;
     let is_node = |node: NodeId| session.world().node(node).is_some();
     let on_hover = |highlight: Highlight, term: Option<usize>| {
-        let (on_intent, explained) = (props.on_intent.clone(), explained.clone());
-        Callback::from(move |()| {
+        callback!([on_intent = props.on_intent.clone(), explained], move |()| {
             on_intent.emit(Intent::Highlight(highlight));
             if term.is_some() {
                 explained.set(term);

@@ -1,20 +1,15 @@
 //! The sheet for switching, renaming, deleting, linking and comparing branches.
 
-use faultscope_controller::intent::{BranchIntent, Intent};
+use faultscope_controller::intent::BranchIntent;
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::{BranchComparison, BranchId, BranchInfo, ComparedBranch, Session};
+use faultscope_framework::run::session::{BranchComparison, BranchId, BranchInfo, ComparedBranch};
 use faultscope_sim::{MonitorStatus, PropertyKind};
-use web_sys::HtmlInputElement;
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The list of the run's branches.
 #[component]
@@ -45,21 +40,18 @@ fn branch_row(
     let (lang, id) = (props.lang, branch.id);
     let emit =
         |intent: BranchIntent| props.on_intent.reform(move |_: MouseEvent| Intent::Branch(intent.clone()));
-    let compare = {
-        let compared = compared.clone();
-        Callback::from(move |_: MouseEvent| compared.set(Some(id).filter(|_| *compared != Some(id))))
-    };
+    let compare =
+        callback!([compared], move |_: MouseEvent| compared.set(Some(id).filter(|_| *compared != Some(id))));
     let url =
         session.branch_spec(id).map(|text| url::fragment(&link::encode_link(&text))).unwrap_or_default();
     let range_label =
         if branch.parent.is_none() { strings::BRANCH_LENGTH } else { strings::BRANCH_FORK_POINT };
-    let range_label = range_label.fill(
+    let range_label = fill!(
+        range_label,
         lang,
-        &[
-            ("step", &format_thousands(branch.fork_step)),
-            ("steps", &format_thousands(branch.end_step)),
-            ("end", &format_time(branch.end_us)),
-        ],
+        step = format_thousands(branch.fork_step),
+        steps = format_thousands(branch.end_step),
+        end = format_time(branch.end_us)
     );
     html! {
         <li key={id.0} class={branch.is_current.then_some("current")} aria-current={branch.is_current.then_some("true")}>
@@ -95,7 +87,7 @@ struct RenameFieldProps {
 fn RenameField(props: &RenameFieldProps) -> Html {
     let (id, on_intent) = (props.id, props.on_intent.clone());
     let onchange = Callback::from(move |event: Event| {
-        let name = event.target_unchecked_into::<HtmlInputElement>().value();
+        let name = field_value(&event);
         on_intent.emit(Intent::Branch(BranchIntent::Rename(id, name)));
     });
     html! {
@@ -134,7 +126,7 @@ fn comparison_table(
     let verdicts = ours.verdicts.iter().zip(&theirs.verdicts).filter(|(ours, theirs)| ours.2 != theirs.2);
     html! {
         <>
-            <h3 class="label">{ strings::COMPARED.fill(lang, &[("step", &format_thousands(step)), ("time", &format_time(comparison.fork_us)), ("until", &format_time(comparison.until_us))]) }</h3>
+            <h3 class="label">{ fill!(strings::COMPARED, lang, step = format_thousands(step), time = format_time(comparison.fork_us), until = format_time(comparison.until_us)) }</h3>
             <button type="button" class="btn" onclick={seek}>{ strings::GO_TO_BRANCH_DIVERGENCE.get(lang) }</button>
             <table class="compare">
                 <thead><tr><td></td><th scope="col">{ title(ours) }</th><th scope="col">{ title(theirs) }</th></tr></thead>
@@ -159,9 +151,7 @@ fn verdict_row(session: &Session, ours: &PropertyVerdict, theirs: &PropertyVerdi
 }
 
 fn verdict_label(mode: PropertyKind, verdict: &MonitorStatus, lang: Lang) -> String {
-    let at = |text: faultscope_framework::lab::i18n::LocalizedText, step: u64| {
-        text.fill(lang, &[("step", &format_thousands(step))])
-    };
+    let at = |text: LocalizedText, step: u64| fill!(text, lang, step = format_thousands(step));
     match (mode, verdict) {
         (PropertyKind::Always, MonitorStatus::Undecided | MonitorStatus::Satisfied { .. }) => {
             strings::HELD.get(lang).to_owned()

@@ -7,31 +7,23 @@ mod draft;
 mod failure_steps;
 mod task;
 
-use std::rc::Rc;
-
 use self::check::{Check, Progress};
 use self::draft::Draft;
 pub(crate) use self::draft::set_draft_owner;
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::bug_search::BugSearch;
-use faultscope_controller::view::efficiency::EfficiencyCheck;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::analysis::fault_level::CheckPlan;
+use faultscope_controller::program::bug_search::BugSearch;
+use faultscope_controller::program::efficiency::EfficiencyCheck;
+use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
-use faultscope_framework::lab::i18n::{LocalizedText, describe_action_with_node};
+use faultscope_framework::lab::i18n::describe_action_with_node;
 use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use wasm_bindgen::prelude::*;
-use web_sys::Element;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::platform::focus;
-use crate::strings;
+use crate::prelude::*;
 
 #[wasm_bindgen]
 extern "C" {
@@ -189,7 +181,7 @@ impl Component for CodePanel {
                 self.reveals_report = true;
                 // A failure beyond the challenge opens only on request, or a pass would look like a failure.
                 if let Some(failure) = check.failure().filter(|_| !check.has_passed_challenge()) {
-                    on_intent.emit(Intent::ShowRun(failure.run.to_string()));
+                    on_intent.emit(Intent::ShowRunAt(failure.run.to_string(), None));
                 } else if !contents.is_running {
                     // Replace the failure of the previous program with a run of this one, under the same faults.
                     run(self.code_of(&contents));
@@ -226,11 +218,11 @@ impl Component for CodePanel {
                         <button type="button" class="btn code-measure" onclick={ctx.link().callback(|_| Msg::Measure)}>{ strings::CODE_MEASURE.get(lang) }</button>
                     }
                     if !session.run().actions().is_empty() {
-                        <button type="button" class="text-btn" onclick={clear}>{ strings::CODE_CLEAR_ACTIONS.fill(lang, &[("count", &action_count)]) }</button>
+                        <button type="button" class="text-btn" onclick={clear}>{ fill!(strings::CODE_CLEAR_ACTIONS, lang, count = action_count) }</button>
                     }
                 </div>
                 if self.is_too_large {
-                    <p class="found" role="alert">{ strings::CODE_TOO_LARGE.fill(lang, &[("max", &code_setting::MAX_SOURCE_BYTES.to_string())]) }</p>
+                    <p class="found" role="alert">{ fill!(strings::CODE_TOO_LARGE, lang, max = code_setting::MAX_SOURCE_BYTES) }</p>
                 }
                 <div class="code-report">{ check.map(|check| check.view(lang)).unwrap_or_default() }{ failure }</div>
                 { action_list(&session, ctx.props()) }

@@ -1,19 +1,13 @@
 //! Forms for sending commands to nodes, generated from the variant's command schemas.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::command::resolve_recipient;
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, status_label};
+use faultscope_framework::lab::i18n::status_label;
 use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
-use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, Node, Status};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`CommandForm`].
 #[derive(Clone, PartialEq, Properties)]
@@ -32,15 +26,11 @@ pub(super) fn Commands(panel: &PanelProps) -> Html {
     let Some(&schema) = commands.get(active) else { return Html::default() };
     let titles = || commands.iter().map(|schema| schema.title.get(panel.lang)).enumerate();
     let name = |(index, title): (usize, &'static str)| {
-        let chosen = chosen.clone();
-        let onclick = Callback::from(move |_: MouseEvent| chosen.set(index));
+        let onclick = callback!([chosen], move |_: MouseEvent| chosen.set(index));
         html! { <button type="button" {onclick} aria-pressed={(index == active).to_string()}>{ title }</button> }
     };
-    let choose = chosen.setter();
-    let onchange = Callback::from(move |event: Event| {
-        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
-            choose.set(select.selected_index().max(0) as usize);
-        }
+    let onchange = callback!([choose = chosen.setter()], move |event: Event| {
+        choose.set(selected_index(&event));
     });
     html! {
         <div class="commands">
@@ -79,10 +69,7 @@ fn CommandForm(props: &CommandFormProps) -> Html {
             on_intent.emit(Intent::Act(Action::Command { node, tokens }));
         })
     };
-    let on_recipient = {
-        let chosen = chosen.clone();
-        Callback::from(move |text: String| chosen.set(text.parse().ok()))
-    };
+    let on_recipient = callback!([chosen], move |text: String| chosen.set(text.parse().ok()));
     let ids: Vec<NodeId> = recipients.iter().map(|(id, _)| *id).collect();
     html! {
         <form class="command" {onsubmit} aria-label={schema.title.get(lang)}>
@@ -133,17 +120,14 @@ fn recipient_select(
     lang: Lang,
     set: Callback<String>,
 ) -> Html {
-    let onchange = Callback::from(move |event: Event| {
-        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
-            set.emit(select.value());
-        }
-    });
+    let onchange = set.reform(|event: Event| field_value(&event));
     let option = |(id, state): &(NodeId, Status)| {
         let name = session.node_name(*id, lang);
         let text = match state {
             Status::Up | Status::Absent => name,
-            other => strings::NODE_AND_STATUS
-                .fill(lang, &[("node", &name), ("status", status_label(*other).get(lang))]),
+            other => {
+                fill!(strings::NODE_AND_STATUS, lang, node = name, status = status_label(*other).get(lang))
+            }
         };
         html! { <option value={id.to_string()} selected={Some(*id) == recipient}>{ text }</option> }
     };
@@ -180,16 +164,13 @@ fn argument_field(
     lang: Lang,
 ) -> Html {
     let current = values.get(index).cloned().unwrap_or_default();
-    let set = {
-        let values = values.clone();
-        Callback::from(move |text: String| {
-            let mut all = (*values).clone();
-            if let Some(slot) = all.get_mut(index) {
-                *slot = text;
-            }
-            values.set(all);
-        })
-    };
+    let set = callback!([values], move |text: String| {
+        let mut all = (*values).clone();
+        if let Some(slot) = all.get_mut(index) {
+            *slot = text;
+        }
+        values.set(all);
+    });
     let control = match argument.kind {
         ArgumentKind::Number { min, max, .. } => {
             stepper(current, min, max, argument.title.get(lang), lang, set)
@@ -218,11 +199,7 @@ fn option_select(
     lang: Lang,
     set: Callback<String>,
 ) -> Html {
-    let onchange = Callback::from(move |event: Event| {
-        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
-            set.emit(select.value());
-        }
-    });
+    let onchange = set.reform(|event: Event| field_value(&event));
     html! {
         <select class="field" {onchange} aria-label={title}>
             { for options.iter().map(|option| html! {
@@ -242,17 +219,9 @@ fn stepper(
     set: Callback<String>,
 ) -> Html {
     let number = current.parse::<u64>().ok();
-    let oninput = {
-        let set = set.clone();
-        Callback::from(move |event: InputEvent| {
-            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-                set.emit(input.value());
-            }
-        })
-    };
+    let oninput = callback!([set], move |event: InputEvent| set.emit(field_value(&event)));
     let step_to = |next: Option<u64>| {
-        let set = set.clone();
-        Callback::from(move |_: MouseEvent| {
+        callback!([set], move |_: MouseEvent| {
             if let Some(next) = next {
                 set.emit(next.to_string());
             }
@@ -260,7 +229,7 @@ fn stepper(
     };
     let decremented = number.and_then(|number| number.checked_sub(1)).filter(|&number| number >= min);
     let incremented = number.and_then(|number| number.checked_add(1)).filter(|&number| number <= max);
-    let label = |text: faultscope_framework::lab::i18n::LocalizedText| text.fill(lang, &[("what", title)]);
+    let label = |text: LocalizedText| fill!(text, lang, what = title);
     html! {
         <span class="stepper">
             <button type="button" onclick={step_to(decremented)} disabled={decremented.is_none()} aria-label={label(strings::DECREMENT)}>{ icon(Icon::Minus) }</button>

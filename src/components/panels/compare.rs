@@ -1,24 +1,18 @@
 //! The sheet that starts a comparison, and the table that shows its results.
 
 use faultscope_controller::comparison::ComparisonSummary;
-use faultscope_controller::intent::Intent;
 use faultscope_controller::reopen;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::verdicts::verdict_label;
 use faultscope_framework::analysis::statistics::Statistics;
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::session::{BranchId, Session};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
+use faultscope_framework::run::session::BranchId;
 
 use super::sheet::Sheet;
 use super::variants::correctness_icon;
 use super::{PanelProps, statistics, verdicts};
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders both runs' costs up to the cursor, and the verdicts that differ.
 pub(crate) fn cost_table(
@@ -35,11 +29,11 @@ pub(crate) fn cost_table(
             { divergence_note(first, summary, lang, on_intent) }
             if !summary.omitted.is_empty() {
                 <p class="note bad" role="alert">
-                    { strings::NOT_APPLICABLE.fill(lang, &[("second", &summary.names[1]), ("what", &summary.omitted.join(" "))]) }
+                    { fill!(strings::NOT_APPLICABLE, lang, second = &summary.names[1], what = summary.omitted.join(" ")) }
                 </p>
             }
             <table class="compare">
-                <caption class="label">{ strings::COSTS.fill(lang, &[("time", &format_time(first.now_us()))]) }</caption>
+                <caption class="label">{ fill!(strings::COSTS, lang, time = format_time(first.now_us())) }</caption>
                 <thead><tr><td></td>{ for summary.names.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
                 <tbody>{ cost_rows(&first.statistics(), &second.statistics(), lang) }</tbody>
                 { verdict_rows(first, second, lang) }
@@ -62,8 +56,7 @@ fn divergence_note(
         return html! { <p class="note">{ strings::NOT_DIVERGED.get(lang) }</p> };
     };
     let at_us = first.run().index().get(step as usize).map_or_else(|| first.end_us(), |entry| entry.at_us);
-    let label =
-        strings::DIVERGED.fill(lang, &[("step", &format_thousands(step)), ("time", &format_time(at_us))]);
+    let label = fill!(strings::DIVERGED, lang, step = format_thousands(step), time = format_time(at_us));
     let seek = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
     html! {
         <p class="note">{ label }{ " " }<button type="button" class="link" onclick={seek}>{ strings::GO_TO_DIVERGENCE.get(lang) }</button></p>
@@ -186,35 +179,23 @@ fn SettingField(props: &SettingFieldProps) -> Html {
         (use_state(|| 0_usize), use_state(String::new), use_state(|| None::<String>));
     let schema = session.schema();
     let Some(setting) = schema.get(*chosen).or_else(|| schema.first()) else { return html! {} };
-    let choose = {
-        let (chosen, draft, error_text) = (chosen.clone(), draft.clone(), error_text.clone());
-        Callback::from(move |event: Event| {
-            let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
-            chosen.set(usize::try_from(index).unwrap_or_default());
-            draft.set(String::new());
-            error_text.set(None);
-        })
-    };
-    let oninput = {
-        let draft = draft.clone();
-        Callback::from(move |event: InputEvent| {
-            draft.set(event.target_unchecked_into::<HtmlInputElement>().value());
-        })
-    };
-    let onsubmit = {
-        let (panel, key, draft, error_text) = (panel.clone(), setting.key, draft.clone(), error_text.clone());
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            let value = draft.trim().to_owned();
-            let result = reopen::with_setting(&panel.handle.read(), key, &value).map(|_| ());
-            match result {
-                Ok(()) => panel
-                    .on_intent
-                    .emit(Intent::Compare(Some(ComparisonSpec::Setting(key.to_owned(), value)))),
-                Err(error) => error_text.set(Some(error.message(panel.lang))),
+    let choose = callback!([chosen, draft, error_text], move |event: Event| {
+        chosen.set(selected_index(&event));
+        draft.set(String::new());
+        error_text.set(None);
+    });
+    let oninput = callback!([draft], move |event: InputEvent| draft.set(field_value(&event)));
+    let onsubmit = callback!([panel, key = setting.key, draft, error_text], move |event: SubmitEvent| {
+        event.prevent_default();
+        let value = draft.trim().to_owned();
+        let result = reopen::with_setting(&panel.handle.read(), key, &value).map(|_| ());
+        match result {
+            Ok(()) => {
+                panel.on_intent.emit(Intent::Compare(Some(ComparisonSpec::Setting(key.to_owned(), value))));
             }
-        })
-    };
+            Err(error) => error_text.set(Some(error.message(panel.lang))),
+        }
+    });
     let value = session.settings().get(setting.key).map(|value| value.to_string()).unwrap_or_default();
     let is_invalid = error_text.is_some();
     html! {

@@ -1,14 +1,11 @@
 //! The on-call console, which shows only the metrics, alerts and log lines that have reached the operator.
 
-use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::appearance::Severity;
 use faultscope_framework::lab::on_call_console::{MetricReading, OnCallLogEntry};
-use faultscope_framework::lab::units::format_time;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The number of most recent lines shown.
 const MAX_LINES: usize = 60;
@@ -24,8 +21,8 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     let Some(console) = session.variant().console(session.world(), lang) else { return html! {} };
     let now_us = session.now_us();
     let gauge = |gauge: &MetricReading| {
-        let ago = strings::CONSOLE_AGO
-            .fill(lang, &[("time", &format_time(now_us.saturating_sub(gauge.received_us)))]);
+        let ago =
+            fill!(strings::CONSOLE_AGO, lang, time = format_time(now_us.saturating_sub(gauge.received_us)));
         html! {
             <div key={gauge.name.clone()} class={severity_class(gauge.severity)}>
                 <dt>{ &gauge.name }</dt><dd><b>{ &gauge.value }</b><span>{ ago }</span></dd>
@@ -41,7 +38,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
                 <span>
                     if line.is_alert { { icon(Icon::Pending) }<span class="visually-hidden">{ strings::CONSOLE_ALERT.get(lang) }</span> }
                     { session.with_node_names(&line.text, lang) }
-                    if delay_us >= LATE_THRESHOLD_US { <i>{ strings::CONSOLE_LATE.fill(lang, &[("time", &format_time(delay_us))]) }</i> }
+                    if delay_us >= LATE_THRESHOLD_US { <i>{ fill!(strings::CONSOLE_LATE, lang, time = format_time(delay_us)) }</i> }
                 </span>
             </li>
         }

@@ -1,15 +1,11 @@
 //! The actions available for a selected node or message, shared by the inspector and the selection card.
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::view::panels::context_actions::ContextAction;
 use faultscope_controller::view::panels::fault_forms;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders an action's button, flagged if the action is outside the variant's fault model.
 pub(super) fn button(
@@ -18,13 +14,11 @@ pub(super) fn button(
     lang: Lang,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let warning = fault_forms::fault_outside_model(session, &item.action).map(|kind| {
-        strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))])
+    let warning = fault_forms::fault_outside_model(session, &item.action)
+        .map(|kind| fill!(strings::OUTSIDE_FAULT_MODEL, lang, what = i18n::fault_kind_label(kind).get(lang)));
+    let onclick = callback!([on_intent, action = item.action.clone()], move |_: MouseEvent| {
+        on_intent.emit(Intent::Act(action.clone()));
     });
-    let onclick = {
-        let (on_intent, action) = (on_intent.clone(), item.action.clone());
-        Callback::from(move |_: MouseEvent| on_intent.emit(Intent::Act(action.clone())))
-    };
     let class = classes!("context-action", item.is_fault.then_some("fault"));
     html! {
         <li class={item.is_advanced.then_some("advanced")}>

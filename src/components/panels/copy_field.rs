@@ -1,14 +1,10 @@
 //! A read-only text field with a button that copies it.
 
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::JsFuture;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The outcome of copying to the clipboard.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -48,26 +44,20 @@ pub(crate) fn CopyField(props: &CopyFieldProps) -> Html {
             field.dyn_ref().map(HtmlTextAreaElement::select);
         }
     };
-    let onfocus = {
-        let select = select.clone();
-        Callback::from(move |_: FocusEvent| {
-            select();
-        })
-    };
-    let onclick = {
-        let (copy_state, text) = (copy_state.clone(), props.text.clone());
-        Callback::from(move |_: MouseEvent| {
-            let (copy_state, text, select) = (copy_state.clone(), text.clone(), select.clone());
-            spawn_local(async move {
-                if copy_to_clipboard(&text).await {
-                    copy_state.set(CopyState::Done);
-                } else {
-                    select();
-                    copy_state.set(CopyState::Manual);
-                }
-            });
-        })
-    };
+    let onfocus = callback!([select], move |_: FocusEvent| {
+        select();
+    });
+    let onclick = callback!([copy_state, text = props.text.clone()], move |_: MouseEvent| {
+        let (copy_state, text, select) = (copy_state.clone(), text.clone(), select.clone());
+        spawn_local(async move {
+            if copy_to_clipboard(&text).await {
+                copy_state.set(CopyState::Done);
+            } else {
+                select();
+                copy_state.set(CopyState::Manual);
+            }
+        });
+    });
     let (glyph, label) = match *copy_state {
         CopyState::Done => (Icon::Check, strings::COPIED),
         CopyState::Idle | CopyState::Manual => (Icon::Copy, strings::COPY),

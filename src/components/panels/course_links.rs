@@ -2,14 +2,10 @@
 
 use faultscope_controller::site_content::{next_lab, unit_of};
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
 
 use crate::components::lab_link::lab_link;
-use crate::platform::host;
+use crate::prelude::*;
 use crate::site_content::has_static_pages;
-use crate::strings;
 
 /// Renders the link to a lab's unit on the course page, if the site has one.
 pub(super) fn unit_link(lab: &Lab, lang: Lang) -> Html {
@@ -24,6 +20,6 @@ pub(super) fn unit_link(lab: &Lab, lang: Lang) -> Html {
 pub(super) fn next_lab_link(lab: &Lab, lesson: &str, lang: Lang) -> Option<Html> {
     let last_core = lab.lessons.iter().rfind(|source| source.is_core)?;
     let (next, title) = next_lab(lab.id).filter(|_| last_core.id == lesson && !host::is_embedded())?;
-    let label = strings::COURSE_NEXT.fill(lang, &[("title", title.get(lang))]);
+    let label = fill!(strings::COURSE_NEXT, lang, title = title.get(lang));
     Some(lab_link(next, Destination::FirstLesson, "btn primary next-lab", label.into()))
 }

@@ -1,24 +1,17 @@
 //! Download buttons for each export format of a run.
 
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::downloads::{
     ExportFormat, ExportOptions, LessonFormat, generate, parse_window,
 };
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_scaled;
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::session::Session;
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::HtmlInputElement;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::platform::{files, host};
+use crate::platform::files;
+use crate::prelude::*;
 use crate::state::preferences;
-use crate::strings;
 
 /// The list of exports and the fields for their time window.
 #[component]
@@ -43,7 +36,7 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
     html! {
         <section class="downloads" aria-labelledby="downloads">
             <h3 class="label" id="downloads">{ strings::EXPORT.get(lang) }</h3>
-            if props.handle.read().settings().binary_digest().is_some() {
+            if props.handle.read().settings().needs_file() {
                 <p class="note">{ strings::EXPORT_BINARY_NOTE.get(lang) }</p>
             }
             <div class="setting">
@@ -75,9 +68,9 @@ pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
     let error_text = use_state(|| None::<String>);
     let lang = props.lang;
     let button = |format: LessonFormat| {
-        let (props, error_text) = (props.clone(), error_text.setter());
-        let onclick =
-            Callback::from(move |_: MouseEvent| error_text.set(download_lesson(&props, format).err()));
+        let onclick = callback!([props, error_text = error_text.setter()], move |_: MouseEvent| {
+            error_text.set(download_lesson(&props, format).err());
+        });
         html! {
             <button type="button" class="btn" data-export={format.file_info().0} {onclick}>
                 { icon(Icon::File) }<span>{ format.label().get(lang) }</span>
@@ -161,13 +154,11 @@ fn time_field(
     value: &UseStateHandle<String>,
     error_text: &UseStateHandle<Option<String>>,
 ) -> Html {
-    let (setter, error_text) = (value.setter(), error_text.setter());
-    let oninput = Callback::from(move |event: InputEvent| {
-        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-            setter.set(input.value());
+    let oninput =
+        callback!([setter = value.setter(), error_text = error_text.setter()], move |event: InputEvent| {
+            setter.set(field_value(&event));
             error_text.set(None);
-        }
-    });
+        });
     html! {
         <label class="span-end" for={id}>
             <span>{ label }</span>

@@ -3,31 +3,21 @@
 //! A run may have a million steps, so the list is virtualised: only visible lines are rendered, between two
 //! spacers. Their text comes from replaying those few dozen steps, which is fast anywhere in the run.
 
-use std::cell::RefCell;
-use std::rc::Rc;
-
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::event_log::{
     DEFAULT_ROW_HEIGHT_PX, FilterCache, Viewport, visible_range,
 };
-use faultscope_controller::view::panes::Pane;
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::{format_log_time, format_thousands};
+use faultscope_framework::lab::units::format_log_time;
 use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lines, search};
-use faultscope_framework::run::session::Session;
 use faultscope_scene::ColorToken;
 use faultscope_sim::{IndexEntry, StepKind};
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
+use web_sys::HtmlElement;
 
 use super::PanelProps;
 use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::strings;
+use crate::prelude::*;
 
 /// The number of steps searched on each side of the cursor.
 const SEARCH_RADIUS_STEPS: u64 = 2_000;
@@ -57,14 +47,11 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
     } else {
         visible_lines(&session, &matching, *viewport, lang)
     };
-    let onscroll = {
-        let viewport = viewport.clone();
-        Callback::from(move |event: Event| {
-            if let Some(element) = event.target_dyn_into::<Element>() {
-                viewport.set(Viewport { top: f64::from(element.scroll_top()), ..*viewport });
-            }
-        })
-    };
+    let onscroll = callback!([viewport], move |event: Event| {
+        if let Some(element) = event.target_dyn_into::<Element>() {
+            viewport.set(Viewport { top: f64::from(element.scroll_top()), ..*viewport });
+        }
+    });
     html! {
         <section class={split_panes::class(Pane::EventLog)} aria-label={strings::LOG.get(lang)}>
             { filter_header(&session, &filter, &is_search_open, props) }
@@ -81,14 +68,13 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
 /// Returns the message for an empty list, which names the range of steps searched.
 fn empty_message(session: &Session, filter: &Filter, lang: Lang) -> String {
     let (first, last) = search_range(session);
-    let steps = |text: faultscope_framework::lab::i18n::LocalizedText| {
-        text.fill(
+    let steps = |text: LocalizedText| {
+        fill!(
+            text,
             lang,
-            &[
-                ("first", &format_thousands(first)),
-                ("last", &format_thousands(last)),
-                ("all", &format_thousands(session.len())),
-            ],
+            first = format_thousands(first),
+            last = format_thousands(last),
+            all = format_thousands(session.len())
         )
     };
     match (filter.is_empty(), filter.needs_replay()) {
@@ -135,43 +121,26 @@ fn filter_header(
     props: &PanelProps,
 ) -> Html {
     let lang = props.lang;
-    let toggle = {
-        let (filter, is_search_open) = (filter.clone(), is_search_open.clone());
-        Callback::from(move |_: MouseEvent| {
-            is_search_open.set(!*is_search_open);
-            if *is_search_open {
-                filter.set(Filter { text: String::new(), ..(*filter).clone() });
-            }
-        })
-    };
+    let toggle = callback!([filter, is_search_open], move |_: MouseEvent| {
+        is_search_open.set(!*is_search_open);
+        if *is_search_open {
+            filter.set(Filter { text: String::new(), ..(*filter).clone() });
+        }
+    });
     let names = session.lab().kinds.iter().map(|kind| EventCategory::MessageType(kind.name));
     let categories: Rc<[EventCategory]> = EventCategory::COMMON.into_iter().chain(names).collect();
-    let pick_node = {
-        let filter = filter.clone();
-        Callback::from(move |event: Event| {
-            let node =
-                event.target_dyn_into::<HtmlSelectElement>().and_then(|select| select.value().parse().ok());
-            filter.set(Filter { node, ..(*filter).clone() });
-        })
-    };
-    let pick_category = {
-        let (filter, categories) = (filter.clone(), categories.clone());
-        Callback::from(move |event: Event| {
-            let index =
-                event.target_dyn_into::<HtmlSelectElement>().map_or(0, |select| select.selected_index());
-            // The first option means all kinds.
-            let category = usize::try_from(index - 1).ok().and_then(|index| categories.get(index).copied());
-            filter.set(Filter { category, ..(*filter).clone() });
-        })
-    };
-    let on_query_input = {
-        let filter = filter.clone();
-        Callback::from(move |event: InputEvent| {
-            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-                filter.set(Filter { text: input.value(), ..(*filter).clone() });
-            }
-        })
-    };
+    let pick_node = callback!([filter], move |event: Event| {
+        let node = field_value(&event).parse().ok();
+        filter.set(Filter { node, ..(*filter).clone() });
+    });
+    let pick_category = callback!([filter, categories], move |event: Event| {
+        // The first option means all kinds.
+        let category = selected_index(&event).checked_sub(1).and_then(|index| categories.get(index).copied());
+        filter.set(Filter { category, ..(*filter).clone() });
+    });
+    let on_query_input = callback!([filter], move |event: InputEvent| {
+        filter.set(Filter { text: field_value(&event), ..(*filter).clone() });
+    });
     let node_option = |id: NodeId| {
         let is_selected = filter.node == Some(id);
         html! { <option value={id.to_string()} selected={is_selected}>{ session.node_name(id, lang) }</option> }
@@ -251,8 +220,7 @@ fn epoch_class(epoch: u64) -> Option<String> {
 
 /// Returns a key handler that steps through the run with the up and down arrows.
 fn arrow_key_handler(on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
-    let on_intent = on_intent.clone();
-    Callback::from(move |event: KeyboardEvent| {
+    callback!([on_intent], move |event: KeyboardEvent| {
         let intent = match event.key().as_str() {
             "ArrowUp" => Intent::StepBack,
             "ArrowDown" => Intent::StepForward,

@@ -1,16 +1,11 @@
 //! An exercise: its status and hints in the lesson panel, and its moves below the diagram.
 
-use faultscope_controller::intent::{Intent, LessonIntent, Tool};
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::intent::{LessonIntent, Tool};
 use faultscope_controller::view::panels::exercise::{ExerciseView, MoveButton, MoveGroup};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::attempt::AttemptState;
-use web_sys::Element;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::platform::focus;
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`ExercisePanel`].
 #[derive(Clone, PartialEq, Properties)]
@@ -45,7 +40,7 @@ pub(super) fn ExercisePanel(props: &ExerciseProps) -> Html {
         let (number, count) = ((index + 1).to_string(), view.hint_count.to_string());
         html! {
             <div class="hint-card">
-                <p class="label">{ strings::HINT_NUMBER.fill(lang, &[("number", &number), ("count", &count)]) }</p>
+                <p class="label">{ fill!(strings::HINT_NUMBER, lang, number, count) }</p>
                 { paragraph("prose", text) }
             </div>
         }
@@ -61,7 +56,7 @@ pub(super) fn ExercisePanel(props: &ExerciseProps) -> Html {
             </div>
             if is_over { { button("btn primary retry", strings::TRY_AGAIN, LessonIntent::Retry) } }
             if !report.progress.is_empty() {
-                { paragraph("goal-progress", &strings::GOAL_PROGRESS.fill(lang, &[("progress", &report.progress)])) }
+                { paragraph("goal-progress", &fill!(strings::GOAL_PROGRESS, lang, progress = report.progress)) }
             }
             <ul class="budget">
                 { for view.budget.iter().map(|(label, amount)| html! { <li><span>{ label }</span><b>{ amount }</b></li> }) }

@@ -1,24 +1,15 @@
 //! The sheet that configures a lab's experiments, runs them in the web worker and shows the results.
 
-use std::cell::Cell;
-use std::rc::Rc;
-
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::experiment_form::ExperimentForm;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::settings::Field;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 use crate::worker::{now_ms, send_request};
 
 /// The target duration of one worker request. Cancellation is checked between requests.
@@ -128,27 +119,23 @@ fn ExperimentRunner(props: &ExperimentRunnerProps) -> Html {
         let (chosen, form, status, control, experiments) =
             (chosen.setter(), form.setter(), status.setter(), control.clone(), props.experiments);
         Callback::from(move |event: Event| {
-            let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index().max(0) as usize;
             control.borrow().set(TaskSignal::Cancel);
-            let index = index.min(experiments.len() - 1);
+            let index = selected_index(&event).min(experiments.len() - 1);
             chosen.set(index);
             form.set(ExperimentForm::new(experiments[index]));
             status.set(ExperimentStatus::Ready);
         })
     };
-    let start = {
-        let (form, status, control) = (form.clone(), status.setter(), control.clone());
-        Callback::from(move |_: MouseEvent| {
-            let request = match form.open_request(lab, experiment, lang) {
-                Ok(request) => request,
-                Err(reason) => return status.set(ExperimentStatus::Failed(reason)),
-            };
-            let stop = Rc::new(Cell::new(TaskSignal::Continue));
-            control.replace(stop.clone()).set(TaskSignal::Cancel);
-            status.set(ExperimentStatus::Running { completed: 0, total: 1 });
-            spawn_local(run_experiment(request, lang, stop, status.clone()));
-        })
-    };
+    let start = callback!([form, status = status.setter(), control], move |_: MouseEvent| {
+        let request = match form.open_request(lab, experiment, lang) {
+            Ok(request) => request,
+            Err(reason) => return status.set(ExperimentStatus::Failed(reason)),
+        };
+        let stop = Rc::new(Cell::new(TaskSignal::Continue));
+        control.replace(stop.clone()).set(TaskSignal::Cancel);
+        status.set(ExperimentStatus::Running { completed: 0, total: 1 });
+        spawn_local(run_experiment(request, lang, stop, status.clone()));
+    });
     let stop = Callback::from(move |_: MouseEvent| control.borrow().set(TaskSignal::Stop));
     let is_running = matches!(*status, ExperimentStatus::Running { .. });
     html! {
@@ -190,19 +177,16 @@ fn experiment_select(
 }
 
 fn fields(experiment: &'static Experiment, form: &UseStateHandle<ExperimentForm>, lang: Lang) -> Html {
-    let set = {
-        let form = form.clone();
-        Callback::from(move |(key, text): (&'static str, String)| {
-            let schema = (experiment.settings)();
-            let parsed =
-                schema.iter().find(|setting| setting.key == key).and_then(|setting| setting.parse(&text));
-            if let Some(value) = parsed {
-                let mut changed = (*form).clone();
-                changed.settings.set(key, value);
-                form.set(changed);
-            }
-        })
-    };
+    let set = callback!([form], move |(key, text): (&'static str, String)| {
+        let schema = (experiment.settings)();
+        let parsed =
+            schema.iter().find(|setting| setting.key == key).and_then(|setting| setting.parse(&text));
+        if let Some(value) = parsed {
+            let mut changed = (*form).clone();
+            changed.settings.set(key, value);
+            form.set(changed);
+        }
+    });
     let field = |setting: faultscope_framework::lab::schema::Setting| {
         let value = form.settings.get(setting.key).unwrap_or_else(|| setting.default_value());
         html! { <Field key={format!("{}-{}", experiment.id, setting.key)} {setting} {value} {lang} on_change={set.clone()} /> }
@@ -228,10 +212,9 @@ fn number_field(
     form: &UseStateHandle<ExperimentForm>,
     update: fn(&mut ExperimentForm, String),
 ) -> Html {
-    let form = form.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
+    let oninput = callback!([form], move |event: InputEvent| {
         let mut changed = (*form).clone();
-        update(&mut changed, event.target_unchecked_into::<HtmlInputElement>().value());
+        update(&mut changed, field_value(&event));
         form.set(changed);
     });
     html! {
@@ -269,8 +252,7 @@ fn render_status(status: &ExperimentStatus, lang: Lang) -> Html {
 }
 
 fn progress_label(completed: u64, total: u64, lang: Lang) -> String {
-    strings::MEASURED
-        .fill(lang, &[("played", &format_thousands(completed)), ("total", &format_thousands(total))])
+    fill!(strings::MEASURED, lang, played = format_thousands(completed), total = format_thousands(total))
 }
 
 fn table(rows: &[Vec<String>]) -> Html {

@@ -1,14 +1,11 @@
 //! The toolbar above the diagram: fault tools, undo, redo and branches.
 
-use faultscope_controller::intent::{Intent, Overlay, Tool};
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_controller::intent::Tool;
 use faultscope_sim::Action;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// Each tool with its icon, label, shortcut and help text.
 const TOOLS: [(Option<Tool>, Icon, LocalizedText, &str, LocalizedText); 5] = [

@@ -1,25 +1,17 @@
 //! The sheet that lists the active faults and has forms for injecting node, zone and link faults.
 
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::fault_forms::{
     FaultMagnitude, FaultTarget, LinkFault, NodeFault, PartitionSide, fault_outside_model, links_between,
     parse_random_faults, partition, validate,
 };
-use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, ActiveFault};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::action_list::ActionList;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The sheet with all fault forms.
 #[component]
@@ -88,13 +80,10 @@ fn NodeForm(props: &FormProps) -> Html {
     let action = targets.get(*target).and_then(|target| kind.action(*target, &inputs)).and_then(validate);
     let names: Vec<String> =
         targets.iter().map(|target| session.with_node_names(&target.name(), lang)).collect();
-    let choose_fault = {
-        let (fault, inputs) = (fault.clone(), inputs.clone());
-        Callback::from(move |index: usize| {
-            fault.set(index);
-            inputs.set(NodeFault::ALL[index].0.amount().defaults());
-        })
-    };
+    let choose_fault = callback!([fault, inputs], move |index: usize| {
+        fault.set(index);
+        inputs.set(NodeFault::ALL[index].0.amount().defaults());
+    });
     html! {
         <fieldset class="form">
             <legend class="label">{ strings::NODES_AND_ZONES.get(lang) }</legend>
@@ -124,13 +113,10 @@ fn LinkForm(props: &FormProps) -> Html {
         .and_then(validate);
     let mut names = vec![strings::ALL_LINKS.get(lang).to_owned()];
     names.extend(targets.iter().map(|target| session.with_node_names(&target.name(), lang)));
-    let choose_fault = {
-        let (fault, inputs) = (fault.clone(), inputs.clone());
-        Callback::from(move |index: usize| {
-            fault.set(index);
-            inputs.set(LinkFault::ALL[index].0.amount().defaults());
-        })
-    };
+    let choose_fault = callback!([fault, inputs], move |index: usize| {
+        fault.set(index);
+        inputs.set(LinkFault::ALL[index].0.amount().defaults());
+    });
     html! {
         <fieldset class="form">
             <legend class="label">{ strings::LINKS.get(lang) }</legend>
@@ -180,10 +166,7 @@ fn PartitionForm(props: &FormProps) -> Html {
             </button>
         }
     };
-    let toggle = {
-        let one_way = one_way.clone();
-        Callback::from(move |_: Event| one_way.set(!*one_way))
-    };
+    let toggle = callback!([one_way], move |_: Event| one_way.set(!*one_way));
     html! {
         <fieldset class="form">
             <legend class="label">{ strings::CUT_BETWEEN.get(lang) }</legend>
@@ -206,7 +189,7 @@ fn RandomFaultsForm(props: &FormProps) -> Html {
         let (inputs, current) = (inputs.clone(), inputs[index].clone());
         let oninput = Callback::from(move |event: InputEvent| {
             let mut changed = (*inputs).clone();
-            changed[index] = event.target_unchecked_into::<HtmlInputElement>().value();
+            changed[index] = field_value(&event);
             inputs.set(changed);
         });
         let id = format!("storm-{index}");
@@ -224,14 +207,11 @@ fn RandomFaultsForm(props: &FormProps) -> Html {
         html! { <label class="check"><input type="checkbox" checked={current} {onchange} />{ label.get(lang) }</label> }
     };
     let disabled = config.is_none();
-    let onclick = {
-        let on_intent = props.on_intent.clone();
-        Callback::from(move |_: MouseEvent| {
-            if let Some(config) = &config {
-                on_intent.emit(Intent::RandomFaults(config.clone()));
-            }
-        })
-    };
+    let onclick = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
+        if let Some(config) = &config {
+            on_intent.emit(Intent::RandomFaults(config.clone()));
+        }
+    });
     html! {
         <fieldset class="form">
             <legend class="label">{ strings::RANDOM_FAULTS.get(lang) }</legend>
@@ -260,15 +240,9 @@ fn RawActionForm(props: &FormProps) -> Html {
         Err(error) if !draft.trim().is_empty() => Some(i18n::describe_syntax_error_kind(error, lang)),
         _ => None,
     };
-    let oninput = {
-        let draft = draft.clone();
-        Callback::from(move |event: InputEvent| {
-            draft.set(event.target_unchecked_into::<HtmlInputElement>().value());
-        })
-    };
+    let oninput = callback!([draft], move |event: InputEvent| draft.set(field_value(&event)));
     let is_invalid = parse_error.is_some();
-    let help =
-        session.settings().binary_digest().map_or(strings::AS_TEXT_HELP, |_| strings::BINARY_ACTION_HELP);
+    let help = if session.renumbers_servers() { strings::BINARY_ACTION_HELP } else { strings::AS_TEXT_HELP };
     html! {
         <fieldset class={classes!("form", is_invalid.then_some("wrong"))}>
             <legend class="label">{ strings::AS_TEXT.get(lang) }</legend>
@@ -283,21 +257,15 @@ fn RawActionForm(props: &FormProps) -> Html {
 /// Renders the apply button, the action in run spec syntax, and a warning if it is outside the fault model.
 fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent: &Callback<Intent>) -> Html {
     let disabled = action.is_none();
-    // Beside a binary's ids, those of the run spec would seem to name other servers.
-    let action_text = action
-        .as_ref()
-        .filter(|_| session.settings().binary_digest().is_none())
-        .map(ToString::to_string)
-        .unwrap_or_default();
+    // Beside renumbered servers, the ids of the run spec would seem to name other ones.
+    let action_text =
+        action.as_ref().filter(|_| !session.renumbers_servers()).map(ToString::to_string).unwrap_or_default();
     let unassumed = action.as_ref().and_then(|action| fault_outside_model(session, action));
-    let onclick = {
-        let on_intent = on_intent.clone();
-        Callback::from(move |_: MouseEvent| {
-            if let Some(action) = &action {
-                on_intent.emit(Intent::Act(action.clone()));
-            }
-        })
-    };
+    let onclick = callback!([on_intent], move |_: MouseEvent| {
+        if let Some(action) = &action {
+            on_intent.emit(Intent::Act(action.clone()));
+        }
+    });
     html! {
         <>
             <div class="btn-row">
@@ -305,7 +273,7 @@ fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent
                 <code>{ action_text }</code>
             </div>
             if let Some(kind) = unassumed {
-                <p class="outside-model">{ strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))]) }</p>
+                <p class="outside-model">{ fill!(strings::OUTSIDE_FAULT_MODEL, lang, what = i18n::fault_kind_label(kind).get(lang)) }</p>
             }
         </>
     }
@@ -317,7 +285,7 @@ fn amount_fields(amount: FaultMagnitude, inputs: &UseStateHandle<[String; 2]>, l
         let (inputs, current) = (inputs.clone(), inputs[index].clone());
         let oninput = Callback::from(move |event: InputEvent| {
             let mut changed = (*inputs).clone();
-            changed[index] = event.target_unchecked_into::<HtmlInputElement>().value();
+            changed[index] = field_value(&event);
             inputs.set(changed);
         });
         html! {
@@ -345,20 +313,12 @@ fn titles<T: Copy>(options: &[(T, LocalizedText)], lang: Lang) -> Vec<String> {
 }
 
 fn index_setter(state: &UseStateHandle<usize>) -> Callback<usize> {
-    let setter = state.setter();
-    Callback::from(move |index| setter.set(index))
+    callback!([setter = state.setter()], move |index| setter.set(index))
 }
 
 /// Renders a drop-down that reports the selected index.
 fn select(label: &'static str, options: &[String], chosen: usize, choose: &Callback<usize>) -> Html {
-    let choose = choose.clone();
-    let onchange = Callback::from(move |event: Event| {
-        if let Ok(index) =
-            usize::try_from(event.target_unchecked_into::<HtmlSelectElement>().selected_index())
-        {
-            choose.emit(index);
-        }
-    });
+    let onchange = choose.reform(|event: Event| selected_index(&event));
     let option =
         |(index, title): (usize, &String)| html! { <option selected={index == chosen}>{ title }</option> };
     html! { <select class="field" aria-label={label} {onchange}>{ for options.iter().enumerate().map(option) }</select> }

@@ -1,26 +1,20 @@
 //! The inspector, which shows a node's state and the changes made by its last step, or an in-flight message.
 
 use faultscope_controller::actions::inspected_node;
-use faultscope_controller::intent::{Intent, Overlay, Selection};
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
-use faultscope_controller::view::panes::Pane;
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, status_label};
-use faultscope_framework::lab::units::{format_thousands, format_time};
+use faultscope_framework::lab::i18n::status_label;
 use faultscope_framework::render::diagram;
-use faultscope_framework::run::session::{Breakpoint, NodeInspection, Session};
+use faultscope_framework::run::session::{Breakpoint, NodeInspection};
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
 use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status};
 use serde_json::Value;
-use yew::prelude::*;
 
-use super::{PanelProps, context_actions, value};
-use crate::components::diagram::list::name_and_id;
+use super::{PanelProps, context_actions, name_and_id, value};
 use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::strings;
+use crate::prelude::*;
 
 /// The inspector pane.
 #[component]
@@ -69,7 +63,7 @@ pub(super) fn node_header(session: &Session, node: &Node, name: &str, lang: Lang
     let role = if appearance.role.is_empty() || appearance.role == state {
         state.to_owned()
     } else {
-        strings::ROLE_AND_STATUS.fill(lang, &[("role", &appearance.role), ("status", state)])
+        fill!(strings::ROLE_AND_STATUS, lang, role = appearance.role, status = state)
     };
     html! {
         <div class="selection-header">{ node_icon(session, node.id) }<b>{ name }</b><span>{ role }</span></div>
@@ -116,11 +110,11 @@ fn step_navigation(inspection: &NodeInspection, props: &PanelProps) -> Html {
     let emit = |intent: Intent| props.on_intent.reform(move |_: MouseEvent| intent.clone());
     let text = match inspection.fields.iter().any(|field| field.previous.is_some()) {
         _ if step == 0 => strings::NOT_STARTED.get(lang).to_owned(),
-        true => strings::CHANGED_AT.fill(lang, &[("step", &format_thousands(step))]),
-        false => strings::STEP_WITHOUT_CHANGE.fill(lang, &[("step", &format_thousands(step))]),
+        true => fill!(strings::CHANGED_AT, lang, step = format_thousands(step)),
+        false => fill!(strings::STEP_WITHOUT_CHANGE, lang, step = format_thousands(step)),
     };
-    let previous_label = strings::PREVIOUS_NODE_STEP.fill(lang, &[("node", &node)]);
-    let next_label = strings::NEXT_NODE_STEP.fill(lang, &[("node", &node)]);
+    let previous_label = fill!(strings::PREVIOUS_NODE_STEP, lang, node);
+    let next_label = fill!(strings::NEXT_NODE_STEP, lang, node);
     html! {
         <span class="btn-group">
             <button type="button" class="at" disabled={step == 0} onclick={emit(Intent::SeekStep(step))}>{ text }</button>
@@ -134,8 +128,7 @@ fn step_navigation(inspection: &NodeInspection, props: &PanelProps) -> Html {
 
 /// Returns a click handler that opens the full list of a node's actions.
 fn open_all_actions(id: NodeId, on_intent: &Callback<Intent>) -> Callback<MouseEvent> {
-    let on_intent = on_intent.clone();
-    Callback::from(move |_: MouseEvent| {
+    callback!([on_intent], move |_: MouseEvent| {
         on_intent.emit(Intent::SelectWithoutPopover(Selection::Node(id)));
         on_intent.emit(Intent::Overlay(Some(Overlay::Actions)));
     })
@@ -150,8 +143,8 @@ fn node_picker(session: &Session, inspected: NodeId, props: &PanelProps) -> Html
             props.on_intent.reform(move |_: MouseEvent| Intent::SelectWithoutPopover(Selection::Node(id)));
         let is_down = node.status == Status::Down;
         let name = session.node_name(id, lang);
-        let label = strings::NODE_AND_STATUS
-            .fill(lang, &[("node", &name), ("status", status_label(node.status).get(lang))]);
+        let label =
+            fill!(strings::NODE_AND_STATUS, lang, node = name, status = status_label(node.status).get(lang));
         html! {
             <button type="button" {onclick} aria-label={label} aria-pressed={(id == inspected).to_string()}
                 class={classes!(is_down.then_some("down"))}>{ name }</button>
@@ -185,7 +178,7 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
     let name = flight.body.name();
     let kind = session.lab().message_kind(name).map_or(0, |kind| kind.ink);
     let actions = message_actions(session, flight, props.rules.as_ref(), lang);
-    let number = strings::MESSAGE_NUMBER.fill(lang, &[("number", &format_thousands(flight.id))]);
+    let number = fill!(strings::MESSAGE_NUMBER, lang, number = format_thousands(flight.id));
     html! {
         <>
             <header>{ split_panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }<span class="muted">{ number }</span></header>
@@ -235,7 +228,7 @@ fn describe_arrival(session: &Session, flight: &InFlightMessage, lang: Lang) -> 
         DeliveryOutcome::Partitioned => strings::LOST_TO_PARTITION.get(lang).to_owned(),
         DeliveryOutcome::Arrive => {
             let remaining = format_time(flight.arrives_us.saturating_sub(session.now_us()));
-            strings::ARRIVES_IN.fill(lang, &[("time", &format_time(flight.arrives_us)), ("left", &remaining)])
+            fill!(strings::ARRIVES_IN, lang, time = format_time(flight.arrives_us), left = remaining)
         }
     }
 }

@@ -1,13 +1,11 @@
 //! The diagram's legend, with each symbol drawn as in the diagram.
 
-use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_framework::render::diagram::{LegendEntry, legend};
-use faultscope_scene::{SvgOptions, Theme, svg};
-use yew::prelude::*;
+use faultscope_scene::{SvgOptions, svg};
 
 use super::PanelProps;
 use super::sheet::Sheet;
-use crate::strings;
+use crate::prelude::*;
 
 /// The legend sheet.
 #[component]
@@ -32,7 +30,7 @@ fn legend_entry(index: usize, entry: &LegendEntry) -> Html {
 }
 
 /// Renders the button that opens the legend.
-pub(crate) fn open_button(lang: faultscope_framework::lab::i18n::Lang, on_intent: &Callback<Intent>) -> Html {
+pub(crate) fn open_button(lang: Lang, on_intent: &Callback<Intent>) -> Html {
     let onclick = on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Legend)));
     let title = strings::LEGEND_TITLE.get(lang);
     html! { <button type="button" class="legend-btn" {onclick} aria-haspopup="dialog" aria-label={title} {title}>{ "?" }</button> }

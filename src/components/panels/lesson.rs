@@ -1,18 +1,15 @@
 //! The lesson panel. Shows the current lesson step or, if no lesson is open, the lab's introduction and
 //! lessons. The lab page owns the state.
 
-use faultscope_controller::intent::{Intent, LessonIntent, Overlay};
+use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_framework::analysis::counterexample_lessons;
+use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString};
-use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_framework::lab::i18n::LocalizedString;
 use faultscope_framework::run::lesson::Question;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use web_sys::Element;
-use yew::prelude::*;
 
 use super::about::About;
 use super::annotated_text::AnnotatedText;
@@ -21,9 +18,8 @@ use super::exercise::ExercisePanel;
 use super::lesson_end::{end_view, standalone_end_view};
 use super::{PanelProps, about};
 use crate::components::icons::icon;
-use crate::platform::{focus, host};
+use crate::prelude::*;
 use crate::state::progress;
-use crate::strings;
 
 /// Properties of [`LessonPanel`].
 #[derive(Clone, PartialEq, Properties)]
@@ -158,8 +154,7 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
     let (panel, lang) = (&props.panel, cx.lang);
     let (position, count) = (lesson.position(), lesson.lesson().steps.len());
     let template = if props.exercise.is_some() { strings::EXERCISE_STEP } else { strings::LESSON_PROGRESS };
-    let step_label =
-        template.fill(lang, &[("position", &(position + 1).to_string()), ("count", &count.to_string())]);
+    let step_label = fill!(template, lang, position = position + 1, count);
     let is_at_step = !lesson.is_in_transition();
     let has_goal = lesson.lesson().steps.get(position).is_some_and(|step| step.goal.is_some());
     html! {
@@ -206,8 +201,7 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
     let lang = cx.lang;
     let localize = |text: &LocalizedString| lesson.interpolate(text, lang);
     let choose = |index: usize| {
-        let cx = cx.clone();
-        Callback::from(move |event: MouseEvent| {
+        callback!([cx], move |event: MouseEvent| {
             // The options become disabled, so move the focus to Next.
             let panel = event
                 .target_dyn_into::<Element>()
@@ -352,7 +346,7 @@ fn lesson_list(lab: &'static Lab, cx: &RenderContext) -> Html {
             <ol>{ for core.into_iter().map(line) }</ol>
             if !more.is_empty() {
                 <details class="more more-lessons">
-                    <summary>{ strings::MORE_LESSONS.fill(cx.lang, &[("count", &more.len().to_string())]) }</summary>
+                    <summary>{ fill!(strings::MORE_LESSONS, cx.lang, count = more.len()) }</summary>
                     <ul>{ for more.iter().copied().map(line) }</ul>
                 </details>
             }

@@ -1,20 +1,16 @@
 //! The end of a lesson: its recap, the reader's predictions, a link to their solution, and what to do next.
 
-use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::LessonSource;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::lesson_progress::{LessonProgress, Prediction};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::copy_field::CopyField;
 use super::course_links::next_lab_link;
 use crate::components::icons::icon;
-use crate::platform::route;
+use crate::prelude::*;
 use crate::state::progress;
-use crate::strings;
 
 /// Renders the end of a lesson and suggests the next one.
 pub(super) fn end_view(
@@ -43,7 +39,7 @@ pub(super) fn end_view(
                 if let Some(link) = next_lab_link(lab, &lesson.lesson().id, lang) {
                     { link }
                 } else if let Some(next) = next {
-                    { button("btn primary", LessonIntent::Open(next.id), &strings::NEXT_LESSON.fill(lang, &[("title", next.title.get(lang))]), panel) }
+                    { button("btn primary", LessonIntent::Open(next.id), &fill!(strings::NEXT_LESSON, lang, title = next.title.get(lang)), panel) }
                 }
             </div>
         </>
@@ -109,7 +105,7 @@ fn prediction_item(prediction: &Prediction, lang: Lang) -> Html {
     html! {
         <li>
             <span {class}>{ icon(glyph) }</span>
-            <p>{ prediction.question.get(lang) }<b>{ outcome.fill(lang, &[("choice", choice), ("answer", answer)]) }</b></p>
+            <p>{ prediction.question.get(lang) }<b>{ fill!(outcome, lang, choice, answer) }</b></p>
         </li>
     }
 }

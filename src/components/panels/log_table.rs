@@ -1,14 +1,12 @@
 //! A table of all servers' replicated logs at the cursor, showing missing entries and each commit index.
 
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::view::panes::Pane;
+use faultscope_controller::panes::Pane;
 use faultscope_framework::lab::appearance::LogCell;
 use faultscope_framework::render::log_table::{LogRow, LogTable, log_table};
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::split_panes;
-use crate::strings;
+use crate::prelude::*;
 
 /// The number of log indices shown.
 const MAX_COLUMNS: usize = 7;
@@ -53,12 +51,7 @@ fn server_row(row: &LogRow, table: &LogTable, props: &PanelProps) -> Html {
     }
 }
 
-fn entry_cell(
-    index: u64,
-    cell: Option<&LogCell>,
-    commit_boundary: bool,
-    lang: faultscope_framework::lab::i18n::Lang,
-) -> Html {
+fn entry_cell(index: u64, cell: Option<&LogCell>, commit_boundary: bool, lang: Lang) -> Html {
     let commit_boundary = commit_boundary.then_some("committed");
     let Some(cell) = cell else {
         return html! { <td key={index} class="missing"><span class="visually-hidden">{ strings::LOG_TABLE_MISSING.get(lang) }</span></td> };

@@ -1,11 +1,9 @@
 //! A drop-down menu that closes on selection, on Escape, or when a click or the focus lands outside it.
 
 use gloo::events::EventListener;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Node};
-use yew::prelude::*;
+use web_sys::Node;
 
-use crate::platform::focus;
+use crate::prelude::*;
 
 /// Properties of [`Menu`].
 #[derive(Clone, PartialEq, Properties)]
@@ -28,40 +26,28 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     let is_open = use_state(|| false);
     let container = use_node_ref();
     use_close_on_outside_click(&container, &is_open);
-    let toggle = {
-        let is_open = is_open.clone();
-        Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
-    };
-    let on_choose = {
-        let (is_open, container) = (is_open.clone(), container.clone());
-        Callback::from(move |event: MouseEvent| {
-            // Clicks on the padding between items do not close the menu.
-            let target = event.target_dyn_into::<Element>();
-            if target.is_some_and(|target| target.closest("button, a").ok().flatten().is_some()) {
-                is_open.set(false);
-                focus_button(&container);
-            }
-        })
-    };
-    let onkeydown = {
-        let (is_open, container) = (is_open.clone(), container.clone());
-        Callback::from(move |event: KeyboardEvent| {
-            if event.key() == "Escape" && *is_open {
-                event.stop_propagation();
-                is_open.set(false);
-                focus_button(&container);
-            }
-        })
-    };
-    let onfocusout = {
-        let (is_open, container) = (is_open.clone(), container.clone());
-        Callback::from(move |event: FocusEvent| {
-            let next = event.related_target().and_then(|next| next.dyn_into::<Node>().ok());
-            if next.is_some_and(|next| !is_within(&container, &next)) {
-                is_open.set(false);
-            }
-        })
-    };
+    let toggle = callback!([is_open], move |_: MouseEvent| is_open.set(!*is_open));
+    let on_choose = callback!([is_open, container], move |event: MouseEvent| {
+        // Clicks on the padding between items do not close the menu.
+        let target = event.target_dyn_into::<Element>();
+        if target.is_some_and(|target| target.closest("button, a").ok().flatten().is_some()) {
+            is_open.set(false);
+            focus_button(&container);
+        }
+    });
+    let onkeydown = callback!([is_open, container], move |event: KeyboardEvent| {
+        if event.key() == "Escape" && *is_open {
+            event.stop_propagation();
+            is_open.set(false);
+            focus_button(&container);
+        }
+    });
+    let onfocusout = callback!([is_open, container], move |event: FocusEvent| {
+        let next = event.related_target().and_then(|next| next.dyn_into::<Node>().ok());
+        if next.is_some_and(|next| !is_within(&container, &next)) {
+            is_open.set(false);
+        }
+    });
     html! {
         <div class={classes!("menu", props.class.clone())} ref={container} {onkeydown} {onfocusout}>
             <button type="button" class="menu-trigger" onclick={toggle} aria-expanded={is_open.to_string()}

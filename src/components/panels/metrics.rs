@@ -1,11 +1,9 @@
 //! The metrics that operators of the real system monitor, before and after the last step.
 
-use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::metrics::{MetricValue, metric_values};
-use yew::prelude::*;
 
 use super::PanelProps;
-use crate::strings;
+use crate::prelude::*;
 
 /// The metrics pane. Renders nothing if the lab defines none.
 #[component]
@@ -27,7 +25,7 @@ pub(crate) fn MetricsPanel(props: &PanelProps) -> Html {
                 <dt>{ spec.name }</dt>
                 <dd>
                     if let Some(was) = was {
-                        <span class="visually-hidden">{ strings::METRICS_PREVIOUS.fill(lang, &[("previous", &was)]) }</span>
+                        <span class="visually-hidden">{ fill!(strings::METRICS_PREVIOUS, lang, previous = was) }</span>
                         <span aria-hidden="true">{ was }{ " → " }</span>
                     }
                     { format_thousands(*current) }

@@ -48,10 +48,7 @@ pub(crate) use exercise::move_bar;
 pub(crate) use experiment_sheet::ExperimentSheet;
 pub(crate) use fault_bar::fault_bar;
 pub(crate) use fault_sheet::FaultSheet;
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::panels::exercise::ExerciseRules;
-use faultscope_framework::lab::i18n::Lang;
 pub(crate) use inspector::Inspector;
 pub(crate) use legend_sheet::LegendSheet;
 pub(crate) use lesson::{LessonPanel, LessonProps};
@@ -69,7 +66,8 @@ pub(crate) use shortcuts_sheet::ShortcutsSheet;
 pub(crate) use statistics::StatisticsPanel;
 pub(crate) use variants::VariantsSheet;
 pub(crate) use verdicts::{Verdicts, assumption_warning};
-use yew::prelude::*;
+
+use crate::prelude::*;
 
 /// Properties shared by all panels.
 #[derive(Clone, PartialEq, Properties)]
@@ -82,4 +80,10 @@ pub(crate) struct PanelProps {
     pub rules: Option<ExerciseRules>,
     /// Receives the user's intents.
     pub on_intent: Callback<Intent>,
+}
+
+/// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
+pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
+    let (name, id) = (session.node_name(node, lang), session.display_id(node));
+    if name.ends_with(&id) { name } else { fill!(strings::NAME_AND_ID, lang, name, id) }
 }

@@ -1,16 +1,10 @@
 //! Imports a run from a file, replacing the displayed one, or checks a history.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::HtmlInputElement;
-use yew::prelude::*;
-
 use crate::components::history_picker::history_picker;
 use crate::components::icons::icon;
-use crate::lazy::{ImportFailure, ImportSource, run_loader};
-use crate::strings;
+use crate::components::import::{ImportFailure, ImportSource, read_and_validate};
+use crate::platform::events::take_files;
+use crate::prelude::*;
 
 /// Properties of [`OpenFile`].
 #[derive(Clone, PartialEq, Properties)]
@@ -25,14 +19,12 @@ pub(super) struct OpenFileProps {
 pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
     let error = use_state(|| None::<ImportFailure>);
     let lang = props.lang;
-    let onchange = {
-        let (error, on_intent) = (error.setter(), props.on_intent.clone());
-        Callback::from(move |event: Event| {
-            let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
+    let onchange =
+        callback!([error = error.setter(), on_intent = props.on_intent.clone()], move |event: Event| {
             let (error, on_intent) = (error.clone(), on_intent.clone());
-            if let Some(source) = ImportSource::first_file(input.files()) {
+            if let Some(source) = ImportSource::first_file(take_files(&event)) {
                 spawn_local(async move {
-                    match run_loader::read_and_validate(source).await {
+                    match read_and_validate(source).await {
                         Ok(intent) => {
                             error.set(None);
                             on_intent.emit(intent);
@@ -41,10 +33,7 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
                     }
                 });
             }
-            // Reset the input so that choosing the same file again fires another event.
-            input.set_value("");
-        })
-    };
+        });
     html! {
         <section class="downloads open-file" aria-labelledby="open-file">
             <h3 class="label" id="open-file">{ strings::OPEN_FILE_TITLE.get(lang) }</h3>

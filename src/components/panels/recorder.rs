@@ -2,24 +2,17 @@
 //!
 //! Each lab has one draft, which is stored on the device after every change.
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::lesson::{Caption, Draft, Lesson};
 use faultscope_framework::run::lesson_link;
-use faultscope_framework::run::session::Session;
-use web_sys::{Element, HtmlInputElement, HtmlTextAreaElement};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::copy_field::CopyField;
 use super::downloads::LessonDownloads;
 use super::share::fenced_block;
 use crate::components::icons::icon;
-use crate::platform::{focus, route, storage, styles};
-use crate::strings;
+use crate::platform::{storage, styles};
+use crate::prelude::*;
 
 const STORAGE_KEY: &str = "faultscope.drafts";
 /// The maximum number of nodes that have a field for their name.
@@ -60,17 +53,13 @@ impl Editor {
     }
 
     fn on_click(&self, change: impl Fn(&mut Draft) + 'static) -> Callback<MouseEvent> {
-        let editor = self.clone();
-        Callback::from(move |_| editor.edit(&mut |draft| change(draft)))
+        callback!([editor = self.clone()], move |_| editor.edit(&mut |draft| change(draft)))
     }
 
     fn on_input(&self, change: impl Fn(&mut Draft, &str) + 'static) -> Callback<InputEvent> {
-        let editor = self.clone();
-        Callback::from(move |event: InputEvent| {
-            let line = event.target_dyn_into::<HtmlInputElement>().map(|input| input.value());
-            let value =
-                line.or_else(|| event.target_dyn_into::<HtmlTextAreaElement>().map(|area| area.value()));
-            editor.edit(&mut |draft| change(draft, value.as_deref().unwrap_or_default()));
+        callback!([editor = self.clone()], move |event: InputEvent| {
+            let value = field_value(&event);
+            editor.edit(&mut |draft| change(draft, &value));
         })
     }
 }
@@ -154,8 +143,7 @@ pub(crate) fn Recorder(props: &PanelProps) -> Html {
 
 fn caption_row(index: usize, caption: &Caption, editor: &Editor, props: &PanelProps) -> Html {
     let (lang, at_us) = (props.lang, caption.at_us);
-    let label = strings::CAPTION_AT
-        .fill(lang, &[("number", &(index + 1).to_string()), ("time", &format_time(at_us))]);
+    let label = fill!(strings::CAPTION_AT, lang, number = index + 1, time = format_time(at_us));
     let oninput = editor.on_input(move |draft, value| {
         draft.captions.get_mut(index).into_iter().for_each(|caption| value.clone_into(&mut caption.text));
     });
@@ -181,7 +169,7 @@ fn title_and_names(draft: &Draft, session: &Session, editor: &Editor, lang: Lang
             draft.names.push((id.clone(), value.to_owned()));
         });
         field(
-            session.aliases().get(node.id),
+            session.display_id(node.id),
             value.unwrap_or_default(),
             session.node_name(node.id, lang),
             oninput,

@@ -3,25 +3,18 @@
 //! The user can seek to a rule's next or previous use, disable it, or open a counterexample that shows why it
 //! is needed.
 
-use std::cell::Cell;
-
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
-use faultscope_controller::view::panes::Pane;
+use faultscope_controller::panes::Pane;
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::lab::Rule;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Setting};
-use faultscope_framework::run::session::{Breakpoint, Session};
+use faultscope_framework::run::session::Breakpoint;
 use faultscope_sim::Payload;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
-use yew::prelude::*;
+use web_sys::HtmlElement;
 
 use super::PanelProps;
 use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::strings;
+use crate::prelude::*;
 
 /// The time for which auto-scrolling is suspended after the user scrolls.
 const AUTOSCROLL_PAUSE_MS: f64 = 4_000.0;
@@ -71,7 +64,7 @@ fn rule_row(
     let (next, back) =
         (Intent::RunTo(Breakpoint::Rule(rule.id)), Intent::RewindTo(Breakpoint::Rule(rule.id)));
     let sentence = rule.sentence.get(lang);
-    let label = |text: faultscope_framework::lab::i18n::LocalizedText| text.fill(lang, &[("rule", sentence)]);
+    let label = |text: LocalizedText| fill!(text, lang, rule = sentence);
     html! {
         <li class={classes!(is_active.then_some("active"), is_disabled.then_some("rule-disabled"))} aria-current={is_active.then_some("step")}
             data-rule={rule.id}>
@@ -117,7 +110,7 @@ fn rule_controls(
         html! {
             <>
                 <button type="button" class="btn" onclick={open}>{ icon(Icon::Play) }{ strings::SHOW_RULE_COUNTEREXAMPLE.get(lang) }</button>
-                <p class="muted">{ strings::RULE_VIOLATION.fill(lang, &[("property", title)]) }</p>
+                <p class="muted">{ fill!(strings::RULE_VIOLATION, lang, property = title) }</p>
             </>
         }
     });

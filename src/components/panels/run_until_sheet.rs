@@ -1,18 +1,11 @@
 //! The sheet for running forwards or backwards to an event, or until a typed condition.
 
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::view::icon::Icon;
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::run::session::Breakpoint;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
 
-use super::PanelProps;
 use super::sheet::Sheet;
-use crate::components::diagram::list::name_and_id;
+use super::{PanelProps, name_and_id};
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// Example conditions, which fill in the field when clicked.
 const EXAMPLES: [&str; 4] = ["any.status = down", "time >= 500ms", "event crash", "event lost"];
@@ -34,26 +27,12 @@ pub(crate) fn RunUntilSheet(props: &PanelProps) -> Html {
         "" => None,
         text => session.parse_predicate(text).err().map(|error| error.message(lang)),
     };
-    let choose = {
-        let chosen = chosen.clone();
-        Callback::from(move |event: Event| {
-            let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
-            chosen.set(usize::try_from(index).unwrap_or_default());
-        })
-    };
-    let oninput = {
-        let draft = draft.clone();
-        Callback::from(move |event: InputEvent| {
-            draft.set(event.target_unchecked_into::<HtmlInputElement>().value());
-        })
-    };
-    let onsubmit = {
-        let (on_intent, draft) = (props.on_intent.clone(), draft.clone());
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            on_intent.emit(Intent::RunUntil(draft.trim().to_owned()));
-        })
-    };
+    let choose = callback!([chosen], move |event: Event| chosen.set(selected_index(&event)));
+    let oninput = callback!([draft], move |event: InputEvent| draft.set(field_value(&event)));
+    let onsubmit = callback!([on_intent = props.on_intent.clone(), draft], move |event: SubmitEvent| {
+        event.prevent_default();
+        on_intent.emit(Intent::RunUntil(draft.trim().to_owned()));
+    });
     let is_invalid = parse_error.is_some();
     let disabled = is_invalid || draft.trim().is_empty();
     html! {
@@ -85,8 +64,7 @@ pub(crate) fn RunUntilSheet(props: &PanelProps) -> Html {
 }
 
 fn example_button(example: &'static str, draft: &UseStateHandle<String>) -> Html {
-    let setter = draft.setter();
-    let onclick = Callback::from(move |_: MouseEvent| setter.set(example.to_owned()));
+    let onclick = callback!([setter = draft.setter()], move |_: MouseEvent| setter.set(example.to_owned()));
     html! { <button type="button" class="context-action" {onclick}><code>{ example }</code></button> }
 }
 
@@ -96,7 +74,7 @@ fn stop_row(stop: Breakpoint, name: LocalizedText, props: &PanelProps) -> Html {
     let name = name.get(lang);
     let button = |intent: Intent, label: LocalizedText, glyph: Icon| {
         let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
-        let label = label.fill(lang, &[("what", name)]);
+        let label = fill!(label, lang, what = name);
         html! { <button type="button" class="btn" aria-label={label.clone()} title={label} {onclick}>{ icon(glyph) }</button> }
     };
     html! {

@@ -1,26 +1,16 @@
 //! The sheet that configures a counterexample search, runs it in the web worker and shows the results.
 
-use std::cell::Cell;
-use std::rc::Rc;
-
-use faultscope_controller::intent::Intent;
 use faultscope_controller::notice::counterexample_actions;
-use faultscope_controller::view::icon::Icon;
-use faultscope_controller::view::panels::search_form::{BOUNDS, BoundInputs, open_request, widened};
+use faultscope_controller::view::panels::search_form::{BOUNDS, Bound, BoundInputs, open_request, widened};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, verdicts};
 use crate::components::icons::icon;
 use crate::components::notice;
-use crate::strings;
+use crate::prelude::*;
 use crate::worker::{now_ms, send_request};
 
 /// The number of states explored per worker request. Cancellation is checked between requests.
@@ -66,7 +56,7 @@ struct PropertyResult {
 #[component]
 pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
-    let inputs = use_state(|| BOUNDS.map(|(_, _, default)| default.to_owned()));
+    let inputs = use_state(|| BOUNDS.map(|(_, _, default, _)| default.to_owned()));
     let pending_writes = use_state(|| false);
     // If the run has no actions yet, start near a known violation.
     let session = props.handle.read();
@@ -90,8 +80,7 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
             status.setter(),
             cancel_flag.clone(),
         );
-        let handle = props.handle.clone();
-        Callback::from(move |inputs: BoundInputs| {
+        callback!([handle = props.handle.clone()], move |inputs: BoundInputs| {
             let request =
                 open_request(&handle.read().spec().to_string(), &inputs, *pending_writes, *near_violation);
             setter.set(inputs);
@@ -112,12 +101,11 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let stop = Callback::from(move |_: MouseEvent| cancel_flag.borrow().set(true));
     let is_running = matches!(*status, Status::Running(_));
     let step = format_thousands(props.handle.read().step());
-    let start_labels =
-        [strings::FROM_STEP.fill(lang, &[("step", &step)]), strings::FROM_VIOLATION.get(lang).to_owned()];
+    let start_labels = [fill!(strings::FROM_STEP, lang, step), strings::FROM_VIOLATION.get(lang).to_owned()];
     let position = &start_labels[usize::from(*near_violation)];
     html! {
         <Sheet title={strings::SEARCH.get(lang)} class="search" {lang} on_intent={props.on_intent.clone()}>
-            <p class="note">{ strings::SEARCH_NOTE.fill(lang, &[("position", position)]) }</p>
+            <p class="note">{ fill!(strings::SEARCH_NOTE, lang, position) }</p>
             <div class="bounds">{ for BOUNDS.iter().enumerate().map(|(position, bound)| bound_field(position, bound, &inputs, lang)) }</div>
             { binary_select("disks", strings::SEARCH_DISKS, [strings::DISKS_IMMEDIATE.get(lang), strings::DISKS_PENDING.get(lang)], &pending_writes, lang) }
             if has_counterexample {
@@ -147,14 +135,14 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
 /// Renders the input for one bound.
 fn bound_field(
     index: usize,
-    &(key, title, _): &(&'static str, LocalizedText, &str),
+    &(key, title, ..): &Bound,
     inputs: &UseStateHandle<BoundInputs>,
     lang: Lang,
 ) -> Html {
     let (state, current) = (inputs.clone(), inputs[index].clone());
     let oninput = Callback::from(move |event: InputEvent| {
         let mut changed = (*state).clone();
-        changed[index] = event.target_unchecked_into::<HtmlInputElement>().value();
+        changed[index] = field_value(&event);
         state.set(changed);
     });
     let id = format!("search-{key}");
@@ -176,9 +164,7 @@ fn binary_select(
 ) -> Html {
     let (setter, current) = (is_second.setter(), **is_second);
     let id = format!("search-{name}");
-    let onchange = Callback::from(move |event: Event| {
-        setter.set(event.target_unchecked_into::<HtmlSelectElement>().selected_index() == 1);
-    });
+    let onchange = Callback::from(move |event: Event| setter.set(selected_index(&event) == 1));
     html! {
         <div class="bound">
             <label for={id.clone()}>{ title.get(lang) }</label>

@@ -1,18 +1,13 @@
 //! The card of actions for the selection: a popover on wide screens and a bottom sheet on phones.
 
-use faultscope_controller::intent::{Intent, Overlay, Selection, Tab};
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::intent::Tab;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::run::session::Session;
 use faultscope_sim::InFlightMessage;
-use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, context_actions, inspector};
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the popover, which follows the selection and does not take the focus. The diagram positions it
 /// through `node`.
@@ -51,8 +46,7 @@ fn card_content(props: &PanelProps) -> Option<(String, Html)> {
 
 /// Wraps `on_intent` so that closing the card also clears the selection, which would otherwise reopen it.
 fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
-    let on_intent = on_intent.clone();
-    Callback::from(move |intent: Intent| {
+    callback!([on_intent], move |intent: Intent| {
         let is_close = intent == Intent::Overlay(None);
         on_intent.emit(intent);
         if is_close {
@@ -64,13 +58,10 @@ fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
 fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(String, Html)> {
     let (node, name) = (session.world().node(id)?, session.node_name(id, props.lang));
     let actions = node_actions(session, id, props.rules.as_ref(), props.lang);
-    let inspect = {
-        let on_intent = props.on_intent.clone();
-        Callback::from(move |_: MouseEvent| {
-            on_intent.emit(Intent::Tab(Tab::Inspect));
-            on_intent.emit(Intent::Overlay(None::<Overlay>));
-        })
-    };
+    let inspect = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
+        on_intent.emit(Intent::Tab(Tab::Inspect));
+        on_intent.emit(Intent::Overlay(None::<Overlay>));
+    });
     let content = html! {
         <>
             { inspector::node_header(session, node, &name, props.lang) }
@@ -86,7 +77,7 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
             </ul>
         </>
     };
-    Some((strings::ACTIONS_OF.fill(props.lang, &[("what", &name)]), content))
+    Some((fill!(strings::ACTIONS_OF, props.lang, what = name), content))
 }
 
 fn no_move_note(props: &PanelProps) -> Html {
@@ -133,5 +124,5 @@ fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelPro
             <ul class="context-actions">{ for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }</ul>
         </>
     };
-    (strings::ACTIONS_OF.fill(props.lang, &[("what", name)]), content)
+    (fill!(strings::ACTIONS_OF, props.lang, what = name), content)
 }

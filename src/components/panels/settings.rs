@@ -1,21 +1,16 @@
 //! The settings form for the variant, network and disks, generated from their schema. A change restarts the
 //! run with the same actions, and invalid input is reported inline.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::settings::{
     RawInput, describe_valid_values, format_value, next_seed, unit_symbol,
 };
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue, Unit, engine_settings};
 use faultscope_framework::lab::units::parse_scaled;
-use web_sys::{HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The largest difference between minimum and maximum for which an integer setting gets a slider.
 const MAX_SLIDER_RANGE: u64 = 1_000;
@@ -144,17 +139,13 @@ fn control(
             }
         }
         (SettingKind::Choice { options }, SettingValue::Choice(selected, _)) => {
-            let submit = submit.clone();
-            let onchange = Callback::from(move |event: Event| {
-                let picked = event.target_dyn_into::<HtmlSelectElement>().map(|select| select.value());
-                if let Some((key, _)) = options.iter().find(|(key, _)| picked.as_deref() == Some(*key)) {
+            let onchange = callback!([submit], move |event: Event| {
+                let picked = field_value(&event);
+                if let Some((key, _)) = options.iter().find(|(key, _)| picked == *key) {
                     submit.emit(RawInput::Choice(key));
                 }
             });
-            let option = |(index, (key, title)): (
-                usize,
-                &(&'static str, faultscope_framework::lab::i18n::LocalizedText),
-            )| {
+            let option = |(index, (key, title)): (usize, &(&'static str, LocalizedText))| {
                 html! { <option value={*key} selected={index == selected}>{ title.get(lang) }</option> }
             };
             html! {
@@ -169,8 +160,8 @@ fn control(
             let enable_button = |rule: &'static str| {
                 let remaining: Vec<&str> = value.rules().filter(|id| *id != rule).collect();
                 let text = if remaining.is_empty() { "none".to_owned() } else { remaining.join("+") };
-                let submit = submit.clone();
-                let onclick = Callback::from(move |_: MouseEvent| submit.emit(RawInput::Rules(text.clone())));
+                let onclick =
+                    callback!([submit], move |_: MouseEvent| submit.emit(RawInput::Rules(text.clone())));
                 html! { <button type="button" class="btn" {onclick} title={strings::ENABLE_RULE_LABEL.get(lang)}>{ rule }{ icon(Icon::Close) }</button> }
             };
             html! {
@@ -181,12 +172,7 @@ fn control(
             }
         }
         (SettingKind::FreeText { .. }, SettingValue::FreeText(text)) => {
-            let submit = submit.clone();
-            let onchange = Callback::from(move |event: Event| {
-                if let Some(area) = event.target_dyn_into::<HtmlTextAreaElement>() {
-                    submit.emit(RawInput::FreeText(area.value()));
-                }
-            });
+            let onchange = submit.reform(|event: Event| RawInput::FreeText(field_value(&event)));
             html! {
                 <div class="control">
                     <textarea class="field code" {id} rows="4" autocomplete="off" spellcheck="false" value={text}
@@ -209,16 +195,11 @@ fn slider_step(min: u64, max: u64, unit: Unit) -> Option<&'static str> {
 }
 
 fn number_handler(submit: &Callback<RawInput>) -> Callback<Event> {
-    let submit = submit.clone();
-    input_handler(move |text| submit.emit(RawInput::Number(text)))
+    submit.reform(|event: Event| RawInput::Number(field_value(&event)))
 }
 
 fn input_handler(handler: impl Fn(String) + 'static) -> Callback<Event> {
-    Callback::from(move |event: Event| {
-        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-            handler(input.value());
-        }
-    })
+    Callback::from(move |event: Event| handler(field_value(&event)))
 }
 
 /// Properties of [`SeedField`].

@@ -4,15 +4,13 @@ use faultscope_controller::url;
 use faultscope_controller::view::panels::share::{block_text, clip, element_snippet, iframe_snippet};
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::run::lesson_link;
-use yew::prelude::*;
 
 use super::copy_field::CopyField;
 use super::downloads::{Downloads, LessonDownloads};
 use super::lesson::{LessonProps, record_button};
 use super::open_file::OpenFile;
 use super::sheet::Sheet;
-use crate::platform::route;
-use crate::strings;
+use crate::prelude::*;
 
 /// The share sheet.
 #[component]
@@ -37,7 +35,7 @@ pub(crate) fn ShareSheet(LessonProps { panel: props, lesson_state, .. }: &Lesson
     let name = session.lab().title.get(lang);
     let title = warning.as_ref().map_or_else(|| name.to_owned(), |warning| format!("{name}; {warning}"));
     let frame = iframe_snippet(&base_url, &run, &options, &title);
-    let note = session.settings().binary_digest().map_or(strings::SHARE_NOTE, |_| strings::SHARE_BINARY_NOTE);
+    let note = if session.settings().needs_file() { strings::SHARE_BINARY_NOTE } else { strings::SHARE_NOTE };
     html! {
         <Sheet title={strings::SHARE.get(lang)} class="sharing" {lang} on_intent={props.on_intent.clone()}>
             <p class="note">{ note.get(lang) }</p>

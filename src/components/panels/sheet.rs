@@ -3,15 +3,10 @@
 //! It takes the focus on opening and restores it on closing, but does not trap it. Escape or the close button
 //! dismisses it.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use web_sys::{Element, HtmlElement};
-use yew::prelude::*;
+use web_sys::HtmlElement;
 
 use crate::components::icons::icon;
-use crate::platform::focus;
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`Sheet`].
 #[derive(Clone, PartialEq, Properties)]

@@ -1,11 +1,8 @@
 //! The keyboard shortcut reference.
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use yew::prelude::*;
-
 use super::PanelProps;
 use super::sheet::Sheet;
-use crate::strings;
+use crate::prelude::*;
 
 /// A titled group of shortcuts, each with its keys and description.
 type ShortcutGroup = (LocalizedText, &'static [(&'static [&'static str], LocalizedText)]);

@@ -1,24 +1,21 @@
 //! Run statistics up to the cursor: messages by kind, bytes, latency, availability, writes and timeouts.
 
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::statistics::{bin_latencies, format_duration, format_percent};
-use faultscope_controller::view::panes::Pane;
 use faultscope_framework::analysis::statistics::{MessageCounts, Statistics};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::units::format_thousands;
 use faultscope_sim::LatencyHistogram;
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::inspector::message_icon;
 use crate::components::split_panes;
-use crate::strings;
+use crate::prelude::*;
 
 /// The statistics pane.
 #[component]
 pub(crate) fn StatisticsPanel(props: &PanelProps) -> Html {
     let session = props.handle.read();
     let lang = props.lang;
-    let step = strings::UP_TO_STEP.fill(lang, &[("step", &format_thousands(session.step()))]);
+    let step = fill!(strings::UP_TO_STEP, lang, step = format_thousands(session.step()));
     html! {
         <section class={split_panes::class(Pane::Statistics)} aria-label={strings::STATISTICS.get(lang)}>
             <header>
@@ -103,14 +100,13 @@ fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
     let (stats, to_width) = (kind.stats, |count: u64| count as f64 / max_count as f64 * 64.0);
     let (arrived, lost, in_flight) =
         (to_width(stats.delivered), to_width(stats.lost), to_width(kind.in_flight));
-    let label = strings::BAR_LABEL.fill(
+    let label = fill!(
+        strings::BAR_LABEL,
         lang,
-        &[
-            ("sent", &format_thousands(stats.sent)),
-            ("arrived", &format_thousands(stats.delivered)),
-            ("lost", &format_thousands(stats.lost)),
-            ("in_flight", &format_thousands(kind.in_flight)),
-        ],
+        sent = format_thousands(stats.sent),
+        arrived = format_thousands(stats.delivered),
+        lost = format_thousands(stats.lost),
+        in_flight = format_thousands(kind.in_flight)
     );
     let segment = |class: &'static str, from: f64, width: f64| {
         (width > 0.0).then(|| html! { <rect {class} x={format!("{from:.1}")} y="1" width={format!("{width:.1}")} height="6" /> })
@@ -167,8 +163,7 @@ fn histogram(latencies: &LatencyHistogram, lang: Lang) -> Html {
         let height = 2.0 + f64::from(count) / f64::from(max_count) * 22.0;
         path.push_str(&format!("M{:.1} 28v-{height:.1}", index as f64 * 6.0 + 3.0));
     }
-    let label =
-        strings::LATENCIES.fill(lang, &[("low", &format_duration(low)), ("high", &format_duration(high))]);
+    let label = fill!(strings::LATENCIES, lang, low = format_duration(low), high = format_duration(high));
     html! {
         <figure class="histogram">
             <svg viewBox="0 0 144 29" role="img" aria-label={label.clone()} preserveAspectRatio="none">

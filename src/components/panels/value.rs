@@ -4,12 +4,9 @@
 use faultscope_controller::view::panels::value::{
     ItemDiff, diff_items, format_count, format_scalar, is_scalar, summarize, table_columns,
 };
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_thousands;
 use serde_json::{Map, Value};
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 /// The number of array items shown before the rest are collapsed.
 const VISIBLE_ITEMS: usize = 12;
@@ -175,7 +172,7 @@ fn collapsed(hidden: usize, lang: Lang, content: impl FnOnce() -> Html) -> Html 
     if hidden == 0 {
         return html! {};
     }
-    let more = strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]);
+    let more = fill!(strings::MORE, lang, count = format_thousands(hidden as u64));
     let omitted = hidden.saturating_sub(MAX_COLLAPSED_ITEMS);
     html! {
         <details class="fold">

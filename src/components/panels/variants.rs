@@ -1,15 +1,11 @@
 //! The picker for a lab's correct and flawed variants on narrow screens.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Correctness, Variant};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The variant picker sheet.
 #[component]
@@ -60,8 +56,7 @@ pub(crate) fn variant_item(
 ) -> Html {
     let info = variant.info();
     let is_current = info.id == current_id;
-    let on_intent = on_intent.clone();
-    let onclick = Callback::from(move |_: MouseEvent| {
+    let onclick = callback!([on_intent], move |_: MouseEvent| {
         on_intent.emit(Intent::Variant(info.id));
         on_intent.emit(Intent::Overlay(None));
     });

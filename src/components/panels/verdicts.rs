@@ -1,25 +1,19 @@
 //! The verdict on each property over all simulated steps, including those past the cursor.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent, Overlay};
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::intent::{ErasedValue, HistoryInput};
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::verdicts::{deciding_step, groups, verdict_label};
-use faultscope_controller::view::panes::Pane;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::lab::PropertyStrings;
-use faultscope_framework::lab::i18n::{Lang, mode_label};
-use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::run::session::Session;
+use faultscope_framework::lab::i18n::mode_label;
 use faultscope_sim::Property;
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::why::CauseAnalysis;
 use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::strings;
+use crate::prelude::*;
 
 /// The verdicts pane.
 #[component]
@@ -28,7 +22,7 @@ pub(crate) fn Verdicts(props: &PanelProps) -> Html {
     let session = props.handle.read();
     let lang = props.lang;
     let checks: u64 = session.properties().iter().map(|property| property.premise_count).sum();
-    let checked = strings::CHECKED.fill(lang, &[("count", &format_thousands(checks))]);
+    let checked = fill!(strings::CHECKED, lang, count = format_thousands(checks));
     let search = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Search)));
     html! {
         <section class={split_panes::class(Pane::Verdicts)} aria-label={strings::VERDICTS.get(lang)}>
@@ -139,7 +133,7 @@ fn verdict_details(session: &Session, result: &PropertyResult, info: &PropertySt
     let found =
         result.reportable_evidence().map(|evidence| session.lab().describe_evidence(info.id, evidence, lang));
     let found = found.or_else(|| result.reason(lang)).map(|text| session.with_node_names(&text, lang));
-    let premises = strings::CHECK_COUNT.fill(lang, &[("count", &format_thousands(result.premises))]);
+    let premises = fill!(strings::CHECK_COUNT, lang, count = format_thousands(result.premises));
     html! {
         <>
             if let Some(found) = found { <p class="found">{ found }</p> }

@@ -4,20 +4,12 @@
 //! Each cause links to its step and has the same number in the space-time diagram. Changing the run discards
 //! the result.
 
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
-
-use faultscope_controller::intent::{Intent, Overlay};
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::lab::coding_task::TracedStep;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::failure_trace::TracedStep;
 use serde_json::Value;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use crate::components::notice;
-use crate::strings;
+use crate::prelude::*;
 use crate::worker::send_request;
 
 /// The number of replays per worker request. Cancellation is checked between requests.
@@ -85,29 +77,17 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
             move || stop.borrow().set(true)
         });
     }
-    let start = {
-        let (status, stop, on_intent) = (status.setter(), stop.clone(), on_intent.clone());
-        Callback::from(move |_: MouseEvent| {
-            let until_us = handle.read().end_us();
-            status.set(Status::Running(0));
-            let cancel_flag = Rc::new(Cell::new(false));
-            stop.replace(cancel_flag.clone()).set(true);
-            spawn_local(run_analysis(
-                query.clone(),
-                until_us,
-                cancel_flag,
-                status.clone(),
-                on_intent.clone(),
-            ));
-        })
-    };
-    let cancel = {
-        let status = status.setter();
-        Callback::from(move |_: MouseEvent| {
-            stop.borrow().set(true);
-            status.set(Status::Ready);
-        })
-    };
+    let start = callback!([status = status.setter(), stop, on_intent], move |_: MouseEvent| {
+        let until_us = handle.read().end_us();
+        status.set(Status::Running(0));
+        let cancel_flag = Rc::new(Cell::new(false));
+        stop.replace(cancel_flag.clone()).set(true);
+        spawn_local(run_analysis(query.clone(), until_us, cancel_flag, status.clone(), on_intent.clone()));
+    });
+    let cancel = callback!([status = status.setter()], move |_: MouseEvent| {
+        stop.borrow().set(true);
+        status.set(Status::Ready);
+    });
     html! {
         <div class="why causes">
             if let Status::Done { steps, .. } = &*status { { traced_steps(steps, lang, &on_intent) } }
@@ -164,7 +144,7 @@ fn cause_steps(causes: &[(u64, String)]) -> Vec<u64> {
 fn status_text(status: &Status, lang: Lang) -> String {
     match status {
         Status::Ready => String::new(),
-        Status::Running(count) => strings::WHY_PROGRESS.fill(lang, &[("count", &count.to_string())]),
+        Status::Running(count) => fill!(strings::WHY_PROGRESS, lang, count),
         Status::Done { summary, .. } => summary.clone(),
         Status::Failed(reason) => reason.clone(),
     }

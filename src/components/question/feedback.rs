@@ -1,13 +1,10 @@
 //! The feedback on a response, and the marks of choices outside the figure.
 
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_practice::{Choice, ChoiceState, Feedback};
 use faultscope_scene::HitTarget;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The meaning of each mark on a checked choice.
 const MEANINGS: [(ChoiceState, LocalizedText); 3] = [

@@ -1,19 +1,15 @@
 //! A question's figure as SVG, with a toggle button over each choice.
 
-use std::rc::Rc;
-
 use faultscope_controller::practice::FittedPicture;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_practice::{ChoiceState, Question};
-use faultscope_scene::{Rect, SvgOptions, Theme, svg};
-use web_sys::{Element, HtmlElement};
-use yew::prelude::*;
+use faultscope_scene::{Rect, SvgOptions, svg};
+use web_sys::HtmlElement;
 
 use super::feedback::{choice_name, is_pressed};
 use crate::platform::size_observer::SizeObserver;
 use crate::platform::styles;
+use crate::prelude::*;
 use crate::state::preferences::media_matches;
-use crate::strings;
 
 /// Matches when the figure is beside the text, and so has a fixed height. It must match `static/practice.css`.
 const SIDE_BY_SIDE_QUERY: &str = "(min-width: 641px) and (min-aspect-ratio: 1/1)";

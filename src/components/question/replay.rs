@@ -1,27 +1,18 @@
 //! *Watch it happen*: the run behind a question, in the lab's own diagram.
 
-use std::rc::Rc;
-
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::Selection;
 use faultscope_controller::practice::{ReplayPlayer, ReplayStatus, mark_targets};
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_practice::{ChoiceState, Question, Text, text};
-use faultscope_scene::Theme;
 use gloo::render::{AnimationFrame, request_animation_frame};
-use yew::prelude::*;
 
 use super::feedback::marks_without_target;
 use crate::components::diagram::{DiagramCanvas, PaintOptions};
 use crate::components::icons::icon;
 use crate::components::playback_controls::fast_forward_badge;
-use crate::platform::route;
 use crate::platform::size_observer::SizeObserver;
+use crate::prelude::*;
 use crate::state::preferences::{REDUCED_MOTION_QUERY, media_matches};
-use crate::strings;
 
 /// Properties of [`ReplayView`]. Only the language and the theme may change.
 #[derive(Properties)]

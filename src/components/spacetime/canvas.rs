@@ -3,33 +3,24 @@
 //! The canvas repaints on change, and during playback no more often than the panels. Only the cursor line
 //! moves every frame.
 
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
-
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::spacetime::window::{panned, scrolled_to, with_margins, zoomed};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{
     CausalCone, CutFrontier, LaneLayout, LanePlacement, MessageDensity, MessageOutcome, PanelContent,
     PanelOptions, SpacetimeChart, TimeWindow, adjacent_step, describe_cone, draw_frontier, natural_order,
     nearest_step, place_lanes, receiving_step, sending_step,
 };
-use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape, Theme};
+use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape};
 use faultscope_sim::RunSpec;
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlElement, Node};
+use wasm_bindgen::JsValue;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlElement, Node};
 use yew::NodeRef;
 
 use crate::components::diagram::Painter;
-use crate::components::timeline::Playhead;
-use crate::pages::lab::listeners;
-use crate::strings;
+use crate::components::playhead::Playhead;
+use crate::prelude::*;
+use crate::state::preferences::{CRAMPED_QUERY, media_matches};
 
 /// The maximum number of steps drawn individually. Larger windows show message density.
 const MAX_DETAILED_STEPS: u64 = 1_600;
@@ -206,7 +197,7 @@ impl SpacetimeCanvas {
     }
 
     pub(crate) fn is_collapsed(&self) -> bool {
-        self.is_collapsed.get().unwrap_or_else(listeners::should_collapse_spacetime)
+        self.is_collapsed.get().unwrap_or_else(|| media_matches(CRAMPED_QUERY))
     }
 
     pub(super) fn set_collapsed(&self, is_collapsed: bool) {
@@ -730,7 +721,7 @@ impl SpacetimeCanvas {
                 frontier.set_time(&[node], at_us);
                 description = frontier.evaluate(&session).describe(&session, lang);
             }
-            strings::ANNOUNCE_FOCUS.fill(state.lang, &[("time", &format_time(at_us)), ("cone", &description)])
+            fill!(strings::ANNOUNCE_FOCUS, state.lang, time = format_time(at_us), cone = description)
         };
         self.paint();
         if let Some(node) = self.live_region.cast::<Node>() {
@@ -903,8 +894,8 @@ fn caption(state: &ViewState, session: &Session, window: TimeWindow) -> String {
     let steps = format_thousands(window.steps(session));
     match (&state.cone, state.chart()) {
         (Some((step, cone)), Some(_)) => describe_cone(session, *step, cone, state.lang),
-        (_, Some(_)) => strings::DETAIL_CAPTION.fill(state.lang, &[("steps", &steps)]),
-        (_, None) => strings::DENSITY_CAPTION.fill(state.lang, &[("steps", &steps)]),
+        (_, Some(_)) => fill!(strings::DETAIL_CAPTION, state.lang, steps),
+        (_, None) => fill!(strings::DENSITY_CAPTION, state.lang, steps),
     }
 }
 

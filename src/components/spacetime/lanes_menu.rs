@@ -1,15 +1,11 @@
 //! The menu for reordering, collapsing and hiding lanes. It is the keyboard alternative to dragging.
 
 use faultscope_controller::view::spacetime::lanes::{LANE_MODES, LaneCommand, LaneMode, lane_mode};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::render::spacetime::{LaneLayout, natural_order};
-use faultscope_framework::run::session::Session;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
+use web_sys::HtmlInputElement;
 
 use crate::components::panels::Menu;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the lanes menu and, if any lanes are hidden, a button that shows them.
 pub(super) fn menu(
@@ -28,7 +24,7 @@ pub(super) fn menu(
         <>
             if hidden > 0 {
                 <button type="button" class="spacetime-hidden" onclick={unhide}>
-                    { strings::SHOW_HIDDEN.fill(lang, &[("count", &hidden.to_string())]) }
+                    { fill!(strings::SHOW_HIDDEN, lang, count = hidden) }
                 </button>
             }
             <Menu class="lanes-menu" trigger={html! { { strings::LANES.get(lang) } }}>
@@ -58,7 +54,7 @@ fn lane_item(
     lang: Lang,
     on_command: &Callback<LaneCommand>,
 ) -> Html {
-    let localize = |text: LocalizedText| text.fill(lang, &[("node", name)]);
+    let localize = |text: LocalizedText| fill!(text, lang, node = name);
     let shift = |down: bool, label: LocalizedText, path: &'static str| {
         let onclick = on_command.reform(move |_: MouseEvent| LaneCommand::Shift(node, down));
         html! {
@@ -68,10 +64,9 @@ fn lane_item(
         }
     };
     let choose = on_command.reform(move |event: Event| {
-        let index = event.target_dyn_into::<HtmlSelectElement>().map_or(0, |select| select.selected_index());
         LaneCommand::SetMode(
             node,
-            LANE_MODES.get(index.max(0) as usize).map_or(LaneMode::Full, |(mode, ..)| *mode),
+            LANE_MODES.get(selected_index(&event)).map_or(LaneMode::Full, |(mode, ..)| *mode),
         )
     });
     let mode = lane_mode(arrangement, node);

@@ -2,14 +2,10 @@
 //! diagrams and the log.
 
 use faultscope_controller::highlight::Highlight;
-use faultscope_controller::intent::Intent;
 use faultscope_core::collections::sort;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::session::Session;
 use faultscope_scene::ColorToken;
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the legend with one entry per colour. Replies have the colour of their request.
 pub(super) fn legend(

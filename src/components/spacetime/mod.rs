@@ -9,25 +9,18 @@ mod gesture;
 mod lanes_menu;
 mod legend;
 
-use std::rc::Rc;
-
 pub(crate) use canvas::{DragHandle, SpacetimeCanvas};
 use faultscope_controller::highlight::Highlight;
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::spacetime::gesture::{Gesture, GestureTracker};
 use faultscope_controller::view::spacetime::lanes::LaneCommand;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::spacetime::{LanePlacement, natural_order};
-use faultscope_scene::{Point, Theme};
+use faultscope_scene::Point;
 use gloo::events::{EventListener, EventListenerOptions};
-use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
-use web_sys::{Element, HtmlElement, WheelEvent};
-use yew::prelude::*;
+use web_sys::{HtmlElement, WheelEvent};
 
-use crate::components::diagram::test_api;
-use crate::strings;
+use crate::platform::test_api;
+use crate::prelude::*;
 
 /// The zoom exponent per pixel of wheel movement.
 const ZOOM_PER_WHEEL_PX: f64 = 0.002;
@@ -73,7 +66,7 @@ pub(crate) enum Msg {
 pub(crate) struct SpaceTime {
     gestures: GestureTracker,
     /// The lane being dragged by its name.
-    dragged: Option<faultscope_core::NodeId>,
+    dragged: Option<NodeId>,
     has_moved: bool,
     lane_names: NodeRef,
     surface: NodeRef,
@@ -246,7 +239,7 @@ impl SpaceTime {
             );
             html! {
                 <li key={id.clone()} {class} data-lane={id.clone()}
-                    title={strings::LANE_TOOLTIP.fill(lang, &[("node", &name)])}><span>{ &name }</span></li>
+                    title={fill!(strings::LANE_TOOLTIP, lang, node = name)}><span>{ &name }</span></li>
             }
         };
         html! {

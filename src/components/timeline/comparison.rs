@@ -4,13 +4,9 @@ use faultscope_controller::view::timeline::marks;
 use faultscope_controller::view::timeline::marks::COLUMN_WIDTH_PX;
 use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
 
 use super::margins;
-use crate::strings;
+use crate::prelude::*;
 
 /// Height of the row, in pixels.
 const HEIGHT: f64 = 22.0;
@@ -37,7 +33,7 @@ pub(crate) fn comparison_row(
     }
     let divergence = last_shared_step.map(|step| {
         let at_us = main.run().index().get(step as usize).map_or_else(|| main.end_us(), |entry| entry.at_us);
-        let label = strings::DIVERGENCE_MARK.fill(lang, &[("step", &format_thousands(step))]);
+        let label = fill!(strings::DIVERGENCE_MARK, lang, step = format_thousands(step));
         html! {
             <g class="divergence"><title>{ label }</title><path d={format!("M{:.1} 0v{HEIGHT}", scale.x(at_us))} /></g>
         }

@@ -4,30 +4,23 @@
 //! it. [`Playhead`] moves the playhead outside Yew.
 
 mod comparison;
-mod playhead;
-
-use std::rc::Rc;
 
 pub(crate) use comparison::comparison_row;
-use faultscope_controller::intent::{BranchIntent, Intent};
-use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::intent::BranchIntent;
 use faultscope_controller::view::timeline::marks;
 use faultscope_controller::view::timeline::marks::{
     BranchLine, COLUMN_WIDTH_PX, EpochSpan, MarkKind, TimelineMark,
 };
 use faultscope_controller::view::timeline::scale::{Scale, format_tick};
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::{format_thousands, format_time};
-use faultscope_framework::run::session::{BranchId, Session};
+use faultscope_framework::run::session::BranchId;
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
-pub(crate) use playhead::Playhead;
-use web_sys::{Element, PointerEvent};
-use yew::prelude::*;
+use web_sys::PointerEvent;
 
+use crate::components::playhead::Playhead;
 use crate::components::spacetime::{DragHandle, SpacetimeCanvas};
-use crate::strings;
+use crate::prelude::*;
 
 /// The left and right margins, which align the bar with the lanes below.
 const MARGINS_PX: (f64, f64) = (112.0, 24.0);
@@ -137,7 +130,7 @@ fn margins(class: ScreenClass) -> (f64, f64) {
 fn describe_cursor(session: &Session, marks: &[TimelineMark], lang: Lang) -> String {
     let (step, total) = (format_thousands(session.step()), format_thousands(session.len()));
     let time = format_time(session.now_us());
-    let position = strings::CURSOR_POSITION.fill(lang, &[("step", &step), ("all", &total), ("time", &time)]);
+    let position = fill!(strings::CURSOR_POSITION, lang, step, all = total, time);
     let at_cursor = marks.iter().filter(|mark| mark.at_us == session.now_us()).map(|mark| mark.label.clone());
     [position].into_iter().chain(at_cursor).collect::<Vec<_>>().join("; ")
 }

@@ -1,18 +1,13 @@
 //! The form in which a teacher picks an assignment's items.
 
-use std::rc::Rc;
-
-use faultscope_assignment::{Assignment, Item, ItemKind, Place, TaskList, assignable_items};
-use faultscope_framework::analysis::fault_level::FaultLevel;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskList, assignable_items};
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_labs::{LAB_SUMMARIES, catalogue};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
 
 use super::content::{lesson_text, use_labs, use_task_list};
 use super::widgets::{alert, button, filter_map};
-use crate::platform::{route, storage};
-use crate::strings;
+use crate::platform::storage;
+use crate::prelude::*;
 
 /// The storage key of the draft, which has its title on the first line and then one item per line.
 const DRAFT_KEY: &str = "faultscope.assignment-draft";
@@ -97,15 +92,13 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
         ItemKind::Skill(_) => Item { kind: ItemKind::Skill(1), ..item.clone() },
         _ => item.clone(),
     };
-    let shown = draft.items.iter().take(Assignment::MAX_ITEMS).map(one_question).collect();
+    let shown = draft.items.iter().take(MAX_ITEMS).map(one_question).collect();
     let list = use_task_list(Assignment::new(0, "", shown).ok(), lang);
-    let (dispatcher, set_error) = (draft.dispatcher(), error.setter());
-    let on_edit = Callback::from(move |edit| {
+    let on_edit = callback!([dispatcher = draft.dispatcher(), set_error = error.setter()], move |edit| {
         set_error.set(None);
         dispatcher.dispatch(edit);
     });
-    let oninput =
-        on_edit.reform(|it: InputEvent| Edit::Title(it.target_unchecked_into::<HtmlInputElement>().value()));
+    let oninput = on_edit.reform(|it: InputEvent| Edit::Title(field_value(&it)));
     let (current, set_error, set_lab) = (draft.clone(), error.setter(), lab.setter());
     let publish = Callback::from(move |_| set_error.set(current.publish(lang).err()));
     let labs =
@@ -137,8 +130,7 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
 
 /// Renders a labelled menu of `(value, text)` options.
 fn select(label: &str, options: Vec<(String, String)>, current: &str, on_change: &Callback<String>) -> Html {
-    let onchange =
-        on_change.reform(|event: Event| event.target_unchecked_into::<HtmlSelectElement>().value());
+    let onchange = on_change.reform(|event: Event| field_value(&event));
     let option = |(value, text): (String, String)| html! { <option selected={value == current} value={value.clone()}>{ text }</option> };
     html! { <label class="menu-field">{ label }<select class="field" {onchange}>{ for options.into_iter().map(option) }</select></label> }
 }
@@ -173,7 +165,7 @@ fn chosen_items(list: &TaskList, draft: &Draft, lang: Lang, on_edit: &Callback<E
         html! {
             <li key={format!("{}.{}.{:?}", item.lab, item.id, std::mem::discriminant(&item.kind))}>
                 <div><span class="muted">{ loaded.lab.title.get(lang) }</span><p>{ title }</p>{ item_options(item, lang, on_edit) }</div>
-                <button type="button" class="btn" {onclick} aria-label={strings::BUILDER_REMOVE.fill(lang, &[("title", title)])}>{ "×" }</button>
+                <button type="button" class="btn" {onclick} aria-label={fill!(strings::BUILDER_REMOVE, lang, title)}>{ "×" }</button>
             </li>
         }
     });

@@ -1,21 +1,16 @@
 //! Loads the labs and lessons that an assignment needs.
 
-use std::cell::RefCell;
 use std::sync::Arc;
 
 use faultscope_assignment::{Assignment, TaskList};
 use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_framework::lab::LessonSource;
 use faultscope_labs::catalogue;
 use serde_json::Value;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use super::widgets::{alert, button};
 use crate::components::error_card::LoadFailure;
-use crate::platform::host;
-use crate::strings;
+use crate::prelude::*;
 
 thread_local! {
     /// The lessons of each loaded lab, by id. An unknown lab has none.

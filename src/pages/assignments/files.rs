@@ -1,21 +1,16 @@
 //! Choosing, dropping, reading and downloading files, and the section that exports and imports progress.
 
 use faultscope_assignment::{Error, MAX_FILE_BYTES, Progress};
-use faultscope_framework::lab::i18n::Lang;
 use js_sys::{Reflect, Uint8Array};
 use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{File, FileList, HtmlInputElement};
-use yew::prelude::*;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::File;
 
 use super::store;
 use super::widgets::{alert, button, filter_map, section};
+use crate::platform::events::{dropped_files, take_files};
 use crate::platform::files::download_text;
-use crate::strings;
-
-fn to_vec(files: Option<FileList>) -> Vec<File> {
-    files.iter().flat_map(|files| (0..files.length()).filter_map(|index| files.get(index))).collect()
-}
+use crate::prelude::*;
 
 fn string_property(object: &JsValue, name: &str) -> Option<String> {
     Reflect::get(object, &name.into()).ok()?.as_string().filter(|text| !text.is_empty())
@@ -42,13 +37,7 @@ pub(super) fn download(name: &str, media_type: &str, text: &str, lang: Lang) -> 
 
 /// Renders a button that chooses files, or all files of a folder.
 pub(super) fn picker(id: &'static str, label: &str, is_folder: bool, on_files: &Callback<Vec<File>>) -> Html {
-    let onchange = on_files.reform(|event: Event| {
-        let input: HtmlInputElement = event.target_unchecked_into();
-        let files = to_vec(input.files());
-        // Reset the input so that choosing the same file again fires another event.
-        input.set_value("");
-        files
-    });
+    let onchange = on_files.reform(|event: Event| take_files(&event));
     html! {
         <label class="btn">
             { label }
@@ -60,7 +49,7 @@ pub(super) fn picker(id: &'static str, label: &str, is_folder: bool, on_files: &
 /// Makes `content` take the files that are dropped on it, which the application would otherwise open as runs.
 pub(super) fn drop_target(on_files: &Callback<Vec<File>>, content: Html) -> Html {
     let ondrop = filter_map(on_files, |event: DragEvent| {
-        let files = Some(to_vec(event.data_transfer()?.files())).filter(|files| !files.is_empty())?;
+        let files = Some(dropped_files(&event)).filter(|files| !files.is_empty())?;
         event.prevent_default();
         Some(files)
     });
@@ -100,8 +89,7 @@ pub(super) fn progress_section(
             [&progress.lessons, &progress.streaks].map(|it| it.split_whitespace().count().to_string());
         let count =
             (progress.assignments.works().count() + progress.assignments.assignments().count()).to_string();
-        strings::PROGRESS_IMPORTED
-            .fill(lang, &[("lessons", &lessons), ("skills", &skills), ("assignments", &count)])
+        fill!(strings::PROGRESS_IMPORTED, lang, lessons, skills, assignments = count)
     });
     let content = html! {
         <>

@@ -1,15 +1,12 @@
 //! The page on which a teacher sets an assignment, and on which anyone finds those on this device.
 
 use faultscope_assignment::{Assignment, Place, Work};
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
 
 use super::builder::Builder;
 use super::widgets::{alert, document, filter_map, link, list_items, rules, section, text_form};
 use super::{files, store};
-use crate::lazy::PageProps;
-use crate::platform::route;
-use crate::strings;
+use crate::page_context::PageProps;
+use crate::prelude::*;
 
 /// The page `#assignments`.
 #[component]

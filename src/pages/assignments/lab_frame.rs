@@ -1,15 +1,13 @@
 //! The lab page inside an assignment's page.
 
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_labs::catalogue;
 use faultscope_sim::RunSpec;
-use yew::prelude::*;
 
 use super::widgets::{HEADING_ID, alert, back_link, document};
 use crate::components::panels::code::set_draft_owner;
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 use crate::pages::lab::{LabPage, LabState};
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`LabFrame`].
 #[derive(PartialEq, Properties)]

@@ -1,19 +1,14 @@
 //! Shows the teacher one student's marks, answers and runs.
 
-use std::rc::Rc;
-
 use faultscope_assignment::{Answer, Gradebook, Place, Row, Scorecard, Status};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_practice::{Question, Response, Text};
 use faultscope_sim::RunSpec;
-use yew::prelude::*;
 
 use super::lab_frame::LabFrame;
 use super::widgets::{alert, back_link, document, link, points, question_page, score, section};
 use crate::components::question::QuestionView;
-use crate::lazy::PageProps;
-use crate::platform::route;
-use crate::strings;
+use crate::page_context::PageProps;
+use crate::prelude::*;
 
 /// One attempt of one student.
 pub(super) enum Review {
@@ -119,5 +114,5 @@ fn task_view(card: &Scorecard, row: usize, task: usize, lang: Lang) -> Html {
 }
 
 fn attempt_label(attempt: usize, lang: Lang) -> String {
-    strings::GRADING_ATTEMPT.fill(lang, &[("number", &(attempt + 1).to_string())])
+    fill!(strings::GRADING_ATTEMPT, lang, number = attempt + 1)
 }

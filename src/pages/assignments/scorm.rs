@@ -2,17 +2,14 @@
 
 use faultscope_assignment::scorm::{APP_FILE, Launch, package};
 use faultscope_assignment::{Assignment, Error, Scorecard, Work};
-use faultscope_framework::lab::i18n::Lang;
 use js_sys::{Array, Function, Reflect, Uint8Array};
-use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::spawn_local;
+use wasm_bindgen::JsValue;
 use web_sys::{Blob, BlobPropertyBag};
-use yew::prelude::*;
 
 use super::store;
 use super::widgets::{alert, button};
-use crate::platform::{files, host};
-use crate::strings;
+use crate::platform::files;
+use crate::prelude::*;
 
 /// Calls a function of the launch page. It fails outside a package.
 fn call(name: &str, argument: &str) -> Result<JsValue, JsValue> {
@@ -78,7 +75,7 @@ async fn download(assignment: &Assignment, lang: Lang) -> Result<(), String> {
     let app = host::fetch_text(APP_FILE).await.ok().and_then(|app| app.as_string());
     // Some hosts answer a request for a missing file with another page.
     let app = app.filter(|app| app.contains(" id=\"program\">"));
-    let app = app.ok_or_else(|| strings::SCORM_NO_APP.fill(lang, &[("file", APP_FILE)]))?;
+    let app = app.ok_or_else(|| fill!(strings::SCORM_NO_APP, lang, file = APP_FILE))?;
     let bytes = package(assignment, &app).map_err(|error| error.to_string())?;
     let options = BlobPropertyBag::new();
     options.set_type("application/zip");

@@ -6,13 +6,11 @@ mod overview;
 use faultscope_assignment::{Answer, Error, Name, Place, Progress, Scorecard, Work};
 use faultscope_practice::Response;
 use gloo::timers::callback::Timeout;
-use yew::prelude::*;
 
 use self::item::OpenItem;
 use super::{AssignmentProps, files, scorm, slice, store, widgets};
 use crate::pages::lab::LabState;
-use crate::platform::{focus, route};
-use crate::strings;
+use crate::prelude::*;
 
 /// A message to [`Student`].
 pub(super) enum Msg {
@@ -130,7 +128,7 @@ impl Student {
         let assignment = &ctx.props().list.assignment;
         let work = match scorm::launch(assignment).and(self.card.as_ref()).map(Scorecard::work) {
             Some(own) => Some(progress.assignments.find(own).ok_or_else(|| {
-                strings::SCORM_OTHER_STUDENT.fill(ctx.props().page.lang, &[("name", &own.name.to_string())])
+                fill!(strings::SCORM_OTHER_STUDENT, ctx.props().page.lang, name = own.name)
             })?),
             None => progress.assignments.works().find(|work| work.assignment == *assignment),
         };

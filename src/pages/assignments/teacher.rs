@@ -1,19 +1,15 @@
 //! The teacher's page of one assignment: its link, and the grades of the hand-ins.
 
 use faultscope_assignment::{Error, Gradebook, Place, Row};
-use faultscope_framework::lab::i18n::Lang;
 use gloo::timers::callback::Timeout;
-use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
-use yew::prelude::*;
 
 use super::review::{self, Review};
 use super::scorm::PackageButton;
 use super::widgets::{alert, button, document, link, points, rules, section};
 use super::{AssignmentProps, files, slice, store};
 use crate::components::panels::copy_field::CopyField;
-use crate::platform::route;
-use crate::strings;
+use crate::prelude::*;
 
 /// A message to [`Teacher`].
 pub(super) enum Msg {
@@ -126,8 +122,7 @@ impl Teacher {
         let counts = [book.graded_count(), book.rows.len() + self.unread, book.refused.len()];
         let (has_files, is_running) = (self.has_files(), self.unread > 0 || self.timer.is_some());
         let [graded, total, refused] = counts.map(|count| count.to_string());
-        let status = strings::GRADING_STATUS
-            .fill(lang, &[("graded", &graded), ("total", &total), ("refused", &refused)]);
+        let status = fill!(strings::GRADING_STATUS, lang, graded, total, refused);
         let toggle = if self.is_stopped { strings::STUDENT_CONTINUE } else { strings::GRADING_STOP };
         html! {
             <>
@@ -158,8 +153,8 @@ impl Teacher {
 fn link_view(props: &AssignmentProps) -> Html {
     let (lang, assignment) = (props.page.lang, &props.list.assignment);
     let items = props.list.items.iter().map(|item| {
-        let points = strings::TEACHER_ITEM
-            .fill(lang, &[("lab", item.lab.title.get(lang)), ("points", &item.tasks.len().to_string())]);
+        let points =
+            fill!(strings::TEACHER_ITEM, lang, lab = item.lab.title.get(lang), points = item.tasks.len());
         html! { <li>{ item.title.get(lang) }{ " " }<span class="muted">{ points }</span></li> }
     });
     let url = format!("{}#{assignment}", route::base_url());
@@ -194,7 +189,7 @@ fn refused_view(book: &Gradebook, lang: Lang) -> Html {
 fn table(book: &Gradebook, lang: Lang) -> Html {
     let (list, title) = (&book.list, strings::GRADING_TABLE.get(lang));
     let items = (1_u32..).zip(&list.items).map(|(number, item)| {
-        let heading = strings::GRADING_ITEM.fill(lang, &[("number", &number.to_string())]);
+        let heading = fill!(strings::GRADING_ITEM, lang, number);
         html! { <th scope="col" title={item.title.get(lang).to_owned()}>{ heading }</th> }
     });
     let row = |(index, row): (usize, &Row)| {
@@ -214,7 +209,7 @@ fn table(book: &Gradebook, lang: Lang) -> Html {
                 <table>
                     <thead><tr>
                         <th scope="col">{ strings::GRADING_NAME.get(lang) }</th>
-                        <th scope="col">{ strings::GRADING_TOTAL.fill(lang, &[("max", &list.max_points().to_string())]) }</th>
+                        <th scope="col">{ fill!(strings::GRADING_TOTAL, lang, max = list.max_points()) }</th>
                         { for items }
                         <th scope="col">{ strings::GRADING_NOTES.get(lang) }</th>
                     </tr></thead>

@@ -1,13 +1,11 @@
 //! Markup that the assignment pages share.
 
 use faultscope_assignment::{Place, Points};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
-use yew::prelude::*;
+use web_sys::{HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
-use crate::lazy::PageProps;
-use crate::strings;
+use crate::page_context::PageProps;
+use crate::prelude::*;
 
 /// The id of the element that takes the focus after a navigation.
 pub(super) const HEADING_ID: &str = "assignment-heading";
@@ -17,8 +15,7 @@ pub(super) fn filter_map<A, B: 'static>(
     callback: &Callback<B>,
     map: impl Fn(A) -> Option<B> + 'static,
 ) -> Callback<A> {
-    let callback = callback.clone();
-    Callback::from(move |input| map(input).into_iter().for_each(|value| callback.emit(value)))
+    callback!([callback], move |input| map(input).into_iter().for_each(|value| callback.emit(value)))
 }
 
 fn top_bar(page: &PageProps, start: Html) -> Html {
@@ -137,5 +134,5 @@ pub(super) fn points(points: Option<Points>) -> String {
 
 /// Formats a score out of one point per task.
 pub(super) fn score(earned: Option<Points>, tasks: usize, lang: Lang) -> String {
-    strings::ASSIGNMENT_SCORE.fill(lang, &[("points", &points(earned)), ("max", &tasks.to_string())])
+    fill!(strings::ASSIGNMENT_SCORE, lang, points = points(earned), max = tasks)
 }

@@ -2,18 +2,15 @@
 
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::view::home::cards::group_by_family;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LabSummary;
-use yew::prelude::*;
 
 use super::lazy_previews::LazyPreview;
 use super::preview::{PreviewProps, PreviewRun};
 use crate::components::icons::icon;
 use crate::components::lab_link::lab_link;
+use crate::prelude::*;
 use crate::state::progress;
-use crate::strings;
 
 /// Renders a grid cell for each lab, with the same markup as the app shell.
 pub(super) fn lab_cells(labs: &[&'static LabSummary], lang: Lang, theme: ThemeChoice) -> Html {
@@ -45,7 +42,7 @@ fn lab_card(lab: &'static LabSummary, lang: Lang, theme: ThemeChoice) -> Html {
     let run = PreviewRun { lab: lab.id, spec: lab.preview, window_us: None };
     let variants = match lab.variant_count {
         1 => strings::ONE_VARIANT.get(lang).to_owned(),
-        count => strings::VARIANT_COUNT.fill(lang, &[("count", &count.to_string())]),
+        count => fill!(strings::VARIANT_COUNT, lang, count),
     };
     let completed = progress::completed_lessons().count(lab);
     let completion = [("done", completed.to_string()), ("count", lab.lesson_count.to_string())];

@@ -3,13 +3,12 @@
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::site_content::{FEATURED_RUNS, FeaturedRun};
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
+use faultscope_labs::catalogue::OMITTED_LABS;
 
 use super::lazy_previews::LazyPreview;
 use super::preview::{PreviewProps, PreviewRun};
 use crate::components::lab_link::lab_link;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the featured runs with the same markup as the app shell.
 pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
@@ -25,5 +24,6 @@ pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
         };
         lab_link(featured.lab, Destination::FirstLesson, "featured-run", content)
     };
-    html! { <div class="featured">{ for FEATURED_RUNS.iter().enumerate().map(link) }</div> }
+    let runs = FEATURED_RUNS.iter().filter(|run| !OMITTED_LABS.contains(&run.lab));
+    html! { <div class="featured">{ for runs.enumerate().map(link) }</div> }
 }

@@ -1,17 +1,12 @@
 //! Lazy loading of the home page's previews. Their code loads when the page is idle or a card is hovered;
 //! until then placeholders are shown.
 
-use std::cell::Cell;
-
 use faultscope_labs::catalogue::{self, ChunkLoadError};
 use gloo::events::EventListener;
-use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
-use web_sys::Element;
-use yew::prelude::*;
 
 use super::preview::{Preview, PreviewProps};
-use crate::platform::host;
+use crate::prelude::*;
 
 type Renderer = fn(PreviewProps) -> Html;
 

@@ -1,15 +1,10 @@
 //! The home page's form for importing a run from a URL, a run spec or a file.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::HtmlInputElement;
-use yew::prelude::*;
-
 use crate::components::icons::icon;
-use crate::lazy::{ImportFailure, ImportSource};
-use crate::{lazy, strings};
+use crate::components::import::{ImportFailure, ImportSource};
+use crate::pages::lazy_runs;
+use crate::platform::events::{dropped_files, take_files};
+use crate::prelude::*;
 
 /// Properties of [`OpenRun`].
 #[derive(Clone, PartialEq, Properties)]
@@ -31,50 +26,31 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
         Callback::from(move |source: ImportSource| {
             let (error, on_intent) = (error.clone(), on_intent.clone());
             spawn_local(async move {
-                match lazy::read_and_validate(source).await {
+                match lazy_runs::read_and_validate(source).await {
                     Ok(intent) => on_intent.emit(intent),
                     Err(reason) => error.set(Some(reason)),
                 }
             });
         })
     };
-    let oninput = {
-        let (draft, error) = (draft.setter(), error.setter());
-        Callback::from(move |event: InputEvent| {
-            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-                draft.set(input.value());
-                error.set(None);
-            }
-        })
-    };
-    let onsubmit = {
-        let (open, draft) = (open.clone(), draft.clone());
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            open.emit(ImportSource::Text((*draft).clone()));
-        })
-    };
-    let onchange = {
-        let open = open.clone();
-        Callback::from(move |event: Event| {
-            if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-                ImportSource::first_file(input.files()).into_iter().for_each(|source| open.emit(source));
-                // Reset the input so that choosing the same file again fires another event.
-                input.set_value("");
-            }
-        })
-    };
+    let oninput = callback!([draft = draft.setter(), error = error.setter()], move |event: InputEvent| {
+        draft.set(field_value(&event));
+        error.set(None);
+    });
+    let onsubmit = callback!([open, draft], move |event: SubmitEvent| {
+        event.prevent_default();
+        open.emit(ImportSource::Text((*draft).clone()));
+    });
+    let onchange = callback!([open], move |event: Event| {
+        ImportSource::first_file(take_files(&event)).into_iter().for_each(|source| open.emit(source));
+    });
     let ondragover = drag_handler(&is_drag_over, true);
     let ondragleave = drag_handler(&is_drag_over, false);
-    let ondrop = {
-        let is_drag_over = is_drag_over.setter();
-        Callback::from(move |event: DragEvent| {
-            event.prevent_default();
-            is_drag_over.set(false);
-            let files = event.data_transfer().and_then(|transfer| transfer.files());
-            ImportSource::first_file(files).into_iter().for_each(|source| open.emit(source));
-        })
-    };
+    let ondrop = callback!([is_drag_over = is_drag_over.setter()], move |event: DragEvent| {
+        event.prevent_default();
+        is_drag_over.set(false);
+        ImportSource::first_file(dropped_files(&event)).into_iter().for_each(|source| open.emit(source));
+    });
     let message = error.as_ref().map(|error| error.message(lang));
     html! {
         <div class={classes!("lab-card", "open-run", is_drag_over.then_some("drag-over"))} {ondragover} {ondragleave} {ondrop}>
@@ -100,8 +76,7 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
 }
 
 fn drag_handler(is_drag_over: &UseStateHandle<bool>, is_inside: bool) -> Callback<DragEvent> {
-    let is_drag_over = is_drag_over.clone();
-    Callback::from(move |event: DragEvent| {
+    callback!([is_drag_over], move |event: DragEvent| {
         event.prevent_default();
         if *is_drag_over != is_inside {
             is_drag_over.set(is_inside);

@@ -4,24 +4,17 @@
 //! on hover. They do not animate off screen, in a hidden tab or under reduced motion. Without a mouse, only
 //! the one in the middle of the screen animates.
 
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
-
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::{Selection, ThemeChoice};
+use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::speed::FrameClock;
 use faultscope_controller::view::home::preview::{PreviewLoop, is_centered};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue;
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::Element;
-use yew::prelude::*;
 
 use crate::components::diagram::{DiagramCanvas, PaintOptions};
-use crate::platform::host;
+use crate::prelude::*;
 use crate::state::preferences::{
     DARK_QUERY, FORCED_COLORS_QUERY, REDUCED_MOTION_QUERY, media_matches, media_query, resolve_theme,
 };

@@ -6,13 +6,10 @@
 use faultscope_controller::site_content::lab_summary;
 use faultscope_controller::view::home::search::SearchResults;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_search::{Index, Kind, Target};
-use yew::prelude::*;
 
 use crate::components::lab_link::lab_link;
-use crate::platform::host;
-use crate::strings;
+use crate::prelude::*;
 
 /// The output of `faultscope search --index`, which the site build adds.
 const INDEX_FILE: &str = "search-index.txt";

@@ -1,25 +1,20 @@
 //! The canvases of the main run and the comparison: painting them, and turning gestures into inputs.
 
-use std::cell::Cell;
-use std::cell::RefCell;
-use std::rc::Rc;
-
 use faultscope_controller::highlight::{Highlight, ResolvedHighlight};
-use faultscope_controller::intent::{Selection, Tool};
+use faultscope_controller::intent::Tool;
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::diagram::geometry::selection_of;
 use faultscope_controller::view::diagram::gesture::GestureEvent;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Controller, Input, actions};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Hotspot;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Theme};
+use faultscope_scene::HitTarget;
 use yew::Context;
 
 use super::{LabPage, Msg, listeners};
 use crate::components::diagram::{self, DiagramCanvas, PaintOptions, PointerListeners, list};
+use crate::prelude::*;
 
 /// A canvas and its pointer listeners, which are added once it is rendered.
 #[derive(Default)]

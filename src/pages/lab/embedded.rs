@@ -1,24 +1,18 @@
 //! The embedded lab page: its layout, and its connection to the embedding page.
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::lesson::LessonState;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::{Controller, Effect, Input, script_api, url};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::ChunkLoadError;
 use gloo::events::EventListener;
-use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
-use web_sys::Element;
-use yew::prelude::*;
 
 use super::{LabPage, Msg};
 use crate::components::error_card::LoadFailure;
 use crate::components::icons::icon;
 use crate::components::panels::{assumption_warning, legend_sheet};
 use crate::components::playback_controls::playback_bar_row;
-use crate::platform::{embed, host, route};
-use crate::strings;
+use crate::platform::embed;
+use crate::prelude::*;
 
 /// The signature of [`script_api::execute`].
 type Execute = fn(&mut Controller, &str) -> (Result<(), String>, Vec<Effect>);

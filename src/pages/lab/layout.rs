@@ -4,17 +4,14 @@
 use faultscope_controller::Input;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::{Intent, Overlay, Selection, Tab, Tool};
+use faultscope_controller::intent::{Tab, Tool};
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::notice::Notice;
-use faultscope_controller::view::icon::Icon;
-use faultscope_controller::view::panes::Pane;
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::violations::{self, ViolationLine};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use yew::prelude::*;
 
 use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
@@ -30,8 +27,7 @@ use crate::components::split_panes::splitter;
 use crate::components::timeline::{TimelineProps, comparison_row, timeline};
 use crate::components::top_bar::{TopBarProps, top_bar};
 use crate::components::{notice, view_switch};
-use crate::platform::{focus, host};
-use crate::strings;
+use crate::prelude::*;
 
 const TABS: [(Tab, LocalizedText); 5] = [
     (Tab::Lesson, strings::TAB_LESSON),
@@ -127,7 +123,7 @@ impl LabPage {
             <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={tool.map(tool_name)}>
                 if !is_on_call && exercise.is_none() { { fault_bar(&panel, tool) } }
                 <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
-                    aria-label={strings::CANVAS_LABEL.fill(lang, &[("label", label)])} />
+                    aria-label={fill!(strings::CANVAS_LABEL, lang, label)} />
                 <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
                 if is_on_call {
                     <LazyPanel view={LazyView::Console(panel)} />
@@ -172,7 +168,7 @@ impl LabPage {
         let (Some(summary), Some(comparison)) = (summary, &self.diagrams.comparison) else {
             return Html::default();
         };
-        let label = strings::COMPARISON_DIAGRAM_LABEL.fill(lang, &[("label", label)]);
+        let label = fill!(strings::COMPARISON_DIAGRAM_LABEL, lang, label);
         html! {
             <>
                 <canvas class="diagram-canvas other" ref={comparison.canvas.node.clone()} role="img" aria-label={label} />
@@ -356,7 +352,7 @@ impl LabPage {
         {
             LazyView::Recorder(panel)
         } else if *self.controller.lesson_state() == LessonState::About
-            && self.controller.session().read().variant().coding_task().is_some()
+            && self.controller.session().read().traits().has_editor
         {
             LazyView::Editor(panel)
         } else {

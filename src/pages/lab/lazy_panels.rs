@@ -1,18 +1,12 @@
 //! The lab page's panels and sheets, whose code loads when they are first shown.
 
-use std::cell::Cell;
-
 use faultscope_controller::comparison::ComparisonSummary;
-use faultscope_controller::intent::{Intent, Overlay, Tab};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_controller::view::panes::Pane;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_controller::intent::Tab;
+use faultscope_controller::panes::Pane;
 use faultscope_labs::catalogue::ChunkLoadError;
-use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
-use yew::prelude::*;
 
-use crate::components::binary_card::BinaryCard;
+use crate::components::binary_card::{BinaryCard, BinaryProps};
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
@@ -24,8 +18,7 @@ use crate::components::panels::{
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
 use crate::components::split_panes::splitter;
-use crate::lazy::BinaryProps;
-use crate::platform::host;
+use crate::prelude::*;
 
 /// A lazily loaded view, with its properties.
 #[derive(Clone, PartialEq)]
@@ -149,21 +142,18 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
     let refresh = use_force_update();
     let (lang, on_intent) = view.lang_and_callback();
     let chunk = view.chunk();
-    let load = {
-        let (load_error, on_intent) = (load_error.setter(), on_intent.clone());
-        Callback::from(move |()| {
-            let (load_error, refresh, on_intent) = (load_error.clone(), refresh.clone(), on_intent.clone());
-            spawn_local(async move {
-                match load_renderer(chunk).await {
-                    Ok(()) => {
-                        refresh.force_update();
-                        on_intent.emit(Intent::PanelLoaded);
-                    }
-                    Err(_) => load_error.set(Some(LoadFailure::last())),
+    let load = callback!([load_error = load_error.setter(), on_intent], move |()| {
+        let (load_error, refresh, on_intent) = (load_error.clone(), refresh.clone(), on_intent.clone());
+        spawn_local(async move {
+            match load_renderer(chunk).await {
+                Ok(()) => {
+                    refresh.force_update();
+                    on_intent.emit(Intent::PanelLoaded);
                 }
-            });
-        })
-    };
+                Err(_) => load_error.set(Some(LoadFailure::last())),
+            }
+        });
+    });
     let render = view.renderer();
     {
         let load = load.clone();
@@ -180,8 +170,7 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
         (Some(render), _) => render(view.clone()),
         (None, None) => Html::default(),
         (None, Some(failure)) => {
-            let load_error = load_error.setter();
-            let dismiss = Callback::from(move |()| load_error.set(None));
+            let dismiss = callback!([load_error = load_error.setter()], move |()| load_error.set(None));
             let refresh = load.reform(|()| ());
             load_failure_card(failure, lang, &refresh, &dismiss)
         }

@@ -1,30 +1,26 @@
 //! The lab page's listeners for resizing, keys and visibility, and its media queries.
 
-use std::rc::Rc;
-
 use faultscope_controller::Input;
 use faultscope_framework::lab::appearance::ScreenClass;
 use gloo::events::{EventListener, EventListenerOptions};
-use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, KeyboardEvent, Window};
+use web_sys::{KeyboardEvent, Window};
 use yew::NodeRef;
 use yew::html::Scope;
 
 use super::{LabPage, Msg};
-use crate::components::diagram::{DiagramCanvas, test_api};
+use crate::components::diagram::DiagramCanvas;
 use crate::platform::size_observer::SizeObserver;
-use crate::platform::{embed, host};
+use crate::platform::{embed, test_api};
+use crate::prelude::*;
 use crate::shortcuts;
-use crate::state::preferences::{REDUCED_MOTION_QUERY, media_matches};
+use crate::state::preferences::{CRAMPED_QUERY, REDUCED_MOTION_QUERY, media_matches};
 
 /// The phone breakpoint. All breakpoints must match the style sheet.
 const PHONE_QUERY: &str = "(max-width: 760px)";
 const TABLET_QUERY: &str = "(max-width: 1180px)";
 /// Matches windows too short for all panels at any width, such as a landscape phone or 200% zoom.
 const SHORT_QUERY: &str = "(max-height: 640px)";
-/// Matches windows in which the space-time diagram would crowd the main diagram.
-const CRAMPED_QUERY: &str = "(min-width: 761px) and (min-height: 641px) and (max-height: 859px)";
 
 /// The lab page's event listeners, which are removed on drop.
 pub(super) struct WindowListeners {
@@ -123,11 +119,6 @@ pub(crate) fn screen_class() -> ScreenClass {
         (false, true) => ScreenClass::Tablet,
         (false, false) => ScreenClass::Desktop,
     }
-}
-
-/// Returns whether the space-time diagram should start collapsed to leave space for the main diagram.
-pub(crate) fn should_collapse_spacetime() -> bool {
-    media_matches(CRAMPED_QUERY)
 }
 
 pub(super) fn prefers_reduced_motion() -> bool {

@@ -1,21 +1,17 @@
 //! The *Practice* page's top bar, and the button that copies a question's link.
 
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LabSummary;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::icons::icon;
 use crate::components::panels::Menu;
 use crate::components::panels::copy_field::{CopyField, copy_to_clipboard};
 use crate::components::view_switch::view_switch;
-use crate::lazy::PageProps;
-use crate::platform::{lab_views, route};
-use crate::strings;
+use crate::page_context::PageProps;
+use crate::platform::lab_views;
+use crate::prelude::*;
 
 /// Renders the top bar of a lab, without the controls that need a run.
 pub(super) fn top_bar(lab: Option<&'static LabSummary>, props: &PageProps) -> Html {

@@ -2,20 +2,16 @@
 
 use faultscope_controller::practice::{Round, Streak, Streaks};
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LabSummary;
 use faultscope_practice::{ChoiceState, STREAK_TO_COMPLETE, Skill, text};
-use yew::prelude::*;
 
 use crate::components::icons::icon;
 use crate::components::lab_link::lab_link;
 use crate::components::question::state_badge;
 use crate::components::quiz_export::QuizExport;
-use crate::platform::{host, route};
+use crate::prelude::*;
 use crate::state::progress;
-use crate::strings;
 
 /// Renders everything below a question's buttons. `on_open` receives the fragment of a chosen skill.
 pub(super) fn footer(

@@ -9,14 +9,12 @@ use std::{env, thread};
 
 use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
-use faultscope_testing::Tier;
+use faultscope_labs::catalogue::OMITTED_LABS;
+use faultscope_testing::SAMPLE_LABS;
 use libtest_mimic::{Arguments, Trial};
 
 use super::browser::{Browser, SUPERVISOR_ARG, supervise};
-use super::tier::is_exhaustive;
-
-/// Labs with contrasting layouts and message patterns.
-const SAMPLE_LABS: [&str; 3] = ["raft", "ring", "queue"];
+use super::tier::{is_exhaustive, is_main_paths_only};
 
 static DURATIONS: Mutex<Vec<(Duration, String)>> = Mutex::new(Vec::new());
 
@@ -30,8 +28,8 @@ pub(crate) struct Check {
     /// The function's path, including the crate name.
     pub(crate) path: &'static str,
     pub(crate) scope: Scope,
-    /// The lowest tier that runs the check.
-    pub(crate) tier: Tier,
+    /// Whether the check also runs on the development site.
+    pub(crate) is_main_path: bool,
 }
 
 /// A test function and the labs that it runs on.
@@ -42,19 +40,22 @@ pub(crate) enum Scope {
     /// A check whose outcome depends on the lab.
     EveryLab(fn(&'static Lab)),
     /// A check of an interaction that all labs share. It runs on [`SAMPLE_LABS`], or on all in the exhaustive tier.
+    /// A native test must check for every lab whatever in it depends on the lab.
     SampleLabs(fn(&'static Lab)),
 }
 
 /// Defines a module's `CHECKS` from a list of `Scope(function)`. An unlisted function is reported as dead code.
 ///
-/// `Scope(function, Quick)` also runs in the quick tier, and so must pass on the development site, which has no
-/// chunks, service worker or single-file build.
+/// `Scope(function, MainPath)` must also pass on the development site, which has no chunks, service worker or
+/// single-file build.
 macro_rules! checks {
-    ($($scope:ident($function:ident $(, $tier:ident)?)),+ $(,)?) => {
+    (@is_main_path) => { false };
+    (@is_main_path MainPath) => { true };
+    ($($scope:ident($function:ident $(, $mark:ident)?)),+ $(,)?) => {
         pub(crate) const CHECKS: &[$crate::harness::Check] = &[$($crate::harness::Check {
             path: concat!(module_path!(), "::", stringify!($function)),
             scope: $crate::harness::Scope::$scope($function),
-            tier: [$(faultscope_testing::Tier::$tier,)? faultscope_testing::Tier::Full][0],
+            is_main_path: $crate::harness::checks!(@is_main_path $($mark)?),
         }),+];
     };
 }
@@ -73,7 +74,8 @@ pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
     if !args.nocapture {
         capture_panics();
     }
-    let checks = modules.iter().copied().flatten().filter(|check| check.tier <= Tier::current());
+    let checks =
+        modules.iter().copied().flatten().filter(|check| check.is_main_path || !is_main_paths_only());
     let conclusion = libtest_mimic::run(&args, checks.flat_map(trials).collect());
     Browser::shut_down();
     let mut durations = DURATIONS.lock().unwrap();
@@ -107,7 +109,8 @@ fn trials(check: &Check) -> Vec<Trial> {
     let (function, labs) = match check.scope {
         Scope::Once(function) => return vec![timed_trial(name.to_owned(), function)],
         Scope::SampleLabs(function) if !is_exhaustive() => {
-            (function, SAMPLE_LABS.map(|id| *LABS.iter().find(|lab| lab.id == id).unwrap()).to_vec())
+            let ids = SAMPLE_LABS.into_iter().filter(|id| !OMITTED_LABS.contains(id));
+            (function, ids.map(|id| faultscope_labs::lab(id).unwrap()).collect())
         }
         Scope::SampleLabs(function) | Scope::EveryLab(function) => (function, LABS.to_vec()),
     };

@@ -58,7 +58,12 @@ impl Server {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, config.port))?;
         let address = listener.local_addr()?;
         let http = Arc::new(tiny_http::Server::from_listener(listener, None).map_err(io::Error::other)?);
-        let handler = Arc::new(Handler { root: root.into(), config, subscribers: Mutex::default() });
+        let handler = Arc::new(Handler {
+            root: root.into(),
+            config,
+            placeholder: Mutex::default(),
+            subscribers: Mutex::default(),
+        });
         let dispatcher = thread::spawn({
             let (http, handler) = (Arc::clone(&http), Arc::clone(&handler));
             move || {
@@ -71,6 +76,16 @@ impl Server {
             }
         });
         Ok(Self { address, http, handler, dispatcher: Some(dispatcher) })
+    }
+
+    /// Returns the TCP port.
+    pub fn port(&self) -> u16 {
+        self.address.port()
+    }
+
+    /// Serves another folder in place of the site, with its `index.html` for every page. `None` restores the site.
+    pub fn set_placeholder(&self, folder: Option<PathBuf>) {
+        *self.handler.placeholder.lock().unwrap_or_else(PoisonError::into_inner) = folder;
     }
 
     /// Returns the scheme, host and port.
@@ -105,6 +120,8 @@ impl Drop for Server {
 struct Handler {
     root: PathBuf,
     config: Config,
+    /// The folder that is served in place of `root`.
+    placeholder: Mutex<Option<PathBuf>>,
     /// Requests that wait for the next rebuild.
     subscribers: Mutex<Vec<Request>>,
 }
@@ -118,7 +135,12 @@ impl Handler {
             return Ok(());
         }
         let plain_text = [("Content-Type", "text/plain; charset=utf-8")];
-        let Some(file) = relative.and_then(|relative| resolve(&self.root, relative)) else {
+        let placeholder = self.placeholder.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let file = relative.and_then(|relative| match &placeholder {
+            Some(folder) => resolve(folder, if relative.ends_with(".html") { "" } else { relative }),
+            None => resolve(&self.root, relative),
+        });
+        let Some(file) = file else {
             return respond(request, "404 Not Found", &plain_text, b"not found");
         };
         let is_page = file.extension().is_some_and(|extension| extension == "html");

@@ -7,8 +7,9 @@ use anyhow::{Context, Result, bail, ensure};
 use faultscope_i18n::{Entry, parse};
 use fs_err as fs;
 
-use super::text::{Labels, escape_html, field, fields, render_bilingual, render_entry, render_heading};
+use super::text::{Labels, escape_html, render_bilingual, render_entry, render_heading};
 use super::{static_page, textbooks};
+use crate::i18n_fields::{field, fields};
 use crate::labs::{Lab, Lesson, POSTER_VARIANTS, Skill};
 use crate::workspace;
 

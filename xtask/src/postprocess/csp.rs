@@ -3,6 +3,8 @@
 //!
 //! The policy is a meta tag so that it applies on any host. A meta tag cannot set `frame-ancestors`, but any
 //! site may embed the page anyway.
+//!
+//! The policy also forbids style attributes, so code must set styles through CSSOM.
 
 use data_encoding::BASE64;
 use sha2::{Digest, Sha256};

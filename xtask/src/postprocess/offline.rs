@@ -1,5 +1,8 @@
 //! Generates the service worker's manifest: the URL and digest of every file needed offline, and an overall
 //! version.
+//!
+//! The service worker verifies each file against its digest. Because hosts may alter HTML, a page only has to contain
+//! its digest.
 
 use std::path::Path;
 
@@ -8,9 +11,9 @@ use data_encoding::BASE64;
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
-use super::{minify_js, playground};
+use super::playground;
 use crate::chunks::{BINARY_CHUNK, CHUNK_DIR};
-use crate::workspace;
+use crate::{minify_js, workspace};
 
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
 pub(crate) const FILE_NAME: &str = "offline.js";

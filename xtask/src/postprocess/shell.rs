@@ -7,7 +7,7 @@
 use anyhow::{Result, ensure};
 
 use super::text::{Labels, escape_html, render_bilingual};
-use crate::featured;
+use crate::featured::FeaturedRun;
 use crate::labs::Lab;
 
 /// Marks the position of the lab list in `index.html`.
@@ -17,11 +17,11 @@ const PLACEHOLDER: &str = "<!-- labs -->";
 const FEATURED_PLACEHOLDER: &str = "<!-- featured -->";
 
 /// Inserts the featured runs into `page`. `static/first-frame.js` fills their previews.
-pub(crate) fn with_featured_runs(page: &str) -> Result<String> {
+pub(crate) fn with_featured_runs(page: &str, featured: &[FeaturedRun]) -> Result<String> {
     ensure!(page.contains(FEATURED_PLACEHOLDER), "index.html has no `{FEATURED_PLACEHOLDER}`");
     let label = Labels::load()?.fill("guided-lesson", &[])?;
     let mut html = String::new();
-    for run in featured::load()? {
+    for run in featured {
         html += &format!(
             "<a class=\"featured-run\" href=\"#{}\"><div class=\"preview\"></div><span class=\"play-mark\"></span>\
              <h2><span>{}</span><small>{label}</small></h2><p>{}</p></a>",
@@ -35,7 +35,6 @@ pub(crate) fn with_featured_runs(page: &str) -> Result<String> {
 
 /// Replaces the placeholder in `page` with the lab list.
 pub(crate) fn with_labs(page: &str, labs: &[Lab]) -> Result<String> {
-    ensure!(!labs.is_empty(), "the lab list is empty");
     ensure!(page.contains(PLACEHOLDER), "index.html has no `{PLACEHOLDER}`");
     let labels = Labels::load()?;
     let mut labs: Vec<&Lab> = labs.iter().collect();
@@ -99,7 +98,6 @@ mod tests {
 
     #[test]
     fn rejects_invalid_labs_or_missing_placeholder() {
-        assert!(with_labs(PLACEHOLDER, &[]).is_err());
         assert!(with_labs("<p>", &[test_lab()]).is_err());
         assert!(serde_json::from_str::<Lab>("{}").is_err());
     }

@@ -7,8 +7,8 @@ use fs_err as fs;
 
 use super::csp::{Deployment, with_policy};
 use super::text::Labels;
-use super::{minify_js, version_asset_urls};
-use crate::workspace;
+use super::version_asset_urls;
+use crate::{minify_js, workspace};
 
 /// The pages in the navigation bar. Each name is both a file stem and a label id.
 const PAGES: [&str; 3] = ["course", "glossary", "tutorials"];

@@ -5,23 +5,24 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result};
 use faultscope_i18n::{Entry, parse};
 
+use crate::i18n_fields::{bilingual, field};
 use crate::labs::Bilingual;
 use crate::workspace;
 
 const LABELS_SOURCE: &str = "static/labels.i18n";
 
 /// The rendered interface labels of the generated pages, by id.
-pub(super) struct Labels(BTreeMap<String, String>);
+pub(crate) struct Labels(BTreeMap<String, String>);
 
 impl Labels {
-    pub(super) fn load() -> Result<Self> {
+    pub(crate) fn load() -> Result<Self> {
         let source = fs_err::read_to_string(workspace::root().join(LABELS_SOURCE))?;
         let entries = parse(&source).context(LABELS_SOURCE)?;
         let labels = entries.iter().map(|entry| Ok((entry.rest.to_owned(), render_entry(entry)?)));
         labels.collect::<Result<_>>().map(Self).context(LABELS_SOURCE)
     }
 
-    pub(super) fn get(&self, id: &str) -> Result<&str> {
+    pub(crate) fn get(&self, id: &str) -> Result<&str> {
         self.0.get(id).map(String::as_str).with_context(|| format!("{LABELS_SOURCE} lacks `text {id}`"))
     }
 
@@ -32,22 +33,6 @@ impl Labels {
         };
         Ok(values.iter().fold(self.get(id)?.to_owned(), replace))
     }
-}
-
-/// Returns a required child of an entry.
-pub(crate) fn field<'a>(entry: &'a Entry<'a>, keyword: &str) -> Result<&'a Entry<'a>> {
-    let child = entry.children.iter().find(|child| child.keyword == keyword);
-    child.with_context(|| format!("line {}: `{}` lacks `{keyword}`", entry.line, entry.keyword))
-}
-
-/// Returns the children of an entry that start with `keyword`.
-pub(super) fn fields<'a>(entry: &'a Entry<'a>, keyword: &'a str) -> impl Iterator<Item = &'a Entry<'a>> {
-    entry.children.iter().filter(move |child| child.keyword == keyword)
-}
-
-/// Reads an entry's `en:` and `zh:` children.
-pub(crate) fn bilingual(entry: &Entry<'_>) -> Result<Bilingual> {
-    Ok(Bilingual { en: field(entry, "en:")?.text(), zh: field(entry, "zh:")?.text() })
 }
 
 /// Renders an entry's `title` in the element `tag`, followed by its `lead` paragraph.
@@ -62,7 +47,7 @@ pub(super) fn render_entry(entry: &Entry<'_>) -> Result<String> {
 }
 
 /// Renders both languages. The style sheet shows only one.
-pub(super) fn render_bilingual(Bilingual { en, zh }: &Bilingual) -> String {
+pub(crate) fn render_bilingual(Bilingual { en, zh }: &Bilingual) -> String {
     format!("<i lang=\"en\">{}</i><i lang=\"zh-CN\">{}</i>", escape_html(en), escape_html(zh))
 }
 

@@ -3,7 +3,8 @@
 use anyhow::{Context, Result, ensure};
 use faultscope_i18n::Entry;
 
-use super::text::{Labels, escape_html, fields, render_bilingual, render_entry, render_heading};
+use super::text::{Labels, escape_html, render_bilingual, render_entry, render_heading};
+use crate::i18n_fields::fields;
 use crate::labs::{Bilingual, Lab, Skill};
 
 /// The books and their chapters, relative to the workspace root.

@@ -9,7 +9,8 @@ use faultscope_i18n::{Entry, parse};
 use fs_err as fs;
 
 use super::static_page;
-use super::text::{Labels, escape_html, field, render_bilingual, render_entry, render_heading};
+use super::text::{Labels, escape_html, render_bilingual, render_entry, render_heading};
+use crate::i18n_fields::field;
 use crate::labs::{Bilingual, CodeLine, Lab, VariantOrExperiment};
 use crate::workspace;
 

@@ -8,7 +8,8 @@ use faultscope_devserver::{Config, Server};
 use fs_err as fs;
 
 use super::runner::Runner;
-use crate::labs::Cli;
+use crate::lab_selection::LabSelection;
+use crate::labs::{Cli, CliProfile};
 use crate::{chromium, package, workspace};
 
 /// The sub-path that the projects in `examples/` are configured for.
@@ -35,7 +36,7 @@ pub(super) fn test_hosts(runner: &Runner) -> Result<()> {
 
 /// Opens `dist/` in Firefox and WebKit, and compares its fingerprints with those of the CLI.
 pub(super) fn test_engines(runner: &Runner) -> Result<()> {
-    let cli = Cli::build()?;
+    let cli = Cli::build(CliProfile::Test, &LabSelection::default())?;
     let folder = install(runner)?;
     let server = Server::start(workspace::dist(), Config { base_path: BASE_PATH, ..Config::default() })?;
     runner.run(

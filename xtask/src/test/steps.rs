@@ -1,6 +1,7 @@
 //! The steps of `cargo xtask test` and their commands.
 
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
+use std::path::Path;
 use std::process::{Child, Command};
 use std::time::Duration;
 use std::{env, thread};
@@ -11,17 +12,18 @@ use clap::ValueEnum;
 use super::runner::{Runner, Tier};
 use super::{go, integration};
 use crate::chromium;
-use crate::console::Stopwatch;
+use crate::console::{self, Stopwatch};
 use crate::tools::{self, WASM_TARGET, ensure_target};
 use crate::workspace::{self, PAGE_PACKAGE, cargo, cargo_test};
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
-/// Selects every package except the page, without Wasmtime.
-const FOR_HOST: [&str; 4] = ["--workspace", "--exclude", PAGE_PACKAGE, "--no-default-features"];
-/// Adds Wasmtime, which only exhaustive steps compile.
-const WITH_WASMTIME: [&str; 2] = ["--features", "faultscope-cli/wasmtime"];
-/// Selects the page.
-const FOR_WASM: [&str; 4] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET];
+/// Selects every package except the page, with default features. The CLI then has Wasmtime, as when it is installed.
+const FOR_HOST: [&str; 3] = ["--workspace", "--exclude", PAGE_PACKAGE];
+/// The test targets that have a module or a check for each lab. The others use labs of their own choice.
+const PER_LAB_TESTS: [&str; 5] =
+    ["--test=protocol", "--test=labs", "--test=conformance", "--test=memory", "--test=skills"];
+/// Selects the page, in the profile that has already compiled its macros and build scripts for the development site.
+const FOR_WASM: [&str; 5] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET, "--profile=serve"];
 /// Maximum start-up time of `trunk serve` once the page is compiled.
 const TRUNK_TIMEOUT: Duration = Duration::from_secs(900);
 
@@ -32,7 +34,7 @@ pub(super) enum Step {
     Format,
     /// Check project-specific source rules (full)
     Tidy,
-    /// Run Clippy for the host (full)
+    /// Run Clippy for the host, with the CLI's default features (full)
     Lint,
     /// Run unit, conformance and CLI tests
     Native,
@@ -58,7 +60,7 @@ pub(super) enum Step {
     Engines,
     /// Build the Go examples with two releases; check and time them in the CLI and in dist/ (exhaustive)
     Go,
-    /// Lint and test the CLI with Wasmtime, and compare its fingerprints with Wasmi's (exhaustive)
+    /// Test the CLI with Wasmtime, and compare its fingerprints with Wasmi's (exhaustive)
     Wasmtime,
     /// Open the pages of `trunk build` and `trunk serve` (exhaustive)
     Trunk,
@@ -76,12 +78,11 @@ impl Step {
         self.to_possible_value().unwrap_or_default().get_name().to_owned()
     }
 
-    /// Returns whether a tier runs this step. The full tier repeats only the step that it makes more thorough.
+    /// Returns whether a tier runs this step. The default and full tiers have none in common.
     pub(super) fn is_in(self, tier: Tier) -> bool {
         match self {
             _ if tier == Tier::Exhaustive => true,
-            Self::Native => true,
-            Self::Tools | Self::Site | Self::MainPaths => tier == Tier::Quick,
+            Self::Native | Self::Tools | Self::Site | Self::MainPaths => tier == Tier::Default,
             Self::Format | Self::Tidy | Self::Lint | Self::LintWasm | Self::Docs => tier == Tier::Full,
             Self::Dist | Self::Browser | Self::Sizes => tier == Tier::Full,
             Self::Hosts
@@ -93,6 +94,11 @@ impl Step {
             | Self::Advisories
             | Self::Actionlint => false,
         }
+    }
+
+    /// Returns whether this step can be limited to some labs.
+    pub(super) fn accepts_labs(self) -> bool {
+        matches!(self, Self::Native | Self::Site | Self::MainPaths)
     }
 
     /// Returns the step that builds the site that this step writes or reads.
@@ -131,10 +137,10 @@ impl Step {
     pub(super) fn run(self, runner: &Runner) -> Result<()> {
         match self {
             Self::Format => runner.run(cargo().args(["fmt", "--all", "--check"])),
-            // A subprocess, so that the output reaches the log.
-            Self::Tidy | Self::Site | Self::Dist | Self::Sizes => {
-                let xtask = env::args_os().next().context("cannot locate the xtask executable")?;
-                runner.run(Command::new(xtask).arg(self.name()))
+            Self::Tidy | Self::Sizes => runner.run(&mut self.subcommand()?),
+            Self::Site | Self::Dist => {
+                let labs = runner.labs().argument().map(|ids| format!("--labs={ids}"));
+                runner.run(self.subcommand()?.arg("--cli=test").args(labs))
             }
             Self::Lint => {
                 // `--all-targets` omits tests that do not run by default, even if `--test` names them.
@@ -142,7 +148,10 @@ impl Step {
                     runner.run(cargo().arg("clippy").args(FOR_HOST).arg(targets).args(DENY_WARNINGS))
                 })
             }
-            Self::Native => runner.run_tests(cargo_test().args(["--tests", "--no-fail-fast"])),
+            Self::Native => {
+                let targets = if runner.labs().is_all() { &["--tests"][..] } else { &PER_LAB_TESTS };
+                runner.run_tests(cargo_test().args(targets).arg("--no-fail-fast"))
+            }
             Self::Tools => runner.run_tests(&mut tools::test_command()),
             Self::LintWasm => runner.run(cargo().arg("clippy").args(FOR_WASM).args(DENY_WARNINGS)),
             Self::Docs => {
@@ -150,14 +159,22 @@ impl Step {
                 for selection in [&FOR_HOST[..], &FOR_WASM[..]] {
                     let mut rustdoc = cargo();
                     rustdoc.args(["doc", "--no-deps", "--document-private-items"]).args(selection);
-                    runner.run(rustdoc.env("RUSTDOCFLAGS", "-D warnings"))?;
+                    runner.run(reuse_clippy_output(&mut rustdoc)?.env("RUSTDOCFLAGS", "-D warnings"))?;
                 }
                 examples
             }
-            Self::MainPaths => runner
-                .with_tier(Tier::Quick)
-                .run_tests(browser_test_command()?.env("FAULTSCOPE_DIST", workspace::development_site())),
-            Self::Browser => runner.with_tier(runner.tier().max(Tier::Full)).run_tests(
+            Self::MainPaths => {
+                let mut tests = browser_test_command()?;
+                tests.env("FAULTSCOPE_DIST", workspace::development_site()).env("FAULTSCOPE_MAIN_PATHS", "1");
+                if !runner.labs().is_all() {
+                    tests.args(["--", "main_paths::"]);
+                }
+                if !runner.labs().contains("playground") {
+                    tests.arg("--skip=playground");
+                }
+                runner.with_tier(Tier::Default).run_tests(&mut tests)
+            }
+            Self::Browser => runner.run_tests(
                 browser_test_command()?
                     .env("FAULTSCOPE_MERMAID", faultscope_npm::MERMAID.ensure_installed()?)
                     .env("FAULTSCOPE_SCORM", faultscope_npm::SCORM_AGAIN.ensure_installed()?)
@@ -181,6 +198,22 @@ impl Step {
             Self::Actionlint => runner.run(&mut external_tool("actionlint")),
         }
     }
+
+    /// Returns the xtask command of the same name. It runs as a subprocess, so that its output reaches the log.
+    fn subcommand(self) -> Result<Command> {
+        let mut command = Command::new(env::args_os().next().context("cannot locate the xtask executable")?);
+        command.arg(self.name());
+        Ok(command)
+    }
+}
+
+/// Gives a command the environment that `cargo clippy` sets in the lint steps. `cargo doc` then finds each crate's
+/// dependencies already checked. If a later Clippy sets another environment, they are only checked again.
+fn reuse_clippy_output(cargo: &mut Command) -> Result<&mut Command> {
+    let sysroot = console::read_stdout(Command::new("rustc").args(["--print", "sysroot"]))?;
+    let driver = Path::new(&sysroot).join("bin").join(format!("clippy-driver{}", env::consts::EXE_SUFFIX));
+    let args: String = DENY_WARNINGS[1..].iter().map(|arg| format!("{arg}__CLIPPY_HACKERY__")).collect();
+    Ok(cargo.env("RUSTC_WORKSPACE_WRAPPER", driver).env("CLIPPY_ARGS", args))
 }
 
 /// Returns the browser test command, installing Chromium if necessary.
@@ -198,14 +231,6 @@ fn external_tool(name: &str) -> Command {
 }
 
 fn test_wasmtime(runner: &Runner) -> Result<()> {
-    runner.run(
-        cargo()
-            .arg("clippy")
-            .args(FOR_HOST)
-            .args(WITH_WASMTIME)
-            .args(["--test", "wasmtime"])
-            .args(DENY_WARNINGS),
-    )?;
     // Selecting the CLI as well enables Wasmtime in the WASI host, whose unit tests then compare both engines.
     runner.run_tests(cargo().args([
         "test",

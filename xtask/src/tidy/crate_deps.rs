@@ -15,14 +15,16 @@ struct CrateRule {
 const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/testing/", allowed: &[] },
     CrateRule { folder: "crates/i18n/", allowed: &[] },
-    CrateRule { folder: "crates/core/", allowed: &[] },
+    // The generated code names `core`. Cargo would reject a real dependency as a cycle.
+    CrateRule { folder: "crates/derive/", allowed: &["core"] },
+    CrateRule { folder: "crates/core/", allowed: &["derive"] },
     CrateRule { folder: "crates/scene/", allowed: &[] },
     CrateRule { folder: "crates/npm/", allowed: &[] },
     CrateRule { folder: "crates/quickjs/", allowed: &["npm"] },
     CrateRule { folder: "crates/wasi/", allowed: &[] },
     CrateRule { folder: "crates/sandbox/", allowed: &["quickjs", "wasi"] },
     CrateRule { folder: "crates/history/", allowed: &["core"] },
-    CrateRule { folder: "crates/protocol/", allowed: &["core"] },
+    CrateRule { folder: "crates/protocol/", allowed: &["core", "i18n"] },
     CrateRule { folder: "crates/search/", allowed: &["core"] },
     CrateRule { folder: "crates/sim/", allowed: &["core"] },
     CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "scene", "sim"] },

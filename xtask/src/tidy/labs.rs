@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Finding;
-use super::cycles::import_graph;
+use super::imports::{self, Import};
 use super::tokens::{Token, starts_with_pattern};
 use super::tree::SourceTree;
 
@@ -96,13 +96,15 @@ fn check_folder(tree: &SourceTree, folder: &str, findings: &mut Vec<Finding>) {
 /// Finds uses of a view by anything but a view or the `mod.rs` that declares it.
 fn view_imports(tree: &SourceTree, folder: &str) -> Vec<Finding> {
     let is_view = |path: &str| path.contains("/view/") || path.ends_with("/view.rs");
-    let mut findings = Vec::new();
-    for (file, targets) in import_graph(tree, folder).into_iter().filter(|(file, _)| !is_view(file)) {
-        findings.extend(targets.into_iter().filter(|target| is_view(target)).map(|target| {
-            Finding::new(file, 1, format!("only a view may use {target}: move what both need to query.rs"))
-        }));
-    }
-    findings
+    let report = |Import { file, line, target_file, .. }| {
+        Finding::new(
+            file,
+            line,
+            format!("only a view may use {target_file}: move what both need to query.rs"),
+        )
+    };
+    let imports = imports::find(tree, folder).into_iter();
+    imports.filter(|import| !is_view(import.file) && is_view(import.target_file)).map(report).collect()
 }
 
 fn unregistered_labs(tree: &SourceTree) -> Vec<Finding> {

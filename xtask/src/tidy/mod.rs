@@ -4,12 +4,12 @@
 //! evasion.
 
 mod crate_deps;
-mod cycles;
 mod forbidden;
+mod imports;
 mod labs;
-mod layers;
 mod module_docs;
-mod page;
+mod module_graph;
+mod playground;
 mod protocol_names;
 mod purity;
 mod tokens;
@@ -61,8 +61,8 @@ fn stale_paths(tree: &SourceTree) -> Vec<Finding> {
     let paths = [
         crate_deps::configured_paths(),
         labs::configured_paths(),
-        layers::configured_paths(),
-        page::configured_paths(),
+        module_graph::configured_paths(),
+        playground::configured_paths(),
         protocol_names::configured_paths(),
         purity::configured_paths(),
     ];
@@ -84,10 +84,9 @@ fn check_all(tree: &SourceTree) -> Vec<Finding> {
         protocol_names::check,
         module_docs::check,
         purity::check,
-        layers::check,
-        page::check,
+        module_graph::check,
+        playground::check,
         translations::check,
-        cycles::check,
         unit_tests::check,
         vocabulary::check,
     ];
@@ -121,6 +120,7 @@ mod tests {
                 "//! Raft.\nuse std::time::Duration;\nimpl Protocol for Raft {}\n",
             ),
             ("crates/framework/src/lab/mod.rs", "//! Labs.\nuse crate::render::diagram;\n"),
+            ("crates/framework/src/render/mod.rs", "//! Pictures.\n"),
             ("crates/labs/src/catalogue.rs", "//! The list.\n"),
             ("crates/labs/src/paxos/mod.rs", "//! Paxos.\nconst NAME: &str = \"一\";\n"),
             ("crates/sim/src/lib.rs", concat!("//! Sim.\nuse crate::paxos;\nfn f() { to", "do!() }\n")),
@@ -155,7 +155,7 @@ mod tests {
     fn detects_stale_configuration() {
         let found = stale_paths(&SourceTree::from_files(&[("crates/framework/src/run/a.rs", "")]));
         let is_stale = |path: &str| found.iter().any(|finding| finding.path == path);
-        assert!(is_stale("crates/framework/src/render/") && is_stale("crates/core/Cargo.toml"));
-        assert!(!is_stale("crates/framework/src/run/"));
+        assert!(is_stale("crates/framework/src/render") && is_stale("crates/core/Cargo.toml"));
+        assert!(!is_stale("crates/framework/src/run"));
     }
 }

@@ -10,8 +10,8 @@ const PURE_PATHS: [&str; 5] = [
     "crates/core/src/",
     "crates/protocol/src/",
     "crates/labs/src/playground/protocol/client.rs",
+    "crates/labs/src/playground/protocol/mod.rs",
     "crates/labs/src/playground/protocol/server.rs",
-    "crates/labs/src/playground/protocol/state_machine.rs",
 ];
 
 /// Identifiers that are forbidden in protocol code, each with a hint.

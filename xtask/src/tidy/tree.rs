@@ -120,32 +120,3 @@ impl SourceTree {
         names
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn folders_and_files_are_found() {
-        let tree = SourceTree::from_files(&[
-            ("a/b/c.rs", ""),
-            ("a/b/d.rs", ""),
-            ("a/e/f.md", ""),
-            ("a/g.rs", ""),
-            ("h.rs", ""),
-        ]);
-        assert_eq!(tree.folders_in("a/"), ["b", "e"]);
-        let paths: Vec<_> = tree.rust_files_in("a/").map(|file| file.path).collect();
-        assert_eq!(paths, ["a/b/c.rs", "a/b/d.rs", "a/g.rs"]);
-    }
-
-    #[test]
-    fn non_test_tokens_exclude_tests() {
-        let token_count =
-            |path: &str, text: &str| SourceTree::from_files(&[(path, text)]).0[path].non_test_tokens.len();
-        assert_eq!(token_count("src/a.rs", "fn a"), 2);
-        assert_eq!(token_count("src/a.rs", "fn a() {} #[cfg(test)] mod tests { fn b() {} }"), 6);
-        assert_eq!(token_count("tests/a.rs", "fn a"), 0);
-        assert_eq!(token_count("src/a/tests.rs", "fn a"), 0);
-    }
-}

@@ -1,14 +1,17 @@
-//! Rejects unit tests in a library with `test = false`, where they would never run.
+//! Rejects unit tests where they would never run: in the page, and in a library with `test = false`.
 
 use super::Finding;
 use super::tree::SourceTree;
 
-/// Finds the first `#[test]` or `#[cfg(test)]` item of each source file of such a library.
+/// Finds the first `#[test]` or `#[cfg(test)]` item of each such source file.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let manifests = tree.files().filter(|(_, text)| disables_unit_tests(text));
+    let libraries = manifests.filter_map(|(path, _)| path.strip_suffix("Cargo.toml")).map(|folder| {
+        (folder, format!("this test would never run (`test = false`): move it to {folder}tests"))
+    });
+    let page = "the page's unit tests are not run: move the test and its logic to crates/controller";
     let mut findings = Vec::new();
-    for folder in manifests.filter_map(|(path, _)| path.strip_suffix("Cargo.toml")) {
-        let message = format!("this test would never run (`test = false`): move it to {folder}tests");
+    for (folder, message) in libraries.chain([("", page.to_owned())]) {
         for file in tree.rust_files_in(&format!("{folder}src/")) {
             let first = file.tokens().iter().find(|token| token.in_test);
             findings.extend(first.map(|token| Finding::new(file.path, token.line, &message)));
@@ -38,6 +41,7 @@ mod tests {
     fn detects_tests_that_never_run() {
         for text in ["fn a() {}\n#[test]\nfn b() {}", "fn a() {}\n#[cfg(test)]\nmod tests;"] {
             assert_eq!(flagged_lines("[lib]\ntest = false", "crates/a/src/b/tests.rs", text), [2], "{text}");
+            assert_eq!(flagged_lines("", "src/app.rs", text), [2], "{text}");
         }
     }
 

@@ -1,6 +1,6 @@
 //! Detects changes to generated questions, which alter practice links and make existing hand-ins unverifiable.
 
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 
 use crate::{completed, tasks};
 
@@ -10,7 +10,7 @@ fn hand_ins_of_every_skill_are_unchanged() {
     for lab in faultscope_labs::LABS {
         for skill in faultscope_skills::skills(lab.id) {
             let item = format!("skill.{}.{}.20", lab.id, skill.id);
-            hashes += &format!("{:016x} {item}\n", stable_hash(&completed(&tasks(&item), "Ada").to_file()));
+            hashes += &format!("{:016x} {item}\n", hash_text(&completed(&tasks(&item), "Ada").to_file()));
         }
     }
     insta::assert_snapshot!(hashes);

@@ -1,6 +1,7 @@
 //! Lessons, exercises and challenges, played as on the lab page.
 
 use faultscope_assignment::{Answer, ItemKind, Scorecard, Status, Visit, assignable_items};
+use faultscope_framework::lab::Lab;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::lesson_progress::{LessonProgress, requested_lesson};
@@ -53,20 +54,25 @@ impl Tab {
 
 #[test]
 fn exercises_can_be_solved_and_reviewed_under_a_students_seed() {
-    let count = faultscope_testing::by_tier(1, 1, usize::MAX);
+    std::thread::scope(|scope| {
+        for lab in faultscope_labs::all_labs() {
+            scope.spawn(|| solve_and_review_exercises(lab));
+        }
+    });
+}
+
+fn solve_and_review_exercises(lab: &'static Lab) {
     let mut failures = Vec::new();
-    for lab in faultscope_labs::all_labs() {
-        let items = assignable_items(lab, &|_, source| Some(source.text.to_owned()));
-        for (item, _) in items.iter().filter(|(item, _)| item.kind == ItemKind::Exercise).take(count) {
-            let mut card = start(&tasks(&item.to_string()), "Ada");
-            let mut tab = Tab::open(&card);
-            assert!(!tab.report(&mut card), "{item}");
-            tab.reach_goal();
-            tab.report(&mut card);
-            let review = card.submitted_run(0).map(|(run, _)| open_lesson(&card, &run).0);
-            if card.mark(0).unwrap().status != Status::Right || review.is_none_or(|it| it.has_open_goal()) {
-                failures.push(format!("{item}: {:?}", card.mark(0)));
-            }
+    let items = assignable_items(lab, &|_, source| Some(source.text.to_owned()));
+    for (item, _) in items.iter().filter(|(item, _)| item.kind == ItemKind::Exercise) {
+        let mut card = start(&tasks(&item.to_string()), "Ada");
+        let mut tab = Tab::open(&card);
+        assert!(!tab.report(&mut card), "{item}");
+        tab.reach_goal();
+        tab.report(&mut card);
+        let review = card.submitted_run(0).map(|(run, _)| open_lesson(&card, &run).0);
+        if card.mark(0).unwrap().status != Status::Right || review.is_none_or(|it| it.has_open_goal()) {
+            failures.push(format!("{item}: {:?}", card.mark(0)));
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");

@@ -1,11 +1,8 @@
 //! One student's results, in the format of Gradescope's *Autograder Specifications*.
 
 use std::fs;
-use std::io::Write;
 
-use serde_json::{Value, json};
-
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 
 const FILE_NAME: &str = "results.json";
 

@@ -1,18 +1,16 @@
 //! Grades the hand-ins of an assignment, as the teacher's page does.
 
-use std::io::{self, Write};
-use std::path::Path;
+use std::io;
 
 use faultscope_assignment::{Assignment, Error, Gradebook, MAX_FILE_BYTES, Name, RefusedFile, Row, TaskList};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::fill;
 use rayon::iter::{IntoParallelRefMutIterator, ParallelIterator};
-use serde_json::{Value, json};
 
 use super::gradescope::{self, Test};
 use super::submissions::load_submissions;
 use crate::arguments::{GradeArgs, GradeFormat};
-use crate::error::{CliError, CliOutcome};
-use crate::run::{read_bytes, read_file};
+use crate::input::{read_bytes, read_file};
+use crate::prelude::*;
 use crate::{progress, strings};
 
 /// Grades the files in `folder`. `link` is the assignment's link, or a file that contains it.
@@ -83,7 +81,7 @@ fn write_gradescope(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> 
     let row = sole_row(book, args.student.as_deref(), lang);
     let mut remarks = match &row {
         Ok(row) => {
-            let owner = strings::HAND_IN_OF.fill(lang, &[("name", &row.card.work().name.to_string())]);
+            let owner = fill!(strings::HAND_IN_OF, lang, name = row.card.work().name);
             [vec![owner], notes(book, row, lang)].concat()
         }
         Err(reason) => vec![reason.clone()],
@@ -99,8 +97,7 @@ fn sole_row<'a>(book: &'a Gradebook, student: Option<&str>, lang: Lang) -> Resul
     match (&book.rows[..], student) {
         ([], _) => Err(strings::NO_HAND_IN.get(lang).to_owned()),
         ([row], Some(student)) if Name::new(student).as_ref() != Ok(&row.card.work().name) => {
-            Err(strings::OTHER_STUDENT
-                .fill(lang, &[("name", &row.card.work().name.to_string()), ("student", student)]))
+            Err(fill!(strings::OTHER_STUDENT, lang, name = row.card.work().name, student))
         }
         ([row], _) => Ok(row),
         _ => Err(strings::SEVERAL_HAND_INS.get(lang).to_owned()),

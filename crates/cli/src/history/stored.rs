@@ -1,18 +1,14 @@
 //! `faultscope history` on a stored Maelstrom run of a workload other than `lin-kv`.
 
-use std::io::Write;
-use std::path::Path;
-
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_history::stored::{Anomaly, Obstacle, StoredOperation, StoredRun, Workload, logged_model};
 use faultscope_history::workload::transactions::Model;
 use faultscope_history::{Contents, Outcome};
 use faultscope_history_view::StoredReport;
-use serde_json::{Value as Json, json};
+use serde_json::Value as Json;
 
 use super::{input_error, read_file, reject_option, value_json};
 use crate::arguments::HistoryArgs;
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 
 /// Judges the run that was read from `file`, and prints the verdict.
 pub(super) fn execute(
@@ -28,7 +24,7 @@ pub(super) fn execute(
     if let Some(model) = args.consistency_model {
         run.model = model;
     } else if let Some(log) = file_in_directory(args, "jepsen.log").filter(|_| has_model) {
-        run.model = logged_model(&crate::run::read_file(&log)?).unwrap_or(run.model);
+        run.model = logged_model(&crate::input::read_file(&log)?).unwrap_or(run.model);
     }
     let judgment = run.judge().map_err(|error| input_error(args, file, &error))?;
     if matches!(judgment.obstacle, Some(Obstacle::OmittedResult(_)))

@@ -13,7 +13,8 @@ use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::intent::BranchIntent;
 use crate::notice::Notice;
-use crate::reopen::{self, ReopenedRun};
+use crate::program::spec_with_program;
+use crate::reopen::ReopenedRun;
 use crate::session_handle::SessionHandle;
 use crate::strings;
 use crate::view_mode::ViewMode;
@@ -125,8 +126,8 @@ impl Controller {
         self.play_animation(animation);
     }
 
-    /// Opens a run and loads it up to its cursor.
-    pub(super) fn show_spec(&mut self, text: &str, next: AfterLoading) {
+    /// Opens a run and loads it up to its cursor. It then moves back to `step`, or else plays if it is at the start.
+    pub(super) fn show_spec(&mut self, text: &str, step: Option<u64>) {
         self.notice = None;
         let mut session = match faultscope_labs::catalogue::open_at_start(text) {
             Ok(session) => session,
@@ -136,14 +137,14 @@ impl Controller {
         session.continue_loading(session.step_budget(MAX_STEPS_PER_FRAME));
         self.lesson = CurrentLesson::default();
         self.push_run(session);
-        self.start_loading(next);
+        self.start_loading(step.map_or(AfterLoading::Play, AfterLoading::Seek));
         self.after_edit();
     }
 
     /// Plays the displayed run with another program, and reports the actions that no longer apply.
     pub(super) fn run_program(&mut self, code: String) {
-        let (spec, omitted) = reopen::spec_with_program(&self.run.read(), code);
-        self.show_spec(&spec.to_string(), AfterLoading::Play);
+        let (spec, omitted) = spec_with_program(&self.run.read(), code);
+        self.show_spec(&spec.to_string(), None);
         self.notice = self.notice.take().or(self.omission_notice(&omitted));
     }
 

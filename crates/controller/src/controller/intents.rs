@@ -5,7 +5,6 @@ use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::Session;
 
 use super::Controller;
-use super::player::AfterLoading;
 use crate::effect::Effect;
 use crate::highlight::ResolvedHighlight;
 use crate::intent::{Intent, LessonIntent, Tab};
@@ -107,8 +106,7 @@ impl Controller {
                 self.reopen_at_same_time(reopened);
             }
             Intent::OpenAndPlay(text) => self.open_and_play(&text),
-            Intent::ShowRun(text) => self.show_spec(&text, AfterLoading::Play),
-            Intent::ShowRunAt(text, step) => self.show_spec(&text, AfterLoading::Seek(step)),
+            Intent::ShowRunAt(text, step) => self.show_spec(&text, step),
             Intent::RunProgram(code) => self.run_program(code),
             Intent::Compare(versus) => {
                 (self.layout.overlay, self.notice) = (None, None);

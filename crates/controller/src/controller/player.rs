@@ -94,9 +94,10 @@ impl Controller {
         self.advance_playback(0);
     }
 
-    /// Leaves the cursor to the user if they have moved it while a program's run was loading, which can take seconds.
+    /// Leaves the cursor to the user if they have moved it while loading a run that restores by replay, which can take
+    /// seconds.
     pub(super) fn cancel_interrupted_loading(&mut self) {
-        let is_loading = self.run.read().is_loading() && self.run.read().variant().coding_task().is_some();
+        let is_loading = self.run.read().is_loading() && self.run.read().traits().restores_by_replay;
         if is_loading && !matches!(self.player.playback.target(), PlaybackTarget::LinkCursor) {
             self.run.edit(Session::cancel_loading);
         }
@@ -249,12 +250,12 @@ impl Controller {
         outcome
     }
 
-    /// Returns whether playback should stop where an invariant is violated, as a debugger does. That is so for a user's
-    /// program, but not for a run that is being presented.
+    /// Returns whether playback should stop where an invariant is violated, as a debugger does. That is so for an
+    /// untested protocol, but not for a run that is being presented.
     fn stops_at_failures(&self) -> bool {
         let is_presented =
             self.environment.is_embedded || self.opening.is_some() || self.lesson.state.active().is_some();
-        !is_presented && self.run.read().variant().coding_task().is_some()
+        !is_presented && self.run.read().traits().is_untested
     }
 
     /// Takes the session's pending notifications and formats them as one message.

@@ -4,7 +4,7 @@
 //! presents commands as methods and derives its events from changes of the state.
 
 use faultscope_framework::analysis::verdict::PropertyResult;
-use faultscope_framework::lab::i18n::{Lang, describe_syntax_error_kind};
+use faultscope_framework::lab::i18n::{Lang, describe_syntax_error_kind, fill};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::{CursorPosition, Session};
@@ -29,7 +29,7 @@ pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String
 
 fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
     let lang = controller.environment.lang;
-    let invalid = || strings::INVALID_COMMAND.fill(lang, &[("command", command)]);
+    let invalid = || fill!(strings::INVALID_COMMAND, lang, command);
     let (verb, argument) = command.split_once(' ').unwrap_or((command, ""));
     let number = || argument.parse::<u64>().map_err(|_| invalid());
     let step_count = controller.lesson.state.lesson().map(|lesson| lesson.lesson().steps.len() as u64);
@@ -73,7 +73,9 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             }
             return seek(controller, |session| session.go_to(position, u64::MAX));
         }
-        "start" | "end" | "loop" => return set_clip(controller, verb, number()?),
+        "start" => return set_clip(controller, ClipOption::Start, number()?),
+        "end" => return set_clip(controller, ClipOption::End, number()?),
+        "loop" => return set_clip(controller, ClipOption::Loop, number()?),
         _ => return Err(invalid()),
     };
     controller.on_intent(intent);
@@ -97,29 +99,34 @@ fn seek(controller: &mut Controller, move_cursor: impl FnOnce(&mut Session) -> b
     controller.hide_future();
     let notice = controller.notice.take();
     controller.on_cursor_moved(notice);
-    let step = controller.run.read().step().to_string();
     if has_arrived {
         Ok(())
     } else {
-        Err(strings::SEEK_STOPPED.fill(controller.environment.lang, &[("step", &step)]))
+        Err(fill!(strings::SEEK_STOPPED, controller.environment.lang, step = controller.run.read().step()))
     }
 }
 
-fn set_clip(controller: &mut Controller, verb: &str, value: u64) -> Result<(), String> {
+enum ClipOption {
+    Start,
+    End,
+    Loop,
+}
+
+fn set_clip(controller: &mut Controller, option: ClipOption, value: u64) -> Result<(), String> {
     let Some(clip) = &mut controller.clip else { return Ok(()) };
-    match verb {
-        "start" => {
+    match option {
+        ClipOption::Start => {
             clip.start_us = Some(value);
             return seek(controller, |session| session.advance(value, MAX_SEEK_STEPS));
         }
-        "end" => {
+        ClipOption::End => {
             clip.end_us = Some(value);
             // The end may lie within the warm-up that the opening scenario skips.
             if controller.environment.is_lab_link && clip.start_us.is_none() {
-                return set_clip(controller, "start", 0);
+                return set_clip(controller, ClipOption::Start, 0);
             }
         }
-        _ => {
+        ClipOption::Loop => {
             clip.is_looping = value != 0;
             // Most runs never end, so loop over the span that opening simulates.
             clip.end_us.get_or_insert(controller.run.read().end_us());

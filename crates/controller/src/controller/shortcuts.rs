@@ -97,7 +97,7 @@ impl Controller {
             None => {
                 let shows_introduction = self.lesson.state == LessonState::About
                     && !self.layout.is_recording
-                    && session.variant().coding_task().is_none();
+                    && !session.traits().has_editor;
                 let suggestion = self.environment.completed_lessons.suggestion(session.lab());
                 suggestion.filter(|_| shows_introduction).map(|source| LessonIntent::Open(source.id))
             }

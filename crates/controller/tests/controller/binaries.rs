@@ -3,22 +3,20 @@
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::binary::{first_run, format_size, run_for_file};
-use faultscope_controller::view::bug_search::{BugSearch, LevelStatus};
-use faultscope_controller::view::efficiency::EfficiencyCheck;
+use faultscope_controller::program::binary::{first_run, format_size, run_for_file};
+use faultscope_controller::program::bug_search::{BugSearch, LevelStatus};
+use faultscope_controller::program::efficiency::EfficiencyCheck;
 use faultscope_controller::view::import::{is_binary, validate_spec};
 use faultscope_controller::view::violations;
 use faultscope_controller::worker::handlers::{handle_request, load_and_handle};
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::analysis::fault_level::CheckPlan;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, code_setting};
+use faultscope_framework::analysis::program::CheckPlan;
+use faultscope_framework::lab::code_setting;
 use faultscope_labs::catalogue::{self, binary};
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::{Value, json};
 
-use crate::driver::Page;
+use crate::prelude::*;
 
 fn lab() -> &'static Lab {
     catalogue::lab("playground").unwrap()
@@ -82,7 +80,7 @@ fn playback_stops_at_a_programs_failure_and_can_continue() {
     let duplicates = "playground:unique-ids;@300000crash.n1;@400000restart.n1".to_owned();
     for run in [run_of(Behavior::Panic), format!("playground:echo;code={throws}"), duplicates] {
         let mut page = Page::open("playground:echo;t1");
-        page.send(Intent::ShowRun(run.clone()));
+        page.send(Intent::ShowRunAt(run.clone(), None));
         page.wait_until(|page| !violations::lines(&page.session(), None, Lang::En).is_empty());
         let step = violations::lines(&page.session(), None, Lang::En)[0].step;
         assert_eq!((page.session().step(), page.is_playing()), (step, false), "{run}");
@@ -94,10 +92,8 @@ fn playback_stops_at_a_programs_failure_and_can_continue() {
 #[test]
 fn program_that_fails_while_it_starts_does_not_play() {
     let mut page = Page::open("playground:echo;t1");
-    page.send(Intent::ShowRun(format!(
-        "playground:echo;code={}",
-        code_setting::encode("export function (").unwrap()
-    )));
+    let code = code_setting::encode("export function (").unwrap();
+    page.send(Intent::ShowRunAt(format!("playground:echo;code={code}"), None));
     page.wait_until(|page| !violations::lines(&page.session(), None, Lang::En).is_empty());
     assert!(!page.is_playing());
 }
@@ -150,11 +146,11 @@ fn fault_in_another_branch_never_moves_to_a_service() {
 fn long_run_loads_over_several_frames_and_can_be_interrupted() {
     let run = run_of(Behavior::Ticker);
     let mut page = Page::open(&run);
-    page.send(Intent::ShowRun(format!("{run};t300")));
+    page.send(Intent::ShowRunAt(format!("{run};t300"), None));
     assert!(page.session().len() < 100);
     page.settle();
     assert_eq!((page.session().step(), page.is_playing()), (300, false));
-    page.send(Intent::ShowRun(format!("{run};t400")));
+    page.send(Intent::ShowRunAt(format!("{run};t400"), None));
     page.send(Intent::SeekStep(20));
     assert_eq!(page.session().spec().cursor, Some(20));
 }
@@ -163,9 +159,9 @@ fn long_run_loads_over_several_frames_and_can_be_interrupted() {
 fn step_chosen_while_a_run_loads_keeps_the_later_steps() {
     let run = format!("{};t900", run_of(Behavior::Ticker));
     let mut page = Page::open("playground:echo;t1");
-    page.send(Intent::ShowRun(run.clone()));
+    page.send(Intent::ShowRunAt(run.clone(), None));
     assert!(page.session().is_loading());
-    page.send(Intent::ShowRunAt(run, 20));
+    page.send(Intent::ShowRunAt(run, Some(20)));
     page.settle();
     assert_eq!((page.session().step(), page.session().len(), page.is_playing()), (20, 900, false));
 }

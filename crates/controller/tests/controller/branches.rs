@@ -1,12 +1,10 @@
 //! Branches: creating, switching, renaming and deleting them, and keeping them across runs.
 
-use faultscope_controller::intent::{BranchIntent, Intent};
+use faultscope_controller::intent::BranchIntent;
 use faultscope_controller::view::timeline::marks;
 use faultscope_controller::view::timeline::scale::Scale;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 
-use super::driver::{Page, link_at, sample_labs};
+use crate::prelude::*;
 
 /// Opens a run in its past and crashes its first node.
 fn open_and_fork(lab: &Lab) -> Page {
@@ -22,7 +20,7 @@ fn branch_count(page: &Page) -> usize {
 
 #[test]
 fn acting_in_the_past_creates_branch() {
-    for lab in sample_labs() {
+    for lab in LABS {
         let mut page = open_and_fork(lab);
         assert!(page.url().contains("crash."), "{}", page.url());
         let ids: Vec<_> = page.session().branches().iter().map(|branch| branch.id).collect();
@@ -49,7 +47,7 @@ fn acting_in_the_past_creates_branch() {
 
 #[test]
 fn branches_survive_variant_change_and_reload() {
-    for lab in sample_labs() {
+    for lab in LABS {
         let (mut page, other) = (open_and_fork(lab), lab.variants[1].info().id);
         page.send(Intent::Variant(other));
         assert_eq!((page.session().variant().info().id, branch_count(&page)), (other, 2), "{}", lab.id);

@@ -2,21 +2,19 @@
 
 use std::cell::Ref;
 
-use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::shortcuts::{self, Modifiers};
 use faultscope_controller::url::{self, HistoryEntry, Route};
-use faultscope_controller::{Controller, Effect, Environment, Input};
-use faultscope_framework::lab::Lab;
+use faultscope_controller::{Controller, Effect};
 use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export;
 use faultscope_framework::run::import;
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::session::Session;
-use faultscope_labs::{LABS, catalogue};
+use faultscope_labs::catalogue;
 use faultscope_scene::Theme;
+
+use crate::prelude::*;
 
 /// The default time between frames, in milliseconds.
 const FRAME_MS: f64 = 20.0;
@@ -54,11 +52,6 @@ pub(crate) fn lesson_link(lesson: &Lesson, index: usize) -> String {
 /// Returns a lab's lessons.
 pub(crate) fn lessons_of(lab: &Lab) -> impl Iterator<Item = Lesson> + use<> {
     lab.lessons.iter().map(|source| Lesson::parse(source.text).unwrap())
-}
-
-/// Returns the labs for a test whose behaviour hardly depends on the lab.
-pub(crate) fn sample_labs() -> impl Iterator<Item = &'static Lab> {
-    LABS.iter().copied().take(faultscope_testing::by_tier(2, 6, usize::MAX))
 }
 
 /// Opens the run of a history entry, as the application does.

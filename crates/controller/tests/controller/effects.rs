@@ -1,15 +1,13 @@
 //! The effects that the controller derives: URL updates, panel refreshes, frame requests and announcements.
 
-use faultscope_controller::intent::{Intent, Overlay, Selection};
-use faultscope_controller::{Effect, Input};
-use faultscope_core::NodeId;
+use faultscope_controller::Effect;
+use faultscope_controller::intent::Overlay;
 use faultscope_framework::lab::Correctness;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Breakpoint;
-use faultscope_labs::LABS;
 use faultscope_sim::{MonitorStatus, PropertyKind};
 
-use super::driver::{Page, link_at};
+use crate::prelude::*;
 
 fn open() -> Page {
     Page::open(&link_at(LABS[0], 60))

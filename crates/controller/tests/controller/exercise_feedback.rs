@@ -1,19 +1,16 @@
 //! Every built-in exercise answers its solution and plausible mistakes, made with the controls that it offers.
 
-use faultscope_controller::Input;
-use faultscope_controller::intent::{Intent, LessonIntent, Selection, Tool};
+use faultscope_controller::intent::Tool;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
 use faultscope_framework::analysis::exercise_trials::{self, ExerciseFlaw, Trial, Trials};
 use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{Action, StepKind};
+use faultscope_sim::StepKind;
 use faultscope_testing::by_tier;
 
-use super::driver::{Page, lesson_link};
 use super::pacing::MoveRecording;
+use crate::prelude::*;
 
 /// The time between frames, in milliseconds: that of a slow device, which also makes the test cheaper.
 const FRAME_MS: f64 = 50.0;
@@ -195,7 +192,7 @@ fn check_exercise(lesson: &Lesson, index: usize, is_core: bool) -> Vec<String> {
         result => problems.push(format!("{solution}: {result:?}")),
     }
     let mistakes = trials.mistakes();
-    let stride = mistakes.len().div_ceil(by_tier(1, 4, usize::MAX)).max(1);
+    let stride = mistakes.len().div_ceil(by_tier(4, usize::MAX)).max(1);
     let mut has_missed = false;
     for trial in mistakes.iter().step_by(stride) {
         match play(&mut page, trial, &solution) {
@@ -209,22 +206,20 @@ fn check_exercise(lesson: &Lesson, index: usize, is_core: bool) -> Vec<String> {
     problems
 }
 
-/// Checks one of [`SHARDS`] parts of the exercises, so that the parts run in parallel. The quick tier covers the core
-/// lessons and every eighth of the others.
+/// Checks one of [`SHARDS`] parts of the exercises, so that the parts run in parallel.
 fn check_shard(shard: usize) {
     let sources =
         faultscope_labs::all_labs().flat_map(|lab| lab.lessons.iter().map(move |source| (lab, source)));
     let mut problems = Vec::new();
-    for (number, (lab, source)) in sources.skip(shard).step_by(SHARDS).enumerate() {
+    for (lab, source) in sources.skip(shard).step_by(SHARDS) {
         let lesson = Lesson::parse(source.text).unwrap();
         for (index, step) in lesson.steps.iter().enumerate() {
             let Some(goal) = &step.goal else { continue };
-            let mut found = Vec::new();
-            if goal.progress.is_none() || !(1..=2).contains(&goal.hints.len()) {
-                found.push("the goal needs `progress` and one or two hints".to_owned());
-            } else if source.is_core || number % by_tier(8, 3, 1) == 0 {
-                found = check_exercise(&lesson, index, source.is_core);
-            }
+            let found = if goal.progress.is_none() || !(1..=2).contains(&goal.hints.len()) {
+                vec!["the goal needs `progress` and one or two hints".to_owned()]
+            } else {
+                check_exercise(&lesson, index, source.is_core)
+            };
             problems.extend(found.iter().map(|problem| format!("{}/{}: {problem}", lab.id, source.id)));
         }
     }

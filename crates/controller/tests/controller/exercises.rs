@@ -1,21 +1,16 @@
 //! Exercises: the reader's actions, their budget, the stored solution and the on-call console.
 
-use faultscope_controller::intent::{Intent, LessonIntent, Overlay, Selection};
+use faultscope_controller::intent::Overlay;
 use faultscope_controller::view::panels::context_actions::node_actions;
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_controller::{Environment, Input};
-use faultscope_core::NodeId;
 use faultscope_framework::analysis::counterexample_lessons::{CHALLENGE_LESSON, lesson_text};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::{GoalStatus, Lesson};
 use faultscope_framework::run::lesson_link;
-use faultscope_labs::LABS;
-use faultscope_sim::Action;
 use faultscope_testing::by_tier;
 
-use super::driver::{Page, lesson_link, lessons_of};
+use crate::prelude::*;
 
 /// The leader in [`election_exercise`].
 const LEADER: NodeId = NodeId::server(1);
@@ -324,7 +319,7 @@ fn shown_solution_reaches_the_goal_but_does_not_solve_it() {
     for lab in LABS {
         let exercises = lessons_of(lab)
             .filter_map(|lesson| Some((lesson.steps.iter().position(|step| step.goal.is_some())?, lesson)));
-        for (index, lesson) in exercises.take(by_tier(1, 2, usize::MAX)) {
+        for (index, lesson) in exercises.take(by_tier(2, usize::MAX)) {
             let mut page = Page::open(&lesson_link(&lesson, index));
             assert!(page.lesson().has_open_goal() && !goal_status(&page).is_expired, "{}", lesson.id);
             page.send_lesson(LessonIntent::Solve);
@@ -353,7 +348,6 @@ fn on_call_step_hides_the_fault_until_the_diagram_is_revealed() {
         .iter()
         .flat_map(|lab| lessons_of(lab))
         .filter_map(|lesson| Some((lesson.steps.iter().position(|step| step.hides_diagram)?, lesson)))
-        .take(by_tier(1, usize::MAX, usize::MAX))
         .collect();
     assert!(!steps.is_empty(), "some lesson should have an on-call step");
     for (index, lesson) in steps {

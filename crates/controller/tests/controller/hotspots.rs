@@ -1,11 +1,8 @@
 //! The effects of hotspots and switches on the run.
 
-use faultscope_controller::intent::Intent;
-use faultscope_core::NodeId;
 use faultscope_framework::lab::interaction::Interaction;
-use faultscope_sim::Action;
 
-use super::driver::{Page, lesson_link, lessons_of};
+use crate::prelude::*;
 
 /// Opens a run in which A has had one event, at 20 ms.
 fn open() -> Page {

@@ -1,10 +1,6 @@
 //! What a lesson remembers: the reader's predictions for its end, and its step across a reload.
 
-use faultscope_controller::intent::LessonIntent;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-
-use super::driver::{Page, lesson_link, lessons_of, sample_labs};
+use crate::prelude::*;
 
 #[test]
 fn first_response_to_a_question_is_kept_until_the_end() {
@@ -35,7 +31,7 @@ fn first_response_to_a_question_is_kept_until_the_end() {
 
 #[test]
 fn reload_during_a_transition_returns_to_its_step() {
-    for lab in sample_labs() {
+    for lab in LABS {
         // The run of the second has actions of its own.
         let with_actions = lessons_of(lab).find(|lesson| !lesson.run.actions.is_empty());
         for lesson in lessons_of(lab).take(1).chain(with_actions) {

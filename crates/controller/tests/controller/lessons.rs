@@ -2,20 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_controller::Environment;
-use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
 use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_controller::view::violations;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::playback::Pace;
-use faultscope_labs::LABS;
 use faultscope_testing::by_tier;
 
-use super::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion, sample_labs};
+use crate::prelude::*;
 
 /// Opens a lab and plays the first step of its first lesson.
 fn open_lesson(lab: &Lab, environment: Environment) -> Page {
@@ -69,7 +64,7 @@ fn lesson_animates_between_steps() {
 #[test]
 fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
     for lab in LABS {
-        for source in lab.lessons.iter().take(by_tier(1, 2, usize::MAX)) {
+        for source in lab.lessons.iter().take(by_tier(2, usize::MAX)) {
             let mut page = Page::open_in(&link_at(lab, 10), Some(source.id), Environment::default());
             let steps = page.lesson().lesson().steps.clone();
             for index in 0..steps.len() {
@@ -100,7 +95,7 @@ fn skipped_lesson_is_not_marked_done() {
 
 #[test]
 fn reduced_motion_skips_transitions() {
-    for lab in sample_labs() {
+    for lab in LABS {
         assert_eq!(measure_transition(&mut open_lesson(lab, reduced_motion())), (1, 0.0), "{}", lab.id);
     }
 }
@@ -141,7 +136,7 @@ fn open_question_hides_revealing_verdicts() {
 
 #[test]
 fn url_records_lesson_and_step() {
-    for lab in sample_labs() {
+    for lab in LABS {
         let mut page = open_lesson(lab, reduced_motion());
         page.send_lesson(LessonIntent::Next);
         assert!(page.url().contains(&format!("story_{}_2", lab.lessons[0].id)), "{}", page.url());

@@ -5,6 +5,7 @@ mod binaries;
 mod branches;
 mod driver;
 mod effects;
+mod every_lab;
 mod exercise_feedback;
 mod exercises;
 mod failure_steps;
@@ -17,5 +18,10 @@ mod pacing;
 #[path = "../../../labs/tests/conformance/pacing_recording.rs"]
 mod pacing_recording;
 mod practice;
+mod prelude;
 mod undo;
 mod user_lessons;
+
+/// Simulations run 10 to 20% faster with this allocator than with glibc's.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -1,10 +1,8 @@
 //! Tests of when the diagram moves, and when it shows the exact frame.
 
-use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_framework::render::diagram::SETTLING_US;
-use faultscope_labs::LABS;
 
-use super::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion};
+use crate::prelude::*;
 
 /// Opens a lesson and plays a step to its end.
 fn play_step() -> Page {

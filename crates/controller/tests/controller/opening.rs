@@ -1,17 +1,13 @@
 //! Opening a lab by a link that names no run.
 
-use faultscope_controller::Environment;
-use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_core::NodeId;
 use faultscope_framework::lab::control::ControlKind;
-use faultscope_sim::Action;
 
-use super::driver::{Page, reduced_motion, sample_labs};
+use crate::prelude::*;
 
 #[test]
 fn lab_link_plays_the_opening_scenario_and_keeps_its_url() {
-    for lab in sample_labs().chain(faultscope_labs::lab("playground")) {
+    for lab in faultscope_labs::all_labs() {
         let mut page = Page::open(lab.id);
         let expected = faultscope_labs::open(lab.opening).unwrap().spec_without_cursor();
         assert_eq!(page.session().spec_without_cursor(), expected);

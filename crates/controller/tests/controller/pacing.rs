@@ -1,14 +1,12 @@
 //! The pace of an exercise's moves, of previews, and of free play: after a fault, at a chosen speed and while paused.
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::site_content::FEATURED_RUNS;
 use faultscope_controller::view::home::preview::PreviewLoop;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::pacing::FastForward;
-use faultscope_sim::{Action, IndexEntry, Node};
+use faultscope_sim::{IndexEntry, Node};
 
-use crate::driver::Page;
 use crate::pacing_recording::{MAX_PLAYING_US, Recording};
+use crate::prelude::*;
 
 /// What the learner sees of one move.
 pub(super) struct MoveRecording {
@@ -55,7 +53,7 @@ impl MoveRecording {
 fn previews_show_their_events_and_loop() {
     const FRAME_US: u64 = 50_000;
     let featured = FEATURED_RUNS.iter().map(|run| (run.spec, Some(run.window_us)));
-    let cards = faultscope_labs::LABS.iter().map(|lab| (lab.preview_spec, None));
+    let cards = LABS.iter().map(|lab| (lab.preview_spec, None));
     let mut faults = Vec::new();
     for (spec, window_us) in featured.chain(cards) {
         let mut preview = PreviewLoop::new(faultscope_labs::open(spec).unwrap(), window_us);

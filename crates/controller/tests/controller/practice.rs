@@ -4,12 +4,12 @@ use faultscope_controller::practice::{
     Draft, FittedPicture, ReplayPlayer, ReplayStatus, Request, Round, Streak, Streaks, mark_targets,
 };
 use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::render_into;
-use faultscope_labs::LABS;
 use faultscope_practice::{Answer, Choice, ChoiceState, Response, Text};
 use faultscope_scene::{HitTarget, Scene};
 use faultscope_skills::skills;
+
+use crate::prelude::*;
 
 fn open(fragment: &str, streaks: &Streaks) -> Round {
     let request = Request::parse(fragment, streaks).unwrap();

@@ -1,13 +1,8 @@
 //! Undo and redo, and the edits that count as one step.
 
-use faultscope_controller::Input;
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_core::NodeId;
 use faultscope_framework::run::session::RandomFaults;
-use faultscope_labs::LABS;
-use faultscope_sim::Action;
 
-use super::driver::{Page, link_at};
+use crate::prelude::*;
 
 #[test]
 fn undo_and_redo_restore_diagram_and_url() {

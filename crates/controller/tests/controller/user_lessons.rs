@@ -1,12 +1,11 @@
 //! Lessons by other authors: carried in a link, previewed from the recorder, and embedded.
 
-use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_controller::lesson::{LessonOrigin, LessonState};
-use faultscope_controller::{Environment, script_api};
+use faultscope_controller::script_api;
 use faultscope_framework::run::import;
 use serde_json::Value;
 
-use super::driver::Page;
+use crate::prelude::*;
 
 const LESSON: &str = "title Our outage
 run raft:basic;r1;s42;servers=3;clients=0

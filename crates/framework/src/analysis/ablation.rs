@@ -5,7 +5,8 @@
 
 use faultscope_sim::{Property, RunSpec};
 
-use crate::analysis::check::{FaultPlan, MAX_TRIAL_STEPS, Trial, TrialResult};
+use crate::analysis::MAX_TRIAL_STEPS;
+use crate::analysis::check::{FaultPlan, Trial, TrialResult};
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::evaluate_property;
 use crate::lab::schema::{DISABLED_RULES_KEY, Settings};

@@ -8,7 +8,7 @@ use faultscope_core::collections::{VecMap, sort};
 use faultscope_sim::{Action, FaultKind, Latency, NodeAction, PropertyId, ScheduledAction, SimConfig};
 
 use crate::lab::config_builder::build_config;
-use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
+use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label, fill};
 use crate::lab::schema::{SettingValue, Settings, engine};
 use crate::lab::units::format_seconds;
 use crate::lab::{CommandConstraint, SettingConstraint, Variant};
@@ -64,8 +64,7 @@ impl AssumptionViolation {
             |[without, with]: [LocalizedText; 2], text: LocalizedText, command: &str, settings: &[String]| {
                 let what = text.get(lang).trim_end_matches(['.', '。']);
                 let template = if settings.is_empty() { without } else { with };
-                template
-                    .fill(lang, &[("what", what), ("command", command), ("settings", &settings.join(", "))])
+                fill!(template, lang, what, command, settings = settings.join(", "))
             };
         match *self {
             Self::Setting(text, ref settings, _) => {
@@ -78,7 +77,7 @@ impl AssumptionViolation {
                 settings,
             ),
             Self::Witnessed(text) => fill([strings::ASSUMPTION_FAULTS; 2], text, "", &[]),
-            Self::DisabledRule(rule) => strings::ASSUMPTION_RULE_DISABLED.fill(lang, &[("rule", rule)]),
+            Self::DisabledRule(rule) => fill!(strings::ASSUMPTION_RULE_DISABLED, lang, rule),
             Self::Fault(kind) => fault_kind_label(kind).get(lang).to_owned(),
             Self::TooManyDown { down, max, recovery_us } => {
                 let template = match recovery_us {
@@ -86,8 +85,7 @@ impl AssumptionViolation {
                     _ => strings::ASSUMPTION_TOO_MANY_RECOVERING,
                 };
                 let time = format_seconds(recovery_us);
-                template
-                    .fill(lang, &[("down", &down.to_string()), ("max", &max.to_string()), ("time", &time)])
+                fill!(template, lang, down, max, time)
             }
         }
     }
@@ -123,8 +121,8 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
             ));
         }
     }
-    // A service keeps its data in memory.
-    if applied().any(|action| matches!(action, Action::Crash { node, .. } if config.is_service(*node))) {
+    // A node that is not expected to fail keeps its data in memory.
+    if applied().any(|action| matches!(action, Action::Crash { node, .. } if !config.may_fail(*node))) {
         kinds.push(FaultKind::LostDisk);
     }
     kinds.retain(|kind| !assumptions.faults.contains(kind));
@@ -278,7 +276,7 @@ pub fn summarize(all: &[AssumptionViolation], lang: Lang) -> Option<String> {
     let separator = strings::CLAUSE_SEPARATOR.get(lang);
     let descriptions: Vec<String> = all.iter().map(|violation| violation.describe(lang)).collect();
     (!descriptions.is_empty())
-        .then(|| strings::ASSUMPTION_SUMMARY.fill(lang, &[("what", &descriptions.join(separator))]))
+        .then(|| fill!(strings::ASSUMPTION_SUMMARY, lang, what = descriptions.join(separator)))
 }
 
 /// Returns the largest number of servers that were down at once, or had restarted less than `recovery_us` before.
@@ -303,12 +301,8 @@ fn peak_servers_down<'a>(
         match *action {
             Action::Crash { node, .. } if !node.is_client() => _ = recovered_at_us.insert(node, u64::MAX),
             Action::Zone { zone, node_action: NodeAction::Crash } => {
-                for node in config
-                    .nodes
-                    .iter()
-                    .filter(|node| node.zone == zone && !node.id.is_client() && !config.is_service(node.id))
-                {
-                    recovered_at_us.insert(node.id, u64::MAX);
+                for node in config.servers_in_zone(zone) {
+                    recovered_at_us.insert(node, u64::MAX);
                 }
             }
             _ => {}

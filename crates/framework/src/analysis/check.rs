@@ -7,20 +7,17 @@ use std::sync::Arc;
 use faultscope_core::Outcome;
 use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, Step, StepKind};
 
-use crate::analysis::assumptions::{self, AssumptionViolation};
-use crate::analysis::swarm::is_required;
+use crate::analysis::MAX_TRIAL_STEPS;
+use crate::analysis::assumptions::{self, AssumptionViolation, is_excused};
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::coding_task::{OperationCost, schema_for};
 use crate::lab::config_builder::{build_config, nemesis};
+use crate::lab::obligation::waiting_since_us;
 use crate::lab::open_error::OpenError;
-use crate::lab::schema::Settings;
-use crate::lab::settling::waiting_since_us;
+use crate::lab::operation_cost::OperationCost;
+use crate::lab::schema::{Settings, with_presets};
 use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
-
-/// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
-pub const MAX_TRIAL_STEPS: u64 = 5_000_000;
 
 /// The maximum length of an undecided trial, as a multiple of its original duration.
 const MAX_EXTENSION_FACTOR: u64 = 5;
@@ -225,17 +222,20 @@ impl Trial {
     fn generate_mixed_faults(&self, seed: u64) -> Vec<ScheduledAction> {
         let config = build_config(self.variant, &self.settings, self.seed, false);
         let nemesis = nemesis(self.variant, &self.settings, &config, seed, self.until_us);
-        match STRATEGIES[(seed % STRATEGIES.len() as u64) as usize] {
-            Some(strategy) => {
-                targeted_faults::generate(strategy, (self.variant, &self.settings), &config, &nemesis)
-            }
-            None => nemesis.actions(&config),
-        }
+        let strategy = STRATEGIES[(seed % STRATEGIES.len() as u64) as usize];
+        targeted_faults::generate(
+            strategy,
+            (self.variant, &self.settings),
+            &config,
+            &nemesis,
+            MAX_TRIAL_STEPS,
+        )
     }
 
     /// Returns the trial's run spec.
     pub fn spec(&self) -> RunSpec {
-        let changed = schema_for(self.variant, &self.settings).into_iter().filter_map(|setting| {
+        let schema = with_presets(self.variant.settings(), self.variant.selected_presets(&self.settings));
+        let changed = schema.into_iter().filter_map(|setting| {
             let value = self.settings.get(setting.key)?;
             (value != setting.default_value()).then(|| (setting.key.to_owned(), value.to_string()))
         });
@@ -346,6 +346,10 @@ impl RunningTrial {
         });
         played > 0
     }
+}
+
+pub(super) fn is_required(result: &PropertyResult, violated: &[AssumptionViolation]) -> bool {
+    result.is_claimed && !is_excused(violated, result.id)
 }
 
 const fn outcome_index(outcome: Outcome) -> usize {

@@ -7,7 +7,7 @@ use faultscope_sim::{MonitorStatus, PropertyKind, RunSpec};
 
 use crate::analysis::verdict::evaluate_property;
 use crate::analysis::{assumptions, explain};
-use crate::lab::i18n::{Lang, LocalizedString};
+use crate::lab::i18n::{Lang, LocalizedString, fill};
 use crate::lab::{Correctness, Lab, LessonSource, PropertyStrings, Variant, liveness_timeout_us};
 use crate::run::lesson::{Lesson, MAX_UNTIL_US, Referee, is_free_action};
 use crate::run::session::Session;
@@ -91,7 +91,7 @@ fn objection(session: &Session, id: &str, at_us: u64) -> Option<LocalizedString>
     if !outside.is_empty() {
         return Some(LocalizedString::from_fn(&|lang| {
             let summary = assumptions::summarize(&outside, lang).unwrap_or_default();
-            strings::CHALLENGE_OUTSIDE.fill(lang, &[("summary", &summary)])
+            fill!(strings::CHALLENGE_OUTSIDE, lang, summary)
         }));
     }
     let stored_us = stored.actions.last().map_or(0, |scheduled| scheduled.time.at_us) + TAIL_US;
@@ -102,7 +102,7 @@ fn objection(session: &Session, id: &str, at_us: u64) -> Option<LocalizedString>
             Some(false) => return None,
             Some(true) if breaks(&stored, stored_us) == Some(false) => {
                 return Some(LocalizedString::from_fn(&|lang| {
-                    strings::CHALLENGE_BREAKS_CORRECT.fill(lang, &[("title", correct.info().title.get(lang))])
+                    fill!(strings::CHALLENGE_BREAKS_CORRECT, lang, title = correct.info().title.get(lang))
                 }));
             }
             _ => {}
@@ -191,12 +191,11 @@ impl Violation {
     fn write_replay(&self, run: &RunSpec, text: &mut String) -> std::fmt::Result {
         let narration = |lang: Lang| {
             let evidence = &self.descriptions[Lang::ALL.iter().position(|known| *known == lang).unwrap_or(0)];
-            strings::CHALLENGE_VIOLATED.fill(
+            fill!(
+                strings::CHALLENGE_VIOLATED,
                 lang,
-                &[
-                    ("title", self.strings.title.get(lang)),
-                    ("finding", evidence.trim_end_matches(['.', '。'])),
-                ],
+                title = self.strings.title.get(lang),
+                finding = evidence.trim_end_matches(['.', '。'])
             )
         };
         // The run may be idle before its last action, so wait for the deadline itself.
@@ -212,9 +211,11 @@ impl Violation {
         let narration = |lang: Lang| {
             let goal =
                 if self.is_liveness { strings::CHALLENGE_LIVENESS_GOAL } else { strings::CHALLENGE_GOAL };
-            goal.fill(
+            fill!(
+                goal,
                 lang,
-                &[("title", self.strings.title.get(lang)), ("sentence", self.strings.sentence.get(lang))],
+                title = self.strings.title.get(lang),
+                sentence = self.strings.sentence.get(lang)
             )
         };
         let within_us = self.at_us.saturating_add(TAIL_US).min(MAX_UNTIL_US).next_multiple_of(1_000_000);

@@ -1,4 +1,6 @@
 //! Tries an exercise as a learner would: with its solution and with plausible mistakes, using only what it offers.
+//!
+//! `faultscope lesson --moves` and the controller's tests both play these trials.
 
 use std::fmt;
 use std::rc::Rc;

@@ -22,13 +22,10 @@ use faultscope_core::collections::{VecMap, sort_by_key};
 use faultscope_sim::{Action, Evidence, Run, RunSpec, ScheduledAction};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
-use crate::analysis::fault_level::CheckPlan;
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
 use crate::analysis::verdict::{self, PropertyVerdict};
-use crate::lab::code_setting;
-use crate::lab::coding_task::FINAL_READS_US;
 use crate::lab::config_builder::validate_actions;
-use crate::lab::schema::{Setting, SettingKind};
+use crate::lab::schema::{Setting, SettingKind, SettingValue};
 use crate::lab::{Correctness, Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
 
@@ -274,9 +271,9 @@ impl CauseSearch {
                     && matches!(setting.kind, SettingKind::Choice { .. } | SettingKind::Rules { .. })
             })
         };
-        // Resetting the user's program replaces the whole protocol, so it does not identify a cause.
-        let keys =
-            self.spec.settings.iter().map(|(key, _)| key.clone()).filter(|key| key != code_setting::KEY);
+        // Resetting code replaces the whole protocol, so it does not identify a cause.
+        let is_code = |key: &str| matches!(self.session.settings().get(key), Some(SettingValue::Code(_)));
+        let keys = self.spec.settings.iter().map(|(key, _)| key.clone()).filter(|key| !is_code(key));
         let keys: Vec<String> =
             keys.filter(|key| !has_faults || is_choice(key) || violates_assumption(key)).collect();
         let mut found = Vec::new();
@@ -433,10 +430,10 @@ impl CauseSearch {
     /// Returns the time to simulate past the original violation after `changes`, in microseconds.
     fn delay_window_us(&self, changes: &[CounterfactualEdit]) -> u64 {
         let (variant, settings) = (self.session.variant(), self.session.settings());
-        if CheckPlan::new(variant, settings).is_finite {
+        if let Some(final_reads_us) = variant.final_reads_us(settings) {
             // One lost request postpones the final reads by a timeout and a quiet period. An earlier violation does not
             // depend on them, so its replays stay short.
-            self.until_us.saturating_mul(2).clamp(DELAY_WINDOW_US, FINAL_READS_US)
+            self.until_us.saturating_mul(2).clamp(DELAY_WINDOW_US, final_reads_us)
         } else if matches!(changes, [CounterfactualEdit::DropMessage(_)]) {
             // The sender retries after a timeout, which the settling time covers.
             liveness_timeout_us(variant, settings)

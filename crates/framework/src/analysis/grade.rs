@@ -8,7 +8,7 @@ use faultscope_sim::{Action, Run, RunSpec, SimConfig};
 
 use crate::analysis::counterexample_lessons;
 use crate::lab::Lab;
-use crate::lab::i18n::{Lang, LocalizedString};
+use crate::lab::i18n::{Lang, LocalizedString, fill};
 use crate::lab::open_error::OpenError;
 use crate::lab::units::format_seconds;
 use crate::run::lesson::{Exercise, Lesson, LessonError, MAX_UNTIL_STEPS, Player};
@@ -188,12 +188,11 @@ impl Grade {
     /// Returns a one-line explanation of the grade.
     pub fn message(&self, lang: Lang) -> String {
         match self {
-            Self::Reached(at_us) => strings::GRADE_REACHED.fill(lang, &[("time", &format_seconds(*at_us))]),
+            Self::Reached(at_us) => fill!(strings::GRADE_REACHED, lang, time = format_seconds(*at_us)),
             Self::Missed => strings::GRADE_MISSED.get(lang).to_owned(),
-            Self::OverBudget(verb, used, allowed) => strings::GRADE_OVER_BUDGET.fill(
-                lang,
-                &[("verb", verb), ("done", &used.to_string()), ("allowed", &allowed.to_string())],
-            ),
+            Self::OverBudget(verb, used, allowed) => {
+                fill!(strings::GRADE_OVER_BUDGET, lang, verb, done = used, allowed)
+            }
             Self::Rejected(rejection) => rejection.message(lang),
         }
     }
@@ -204,14 +203,13 @@ impl Rejection {
         match self {
             Self::Run(error) => error.message(lang),
             Self::Variant(expected, actual) => {
-                strings::GRADE_WRONG_VARIANT.fill(lang, &[("expected", expected), ("given", actual)])
+                fill!(strings::GRADE_WRONG_VARIANT, lang, expected, given = actual)
             }
-            Self::Seed(expected, actual) => strings::GRADE_WRONG_SEED
-                .fill(lang, &[("expected", &expected.to_string()), ("given", &actual.to_string())]),
-            Self::Setting(key) => strings::GRADE_SETTING_CHANGED.fill(lang, &[("key", key)]),
+            Self::Seed(expected, actual) => fill!(strings::GRADE_WRONG_SEED, lang, expected, given = actual),
+            Self::Setting(key) => fill!(strings::GRADE_SETTING_CHANGED, lang, key),
             Self::Objection(reason) => reason.get(lang).to_owned(),
             Self::NotOffered(action) => {
-                strings::GRADE_NOT_OFFERED.fill(lang, &[("action", &action.to_string())])
+                fill!(strings::GRADE_NOT_OFFERED, lang, action)
             }
             Self::AlteredStart => strings::GRADE_START_CHANGED.get(lang).to_owned(),
             Self::MissingFingerprint => strings::GRADE_NO_FINGERPRINT.get(lang).to_owned(),

@@ -5,18 +5,18 @@ pub mod check;
 pub mod counterexample_lessons;
 
 pub mod ablation;
-mod adversary;
-pub mod efficiency;
 pub mod exercise_trials;
 pub mod experiment;
 pub mod explain;
 pub mod explore;
-pub mod failure_report;
-pub mod fault_level;
 pub mod grade;
+pub mod program;
 pub mod random_stream;
 pub mod shrink;
 pub mod statistics;
 pub mod swarm;
 mod targeted_faults;
 pub mod verdict;
+
+/// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
+pub const MAX_TRIAL_STEPS: u64 = 5_000_000;

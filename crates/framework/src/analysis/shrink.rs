@@ -11,8 +11,10 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_sim::{Action, LinkSelector, PropertyKind, Run, RunSpec, ScheduledAction, sort_by_time};
 
-use crate::analysis::check::{MAX_TRIAL_STEPS, Trial, TrialResult};
+use crate::analysis::MAX_TRIAL_STEPS;
+use crate::analysis::check::{Trial, TrialResult};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict, explain_verdict};
+use crate::lab::SLOW_STEP_COST;
 use crate::lab::config_builder::build_config;
 use crate::lab::i18n::Lang;
 use crate::lab::request_liveness::StallReason;
@@ -20,8 +22,8 @@ use crate::lab::request_liveness::StallReason;
 /// The maximum number of replays spent on one counterexample.
 pub const MAX_REPLAYS: u32 = 500;
 
-/// The number of replays of a compiled program after which actions are only removed, and no longer simplified.
-const MAX_COMPILED_REPLAYS: u32 = 16;
+/// The number of replays of a run with slow steps after which actions are only removed, and no longer simplified.
+const MAX_SLOW_REPLAYS: u32 = 16;
 
 /// The time by which a candidate may delay the known violation, in microseconds.
 const MAX_DELAY_US: u64 = 1_000_000;
@@ -185,8 +187,8 @@ impl Shrinker<'_> {
     /// Returns whether replays remain beyond those reserved for the final minimality check.
     fn has_spare_replays(&self) -> bool {
         let reserve = 3 * self.best.actions.len() as u32;
-        let is_compiled = self.trial.settings.binary_digest().is_some();
-        self.replays + reserve < if is_compiled { MAX_COMPILED_REPLAYS } else { MAX_REPLAYS }
+        let is_slow = self.trial.variant.step_cost(&self.trial.settings) >= SLOW_STEP_COST;
+        self.replays + reserve < if is_slow { MAX_SLOW_REPLAYS } else { MAX_REPLAYS }
     }
 
     /// Tests `actions`, and keeps them as the best run if the violation persists.
@@ -198,10 +200,9 @@ impl Shrinker<'_> {
             return TestOutcome::OutOfBudget;
         }
         self.replays += 1;
-        // Restoring a user's program costs as much as running it.
-        let mut run = match self.trial.variant.coding_task() {
-            Some(_) => Run::new(Arc::clone(self.best_replay.config()), actions.to_vec()),
-            None => self.best_replay.with_actions(actions.to_vec()),
+        let mut run = match self.trial.variant.info().traits.restores_by_replay {
+            true => Run::new(Arc::clone(self.best_replay.config()), actions.to_vec()),
+            false => self.best_replay.with_actions(actions.to_vec()),
         };
         let Some((result, held_us)) = self.find_violation(&mut run) else {
             self.passed.push(actions.to_vec());

@@ -10,12 +10,12 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_sim::{
-    Action, ActionTime, FaultKind, MessageId, Nemesis, Payload, Run, ScheduledAction, SimConfig, Status, Step,
+    Action, FaultKind, MessageId, Nemesis, Payload, Run, ScheduledAction, SimConfig, Status, Step,
 };
 
 use crate::analysis::assumptions::satisfies_command_constraints;
-use crate::analysis::check::MAX_TRIAL_STEPS;
 use crate::analysis::random_stream::RandomStream;
+use crate::lab::config_builder::at;
 use crate::lab::schema::Settings;
 use crate::lab::{LabFault, Variant};
 
@@ -105,24 +105,16 @@ struct FaultInjector<'a> {
 }
 
 /// Generates faults and their repairs, sorted by time. They respect the seed, kinds, window, `max_down` and
-/// `max_faults` of `nemesis`, and every repair is within the window.
+/// `max_faults` of `nemesis`, and every repair is within the window. Without a `strategy`, the nemesis draws
+/// them. Otherwise at most `max_steps` steps are simulated.
 pub(super) fn generate(
-    strategy: FaultTiming,
-    context: (&dyn Variant, &Settings),
-    config: &SimConfig,
-    nemesis: &Nemesis,
-) -> Vec<ScheduledAction> {
-    generate_within(strategy, context, config, nemesis, MAX_TRIAL_STEPS)
-}
-
-/// Like [`generate`], but simulates at most `max_steps` steps.
-pub(super) fn generate_within(
-    strategy: FaultTiming,
+    strategy: Option<FaultTiming>,
     (variant, settings): (&dyn Variant, &Settings),
     config: &SimConfig,
     nemesis: &Nemesis,
     max_steps: u64,
 ) -> Vec<ScheduledAction> {
+    let Some(strategy) = strategy else { return nemesis.actions(config) };
     let mut injector = FaultInjector {
         variant,
         settings,
@@ -296,20 +288,20 @@ impl FaultInjector<'_> {
         let deadline_us = deadline_us.min(self.nemesis.window_us.end);
         let (events, mut found) = (&mut self.events, None);
         let config = self.run.config().clone();
-        let can_fail = |id: &NodeId| !config.is_service(*id);
+        let may_fail = |id: &NodeId| config.may_fail(*id);
         while found.is_none() && self.run.len() < self.max_steps {
             let played = self.run.play_with_observer(deadline_us, 1, |_, step| {
-                let Some(node) = step.node.filter(can_fail) else { return };
+                let Some(node) = step.node.filter(may_fail) else { return };
                 for name in event_names(step) {
                     let occurrences = events.entry((name, node)).or_default();
                     if found.is_none() && is_awaited(name, node, step.at_us - occurrences.last_us) {
-                        let sent = step.sent.iter().filter(|sent| can_fail(&sent.to));
+                        let sent = step.sent.iter().filter(|sent| may_fail(&sent.to));
                         let ids =
                             sent.map(|sent| MessageId { from: node, to: sent.to, ordinal: sent.ordinal });
                         found = Some(FaultTrigger {
                             at_us: step.at_us,
                             node,
-                            from: step.from.filter(can_fail),
+                            from: step.from.filter(may_fail),
                             sent: ids.collect(),
                         });
                     }
@@ -371,9 +363,7 @@ impl FaultInjector<'_> {
     fn schedule(&mut self, at_us: u64, immediate: Vec<Action>) {
         let repairs = self.outstanding.iter().map(|fault| (fault.end_us, fault.repair.clone()));
         let timed = immediate.into_iter().map(|action| (at_us, action)).chain(repairs);
-        let schedule =
-            |(at_us, action)| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
-        self.run.schedule_actions(timed.map(schedule).collect());
+        self.run.schedule_actions(timed.map(|(at_us, action)| at(at_us, action)).collect());
     }
 
     /// Returns a fault and its repair, given that the first `excess` outstanding faults are repaired before it.

@@ -4,15 +4,28 @@
 //! ([`World::active_faults`] is empty; message loss in the settings counts as a permanent fault), and there
 //! has been neither an intervention nor progress for [`liveness_timeout_us`]. During that time messages are delivered, timers
 //! fire and every node runs. If the assumption does not hold, the verdict is inconclusive and states why.
+//!
+//! # Rules for monitors and verdicts
+//!
+//! - An event is dated when it takes effect, not when another node learns of it. For a replicated service, that is when
+//!   a majority of disks hold it, including writes that survived a crash.
+//! - A monitor of durable state reads it whenever `Step::changes_disk` is set, whatever the kind of step.
+//! - A safety monitor judges work when it ends. A copy in flight, or a record that a consumer still has, is not lost.
+//! - An invariant whose premise never held is inconclusive.
+//! - A monitor that exceeds its limit, such as the linearizability checker, never counts as passing.
+//! - Faults and settings outside a variant's assumptions are reported with its verdicts.
+//! - The goal of breaking a naive variant needs a violation or an unmet liveness property, within the variant's
+//!   assumptions, in a run that the closest correct variant withstands. A `Referee` applies the last two conditions, in
+//!   the page as in `faultscope grade`.
 
 use faultscope_sim::{
     ActiveFault, Evidence, FaultKind, MonitorStatus, Property, PropertyKind, SimState, World,
 };
 
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::{Lang, LocalizedText, fill};
+use crate::lab::obligation::waiting_since_us;
 use crate::lab::request_liveness::{self, StallReason};
 use crate::lab::schema::Settings;
-use crate::lab::settling::waiting_since_us;
 use crate::lab::units::format_seconds;
 use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
@@ -107,8 +120,8 @@ impl PropertyResult {
             is_claimed: variant.claims(property.id),
             stall_reason: match is_stalled {
                 true => request_liveness::stall_reason(variant, settings, &state.world),
-                // Only a coding task's monitors track their obligation. Any other text describes the final verdict.
-                false if variant.coding_task().is_some() => property
+                // Only monitors of requests track their obligation. Any other text describes the final verdict.
+                false if variant.info().traits.monitors_requests => property
                     .obligation()
                     .filter(|_| is_pending)
                     .and_then(|it| StallReason::missing(lab, property, it)),
@@ -229,13 +242,13 @@ impl PropertyVerdict {
     pub fn reason(&self, lang: Lang) -> Option<String> {
         Some(match self {
             Self::Unmet { quiet_us: Some(quiet_us) } => {
-                strings::REASON_STABLE.fill(lang, &[("time", &format_seconds(*quiet_us))])
+                fill!(strings::REASON_STABLE, lang, time = format_seconds(*quiet_us))
             }
             Self::Unmet { quiet_us: None } => strings::REASON_QUIESCENT.get(lang).to_owned(),
             Self::Inconclusive(reason) => reason.describe(lang),
             Self::GaveUp { states: 0, .. } => strings::REASON_STALE_REPLY.get(lang).to_owned(),
             Self::GaveUp { states, .. } => {
-                strings::REASON_STATE_LIMIT.fill(lang, &[("count", &states.to_string())])
+                fill!(strings::REASON_STATE_LIMIT, lang, count = states)
             }
             _ => return None,
         })
@@ -248,8 +261,12 @@ impl InconclusiveReason {
         match self {
             Self::ManualSchedule => strings::REASON_MANUAL.get(lang).to_owned(),
             Self::FaultActive(fault) => describe_active_fault(fault, lang),
-            Self::TooSoon { quiet_us, needed_us } => strings::REASON_TOO_SOON
-                .fill(lang, &[("quiet", &format_seconds(quiet_us)), ("needed", &format_seconds(needed_us))]),
+            Self::TooSoon { quiet_us, needed_us } => fill!(
+                strings::REASON_TOO_SOON,
+                lang,
+                quiet = format_seconds(quiet_us),
+                needed = format_seconds(needed_us)
+            ),
             Self::Vacuous => strings::REASON_VACUOUS.get(lang).to_owned(),
             Self::NoRequests => strings::REASON_NO_COMMANDS.get(lang).to_owned(),
             Self::RequestsAbandoned => strings::REASON_CALLER_CRASHED.get(lang).to_owned(),
@@ -261,8 +278,7 @@ impl InconclusiveReason {
 pub fn explain_verdict(verdict: &PropertyVerdict, cause: Option<&StallReason>, lang: Lang) -> Option<String> {
     let reason = verdict.reason(lang);
     let Some(cause) = cause.map(|cause| cause.describe(lang)) else { return reason };
-    let both =
-        |reason: String| strings::REASON_WITH_CAUSE.fill(lang, &[("cause", &cause), ("reason", &reason)]);
+    let both = |reason: String| fill!(strings::REASON_WITH_CAUSE, lang, cause, reason);
     Some(reason.map_or_else(|| cause.clone(), both))
 }
 
@@ -280,7 +296,7 @@ fn describe_active_fault(fault: ActiveFault, lang: Lang) -> String {
         ActiveFault::Lossy => (strings::REASON_LOSSY, None),
     };
     let node = node.map(|node| node.to_string()).unwrap_or_default();
-    text.fill(lang, &[("node", &node)])
+    fill!(text, lang, node)
 }
 
 /// Returns the verdict on `property` at the session's last simulated step.

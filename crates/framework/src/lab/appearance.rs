@@ -83,6 +83,16 @@ pub struct NodeAppearance {
     pub is_blocked: bool,
 }
 
+impl NodeAppearance {
+    /// Adds the newest [`MAX_VISIBLE_CELLS`] entries of a log, each given with its index.
+    #[must_use]
+    pub fn with_log(self, newest_first: impl Iterator<Item = (u64, LogCell)>) -> Self {
+        let newest: Vec<_> = newest_first.take(MAX_VISIBLE_CELLS).collect();
+        let (indices, cells) = newest.into_iter().rev().unzip();
+        Self { log_indices: Some(indices), cells, ..self }
+    }
+}
+
 /// A visual symbol whose meaning each lab defines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LegendSymbol {

@@ -1,20 +1,21 @@
 //! Coding tasks: variants whose servers run a program that the user writes.
+//!
+//! Only the modules that `cargo xtask tidy` lists may test for a coding task. Other code asks what it needs to know: the
+//! variant's [traits](super::VariantTraits), its [step cost](Variant::step_cost), or the methods of `dyn Variant` below.
 
 use std::borrow::Cow;
 
-use faultscope_core::{NodeId, Outcome};
-use faultscope_sim::{Payload, Property, Run, Step, StepKind, World};
-use serde_json::{Value, json};
+use faultscope_core::NodeId;
+use faultscope_sim::{Property, Run, Step, World};
 
+use crate::lab::failure_trace::FailureTrace;
 use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::schema::{Preset, Setting, SettingValue, Settings, with_presets};
-use crate::lab::units::{format_seconds, format_time};
+use crate::lab::schema::{Preset, SettingValue, Settings};
 use crate::lab::{Lab, Variant, code_setting};
-use crate::strings;
 
 /// The time within which a finite workload's final reads follow the last fault, in microseconds. It covers Maelstrom's
 /// timeouts and its 10 s of quiet.
-pub const FINAL_READS_US: u64 = 30_000_000;
+const FINAL_READS_US: u64 = 30_000_000;
 
 /// A programming exercise: its statement, starter program and reference solution.
 pub struct CodingTask {
@@ -64,9 +65,37 @@ pub(crate) fn maelstrom_test(variant: &dyn Variant, settings: &Settings) -> Opti
     Some(&variant.coding_task()?.maelstrom).filter(|test| (test.is_selected)(settings))
 }
 
-/// Returns the variant's settings, with the defaults of the conventions that `settings` select.
-pub(crate) fn schema_for(variant: &dyn Variant, settings: &Settings) -> Vec<Setting> {
-    with_presets(variant.settings(), maelstrom_test(variant, settings).map_or(&[], |test| test.presets))
+impl dyn Variant + '_ {
+    /// Returns the defaults that `settings` select in place of the variant's own.
+    pub(crate) fn selected_presets(&self, settings: &Settings) -> &'static [Preset] {
+        maelstrom_test(self, settings).map_or(&[], |test| test.presets)
+    }
+
+    /// Returns the time within which the final reads follow the last fault, in microseconds, if the workload ends.
+    pub fn final_reads_us(&self, settings: &Settings) -> Option<u64> {
+        maelstrom_test(self, settings)?.is_finite.then_some(FINAL_READS_US)
+    }
+
+    /// Returns the digest of the [file that a run needs](Settings::needs_file), unless it is loaded.
+    pub(crate) fn missing_file(&self, settings: &Settings) -> Option<&'static str> {
+        let task = self.coding_task()?;
+        settings.binary_digest().filter(|digest| !(task.has_binary)(digest))
+    }
+}
+
+impl Settings {
+    /// Returns the digest of the user's binary, if the servers run one.
+    pub fn binary_digest(&self) -> Option<&'static str> {
+        match self.get(code_setting::KEY)? {
+            SettingValue::Code(value) => code_setting::binary_digest(value),
+            _ => None,
+        }
+    }
+
+    /// Returns whether a run needs a file that its link only names.
+    pub fn needs_file(&self) -> bool {
+        self.binary_digest().is_some()
+    }
 }
 
 /// The conditions under which a program's efficiency is measured, and its goals.
@@ -130,101 +159,4 @@ pub struct HandlerCall {
     pub log: Vec<String>,
     /// The error that stopped the node, and its 1-based line if that is known.
     pub error: Option<(String, Option<u32>)>,
-}
-
-/// What led to the failure of a property.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct FailureTrace {
-    /// A clause that adds to the property's own message, such as the values that a read could have returned.
-    pub detail: Option<String>,
-    /// The steps that bear on the failure, in order.
-    pub steps: Vec<TracedStep>,
-}
-
-/// A step that bears on a failure.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TracedStep {
-    /// The 1-based step number.
-    pub number: u64,
-    /// The virtual time in microseconds.
-    pub at_us: u64,
-    /// What happens in the step.
-    pub text: String,
-}
-
-impl TracedStep {
-    /// Returns the time, to the millisecond, and the text.
-    pub fn label(&self) -> String {
-        format!("{} {}", format_seconds(self.at_us / 1_000 * 1_000), self.text)
-    }
-
-    /// Returns an object with the keys `step`, `at_us` and `text`.
-    pub fn to_json(&self) -> Value {
-        json!({"step": self.number, "at_us": self.at_us, "text": self.text})
-    }
-
-    /// Reads the result of [`Self::to_json`]. Returns `None` if a key is missing.
-    pub fn from_json(json: &Value) -> Option<Self> {
-        let (number, at_us) = (json["step"].as_u64()?, json["at_us"].as_u64()?);
-        Some(Self { number, at_us, text: json["text"].as_str()?.to_owned() })
-    }
-}
-
-/// The messages and time that client operations took.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct OperationCost {
-    /// The number of operations that ended, whether or not they succeeded.
-    pub operations: u64,
-    /// The number of operations that succeeded.
-    pub successes: u64,
-    /// The number of messages between servers.
-    pub messages: u64,
-    /// The sum of the successful operations' latencies, in microseconds.
-    pub total_latency_us: u64,
-    /// The highest latency of a successful operation, in microseconds.
-    pub max_latency_us: u64,
-}
-
-impl OperationCost {
-    /// Counts a step's messages and reply.
-    pub fn record(&mut self, step: &Step) {
-        if step.node.is_some_and(|node| !node.is_client()) {
-            self.messages += step.sent.iter().filter(|sent| !sent.to.is_client()).count() as u64;
-        }
-        if step.kind != StepKind::Reply {
-            return;
-        }
-        self.operations += 1;
-        if step.body.as_ref().and_then(Payload::outcome) == Some(Outcome::Ok) {
-            let latency_us = step.at_us - step.called_us.unwrap_or(step.at_us);
-            self.successes += 1;
-            self.total_latency_us += latency_us;
-            self.max_latency_us = self.max_latency_us.max(latency_us);
-        }
-    }
-
-    /// Adds the cost of another run.
-    pub fn merge(&mut self, other: &Self) {
-        self.operations += other.operations;
-        self.successes += other.successes;
-        self.messages += other.messages;
-        self.total_latency_us += other.total_latency_us;
-        self.max_latency_us = self.max_latency_us.max(other.max_latency_us);
-    }
-
-    /// Returns the mean latency of successful operations in microseconds, if there are any.
-    pub fn mean_latency_us(&self) -> Option<u64> {
-        self.total_latency_us.checked_div(self.successes)
-    }
-
-    /// Formats the messages per operation and the latency, or returns `None` if no operation has succeeded.
-    pub fn describe(&self, lang: Lang) -> Option<[String; 2]> {
-        let round = |us: u64| format_time((us + 500) / 1_000 * 1_000);
-        let (mean, max) = (round(self.mean_latency_us()?), round(self.max_latency_us));
-        let tenths = (10 * self.messages + self.operations / 2) / self.operations;
-        Some([
-            strings::COST_MESSAGES.fill(lang, &[("count", &format!("{}.{}", tenths / 10, tenths % 10))]),
-            strings::COST_LATENCY.fill(lang, &[("mean", &mean), ("max", &max)]),
-        ])
-    }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, ActionTime, DiskConfig, FaultKind, Latency, Nemesis, NetworkConfig, NodeSpec, Run, SERVICE_ROLE,
+    Action, ActionTime, DiskConfig, FaultKind, Latency, Nemesis, NetworkConfig, NodeSpec, Run,
     ScheduledAction, SimConfig,
 };
 
@@ -78,7 +78,7 @@ pub fn build_config(variant: &dyn Variant, settings: &Settings, seed: u64, manua
         cluster
             .nodes
             .iter()
-            .filter(|node_config| node_config.role != SERVICE_ROLE)
+            .filter(|node_config| node_config.may_fail())
             .map(|node_config| node_config.id)
             .filter(|id| id.is_client() == clients)
             .collect()
@@ -119,7 +119,7 @@ fn assign_zones(mut node_configs: Vec<NodeSpec>, zones: u64) -> Vec<NodeSpec> {
     for is_client in [false, true] {
         let mut group: Vec<&mut NodeSpec> = node_configs
             .iter_mut()
-            .filter(|node_config| node_config.id.is_client() == is_client && node_config.role != SERVICE_ROLE)
+            .filter(|node_config| node_config.id.is_client() == is_client && node_config.may_fail())
             .collect();
         let count = group.len() as u64;
         for (index, node_config) in group.iter_mut().enumerate() {
@@ -140,7 +140,8 @@ pub fn validate_actions(config: &SimConfig, actions: &[ScheduledAction]) -> Resu
             if id.is_client() {
                 config.clients.contains(&id)
             } else {
-                usize::from(id.number()) <= servers || config.is_service(id)
+                // The nodes that never fail are numbered after the servers.
+                usize::from(id.number()) <= servers || !config.may_fail(id)
             }
         })?;
         if matches!(scheduled.action, Action::Join(_)) {
@@ -180,7 +181,7 @@ pub(crate) fn validate_action(
             exists(*node) || usize::from(node.number()) <= config.max_servers && !node.is_client()
         };
         let mut named = words.iter().skip(1).filter_map(|word| word.parse::<NodeId>().ok());
-        if let Some(node) = named.find(|node| !can_exist(node) || config.is_service(*node)) {
+        if let Some(node) = named.find(|node| !can_exist(node) || !config.may_fail(*node)) {
             return Err(OpenError::UnknownNode(action.to_string(), node));
         }
     }
@@ -221,6 +222,11 @@ pub fn trial_run(
     let mut config = build_config(variant, &settings, seed, false);
     config.properties.clear();
     Run::new(config.into(), actions)
+}
+
+/// Schedules `action` at a virtual time, in microseconds.
+pub const fn at(at_us: u64, action: Action) -> ScheduledAction {
+    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
 }
 
 /// Schedules `action` at time 0, `index` steps after all nodes have booted.

@@ -70,14 +70,13 @@ impl Control {
     /// disabled unless `node` is running.
     pub fn command(label: LocalizedText, world: &World, node: Option<NodeId>, command: &str) -> Self {
         let node = node.filter(|&id| world.node(id).is_some_and(|node| node.status == Status::Up));
-        let tokens = command.split('.').map(str::to_owned).collect();
-        Self::button(label, node.map(|node| Action::Command { node, tokens }))
+        Self::button(label, node.map(|node| Action::command(node, command)))
     }
 
     /// Creates a button that crashes `node`. It is disabled if there is none or it is already down.
     pub fn crash(label: LocalizedText, world: &World, node: Option<NodeId>) -> Self {
         let node = node.filter(|&id| world.node(id).is_some_and(|node| node.status != Status::Down));
-        Self::button(label, node.map(|node| Action::Crash { node, keep: 0 }))
+        Self::button(label, node.map(Action::crash))
     }
 
     /// Creates a button that separates `side` from all other nodes. It is disabled if `side` is empty or the

@@ -16,6 +16,7 @@ mod chip;
 mod cluster;
 mod gauge;
 mod hotspot;
+mod lanes;
 pub mod layout;
 mod node;
 mod stream;
@@ -30,17 +31,19 @@ use faultscope_core::NodeId;
 use faultscope_scene::{
     ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Scene, Style, digest,
 };
-use faultscope_sim::{Evidence, EvidenceKey, MonitorStatus, Node, Property, PropertyId, World};
+use faultscope_sim::{
+    Evidence, EvidenceKey, InFlightMessage, MonitorStatus, Node, Property, PropertyId, World,
+};
 
-pub use self::chart::{Chart, Series};
+pub use self::chart::{Chart, Series, TimeAxis};
 pub use self::chip::{Chip, ChipState, StripWindow};
 pub use self::gauge::{HashRingArc, Vote, VoteState};
+pub use self::lanes::Lanes;
 pub use self::node::{NodeShape, NodeStyle};
 pub(crate) use self::node::{draw_badge, draw_disc, draw_timer_arc};
 pub use self::stream::RecentOutcomes;
 pub use self::text::{elide, font};
 pub use self::tint::Tint;
-pub use self::track::TimeAxis;
 use crate::lab::appearance::{NodeAppearance, RenderOptions};
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::interaction::PlacedHotspot;
@@ -235,6 +238,17 @@ impl<'a> Diagram<'a> {
     /// nodes. This also applies while it is shown as lost.
     pub fn message_path(&mut self, message: u64, from: Point, to: Point) {
         self.message_paths.push((message, [from, to]));
+    }
+
+    /// Calls [`Diagram::message_path`] for each message in flight or recently lost for which `ends` returns a start
+    /// and an end.
+    pub fn message_paths(&mut self, ends: &dyn Fn(&InFlightMessage) -> Option<(Point, Point)>) {
+        let world = self.source.world;
+        for message in world.messages_in_flight().chain(world.recently_dropped().map(|lost| &lost.message)) {
+            if let Some((from, to)) = ends(message) {
+                self.message_path(message.id, from, to);
+            }
+        }
     }
 
     /// Sets `rect` aside for a node's caption and data, so that partitions are drawn around it. It must not depend on

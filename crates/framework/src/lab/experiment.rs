@@ -98,6 +98,18 @@ pub struct TrialSeries {
     pub trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>,
 }
 
+impl TrialSeries {
+    /// Creates a series from the values of its fields.
+    pub fn new(
+        name: impl Into<String>,
+        measure: SampleUnit,
+        statistics: impl Into<Vec<ReportedStatistic>>,
+        trial: impl Fn(u64) -> TrialSample + Send + Sync + 'static,
+    ) -> Self {
+        Self { name: name.into(), measure, statistics: statistics.into(), trial: Box::new(trial) }
+    }
+}
+
 /// A statistic reported for a series.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReportedStatistic {
@@ -111,6 +123,11 @@ impl ReportedStatistic {
     /// Reports `statistic` without a reference value.
     pub const fn new(statistic: Statistic) -> Self {
         Self { statistic, reference: None }
+    }
+
+    /// Reports the mean alongside a reference value.
+    pub const fn mean(value: f64, source: LocalizedText) -> Self {
+        Self::with_reference(Statistic::Mean, value, source)
     }
 
     /// Reports `statistic` alongside a reference value.

@@ -1,10 +1,13 @@
 //! Localised text, and the simulator strings that the page and the CLI share.
 
+use std::fmt::{Display, Write};
+
 use faultscope_sim::{
     Action, ActiveFault, FaultKind, InboxOrder, Latency, LatencyDistribution, LinkSelector, NodeAction,
     ParseError, ParseErrorKind, PropertyKind, Status, StepKind,
 };
 
+pub use crate::fill;
 use crate::strings;
 
 /// A user interface language.
@@ -38,7 +41,7 @@ impl Lang {
     }
 }
 
-/// A string in every supported language. [`LocalizedText::fill`] substitutes `{name}` placeholders.
+/// A string in every supported language. [`fill!`](crate::fill!) substitutes `{name}` placeholders.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LocalizedText {
     en: &'static str,
@@ -63,6 +66,29 @@ impl LocalizedText {
     pub fn fill(self, lang: Lang, values: &[(&str, &str)]) -> String {
         fill(self.get(lang), values)
     }
+
+    /// Like [`LocalizedText::fill`], for values of any type. It is usually called through [`fill!`](crate::fill!).
+    pub fn fill_display(self, lang: Lang, values: &[(&str, &dyn Display)]) -> String {
+        substitute(self.get(lang), values)
+    }
+}
+
+/// Returns a [`LocalizedText`] in one language, with its placeholders substituted. A name without a value stands for
+/// the variable of that name. Values implement [`Display`] and are borrowed.
+///
+/// ```
+/// # use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+/// const VOTES: LocalizedText = LocalizedText::new("{votes} of {all}", "{all} 票中的 {votes} 票");
+/// let votes = 3;
+/// assert_eq!(fill!(VOTES, Lang::En, votes, all = 2 * votes - 1), "3 of 5");
+/// ```
+#[macro_export]
+macro_rules! fill {
+    (@value $name:ident) => { &$name };
+    (@value $name:ident $value:expr) => { &$value };
+    ($template:expr, $lang:expr $(, $name:ident $(= $value:expr)?)+ $(,)?) => {
+        $template.fill_display($lang, &[$((stringify!($name), $crate::fill!(@value $name $($value)?))),+])
+    };
 }
 
 /// An owned string in every supported language.
@@ -89,20 +115,21 @@ impl LocalizedString {
 
 /// Replaces each `{name}` in `template` with its value. Unknown placeholders are left unchanged.
 pub fn fill(template: &str, values: &[(&str, &str)]) -> String {
+    substitute(template, values)
+}
+
+fn substitute(template: &str, values: &[(&str, impl Display)]) -> String {
     let mut filled = String::with_capacity(template.len() + 16);
     let mut rest = template;
     while let Some((before, after)) = rest.split_once('{') {
         filled.push_str(before);
         match after.split_once('}') {
             Some((name, tail)) => {
-                match values.iter().find(|(known, _)| *known == name) {
-                    Some((_, value)) => filled.push_str(value),
-                    None => {
-                        filled.push('{');
-                        filled.push_str(name);
-                        filled.push('}');
-                    }
-                }
+                // Writing to a string cannot fail.
+                let _ = match values.iter().find(|(known, _)| *known == name) {
+                    Some((_, value)) => write!(filled, "{value}"),
+                    None => write!(filled, "{{{name}}}"),
+                };
                 rest = tail;
             }
             None => {
@@ -122,7 +149,7 @@ pub fn format_list(items: &[String], lang: Lang) -> String {
         [only] => only.clone(),
         [others @ .., last] => {
             let others = others.join(strings::LIST_SEPARATOR.get(lang));
-            strings::LIST_END.fill(lang, &[("others", &others), ("last", last)])
+            fill!(strings::LIST_END, lang, others, last)
         }
     }
 }
@@ -138,12 +165,12 @@ pub fn excerpt(text: &str) -> String {
 /// Formats an error for an unknown name, suggesting the closest known name or listing all of them. `text`
 /// must contain a `word` placeholder.
 pub fn unknown_name_message(text: LocalizedText, word: &str, known: &[&str], lang: Lang) -> String {
-    let message = text.fill(lang, &[("word", &excerpt(word))]);
+    let message = fill!(text, lang, word = excerpt(word));
     match closest_match(word, known.iter().copied()) {
         Some(suggestion) => {
-            strings::WITH_SUGGESTION.fill(lang, &[("what", &message), ("suggestion", suggestion)])
+            fill!(strings::WITH_SUGGESTION, lang, what = message, suggestion)
         }
-        None => strings::WITH_KNOWN_NAMES.fill(lang, &[("what", &message), ("known", &known.join(" "))]),
+        None => fill!(strings::WITH_KNOWN_NAMES, lang, what = message, known = known.join(" ")),
     }
 }
 
@@ -242,7 +269,7 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
     match action {
         Action::Crash { keep: 0, .. } => strings::STEP_CRASH.get(lang).to_owned(),
         Action::Crash { keep, .. } => {
-            strings::ACTION_CRASH_KEEPING_WRITES.fill(lang, &[("keep", &keep.to_string())])
+            fill!(strings::ACTION_CRASH_KEEPING_WRITES, lang, keep)
         }
         Action::Restart(_) => strings::STEP_RESTART.get(lang).to_owned(),
         Action::Pause(_) => strings::STEP_PAUSE.get(lang).to_owned(),
@@ -256,25 +283,33 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
                 (true, true) => strings::ACTION_ISOLATE_ONE_WAY,
                 (true, false) => strings::ACTION_PARTITION_ONE_WAY,
             };
-            text.fill(lang, &[("from", &from), ("to", &to)])
+            fill!(text, lang, from, to)
         }
         Action::Heal => strings::ACTION_HEAL.get(lang).to_owned(),
-        Action::HealPartition(cut) => strings::ACTION_HEAL_PARTITION.fill(lang, &[("cut", &cut.to_string())]),
-        Action::Latency { links, latency } => strings::ACTION_LATENCY.fill(
+        Action::HealPartition(cut) => fill!(strings::ACTION_HEAL_PARTITION, lang, cut),
+        Action::Latency { links, latency } => fill!(
+            strings::ACTION_LATENCY,
             lang,
-            &[("links", &links_label(*links, lang)), ("latency", &describe_latency(latency, lang))],
+            links = links_label(*links, lang),
+            latency = describe_latency(latency, lang)
         ),
-        Action::Loss { links, probability_ppm } => strings::ACTION_LOSS.fill(
+        Action::Loss { links, probability_ppm } => fill!(
+            strings::ACTION_LOSS,
             lang,
-            &[("links", &links_label(*links, lang)), ("percent", &format_percent(*probability_ppm))],
+            links = links_label(*links, lang),
+            percent = format_percent(*probability_ppm)
         ),
-        Action::Duplication { links, probability_ppm } => strings::ACTION_DUPLICATION.fill(
+        Action::Duplication { links, probability_ppm } => fill!(
+            strings::ACTION_DUPLICATION,
             lang,
-            &[("links", &links_label(*links, lang)), ("percent", &format_percent(*probability_ppm))],
+            links = links_label(*links, lang),
+            percent = format_percent(*probability_ppm)
         ),
-        Action::Reordering { links, probability_ppm } => strings::ACTION_REORDERING.fill(
+        Action::Reordering { links, probability_ppm } => fill!(
+            strings::ACTION_REORDERING,
             lang,
-            &[("links", &links_label(*links, lang)), ("percent", &format_percent(*probability_ppm))],
+            links = links_label(*links, lang),
+            percent = format_percent(*probability_ppm)
         ),
         Action::Zone { zone, node_action } => describe_zone_action(*zone, *node_action, lang),
         Action::Restore => strings::ACTION_RESTORE.get(lang).to_owned(),
@@ -283,25 +318,27 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         Action::Automatic => strings::ACTION_AUTOMATIC.get(lang).to_owned(),
         Action::Load(_) => strings::ACTION_LOAD.get(lang).to_owned(),
         Action::StepClock { by_us, .. } => {
-            strings::ACTION_STEP_CLOCK.fill(lang, &[("by", &by_us.to_string())])
+            fill!(strings::ACTION_STEP_CLOCK, lang, by = by_us)
         }
         Action::Processor { high_us: 0, .. } => strings::ACTION_RESET_PROCESSOR.get(lang).to_owned(),
-        Action::Processor { low_us, high_us, .. } => strings::ACTION_PROCESSOR
-            .fill(lang, &[("low", &low_us.to_string()), ("high", &high_us.to_string())]),
+        Action::Processor { low_us, high_us, .. } => {
+            fill!(strings::ACTION_PROCESSOR, lang, low = low_us, high = high_us)
+        }
         Action::Delay { message, by_us } => {
-            strings::ACTION_DELAY.fill(lang, &[("name", &message.to_string()), ("by", &by_us.to_string())])
+            fill!(strings::ACTION_DELAY, lang, name = message, by = by_us)
         }
         Action::Disk { low_us, high_us, .. } => {
-            strings::ACTION_DISK.fill(lang, &[("low", &low_us.to_string()), ("high", &high_us.to_string())])
+            fill!(strings::ACTION_DISK, lang, low = low_us, high = high_us)
         }
         Action::Wipe(_) => strings::ACTION_WIPE.get(lang).to_owned(),
-        Action::Clock { offset_us, rate_ppm, .. } => strings::ACTION_CLOCK
-            .fill(lang, &[("offset", &offset_us.to_string()), ("rate", &rate_ppm.to_string())]),
-        Action::Drop(name) => strings::ACTION_DROP.fill(lang, &[("name", &name.to_string())]),
-        Action::Hold(name) => strings::ACTION_HOLD.fill(lang, &[("name", &name.to_string())]),
-        Action::Release(name) => strings::ACTION_RELEASE.fill(lang, &[("name", &name.to_string())]),
-        Action::Deliver(name) => strings::ACTION_DELIVER.fill(lang, &[("name", &name.to_string())]),
-        Action::Duplicate(name) => strings::ACTION_DUPLICATE.fill(lang, &[("name", &name.to_string())]),
+        Action::Clock { offset_us, rate_ppm, .. } => {
+            fill!(strings::ACTION_CLOCK, lang, offset = offset_us, rate = rate_ppm)
+        }
+        Action::Drop(name) => fill!(strings::ACTION_DROP, lang, name),
+        Action::Hold(name) => fill!(strings::ACTION_HOLD, lang, name),
+        Action::Release(name) => fill!(strings::ACTION_RELEASE, lang, name),
+        Action::Deliver(name) => fill!(strings::ACTION_DELIVER, lang, name),
+        Action::Duplicate(name) => fill!(strings::ACTION_DUPLICATE, lang, name),
         Action::SetInboxOrder { order, .. } => match order {
             InboxOrder::Oldest => strings::ACTION_OLDEST_FIRST,
             InboxOrder::Timers => strings::ACTION_TIMERS_FIRST,
@@ -311,8 +348,8 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         .to_owned(),
         Action::Fire { .. } => strings::ACTION_FIRE.get(lang).to_owned(),
         Action::FinishWrite(_) => strings::ACTION_FINISH_WRITE.get(lang).to_owned(),
-        Action::Pick { value, .. } => strings::ACTION_PICK.fill(lang, &[("value", &value.to_string())]),
-        Action::Command { tokens, .. } => strings::ACTION_COMMAND.fill(lang, &[("text", &tokens.join(" "))]),
+        Action::Pick { value, .. } => fill!(strings::ACTION_PICK, lang, value),
+        Action::Command { tokens, .. } => fill!(strings::ACTION_COMMAND, lang, text = tokens.join(" ")),
     }
 }
 
@@ -341,40 +378,37 @@ fn describe_latency(latency: &Latency, lang: Lang) -> String {
         (LatencyDistribution::Exponential, _) => strings::LATENCY_EXPONENTIAL,
         (LatencyDistribution::HeavyTailed, _) => strings::LATENCY_HEAVY_TAILED,
     };
-    text.fill(lang, &[("low", &low_us.to_string()), ("high", &high_us.to_string())])
+    fill!(text, lang, low = low_us, high = high_us)
 }
 
 fn describe_zone_action(zone: u16, fault: NodeAction, lang: Lang) -> String {
     let zone = format!("z{}", zone + 1);
     let text = match fault {
         NodeAction::Partition { one_way: false } => {
-            return strings::ACTION_ISOLATE_ZONE.fill(lang, &[("zone", &zone)]);
+            return fill!(strings::ACTION_ISOLATE_ZONE, lang, zone);
         }
         NodeAction::Partition { one_way: true } => {
-            return strings::ACTION_ISOLATE_ZONE_ONE_WAY.fill(lang, &[("zone", &zone)]);
+            return fill!(strings::ACTION_ISOLATE_ZONE_ONE_WAY, lang, zone);
         }
         other => describe_action(&other.for_node(faultscope_core::NodeId::server(1)), lang),
     };
-    strings::ACTION_ZONE.fill(lang, &[("zone", &zone), ("what", &text)])
+    fill!(strings::ACTION_ZONE, lang, zone, what = text)
 }
 
 /// Briefly describes an active fault.
 pub fn describe_active_fault(fault: &ActiveFault, lang: Lang) -> String {
-    let localize = |text: LocalizedText, key: &str, value: &dyn std::fmt::Display| {
-        text.fill(lang, &[(key, &value.to_string())])
-    };
     match fault {
-        ActiveFault::Partition(cut) => localize(strings::ACTIVE_PARTITION, "cut", cut),
+        ActiveFault::Partition(cut) => fill!(strings::ACTIVE_PARTITION, lang, cut),
         ActiveFault::Network => strings::ACTIVE_NETWORK.get(lang).to_owned(),
         ActiveFault::Link { from, to } => {
-            localize(strings::ACTIVE_LINK, "link", &format_args!("{from}→{to}"))
+            fill!(strings::ACTIVE_LINK, lang, link = format_args!("{from}→{to}"))
         }
-        ActiveFault::Held(name) => localize(strings::ACTIVE_HELD, "name", name),
-        ActiveFault::Down(node) => localize(strings::ACTIVE_DOWN, "node", node),
-        ActiveFault::Paused(node) => localize(strings::ACTIVE_PAUSED, "node", node),
-        ActiveFault::Disk(node) => localize(strings::ACTIVE_DISK, "node", node),
-        ActiveFault::Clock(node) => localize(strings::ACTIVE_CLOCK, "node", node),
-        ActiveFault::Processor(node) => localize(strings::ACTIVE_PROCESSOR, "node", node),
+        ActiveFault::Held(name) => fill!(strings::ACTIVE_HELD, lang, name),
+        ActiveFault::Down(node) => fill!(strings::ACTIVE_DOWN, lang, node),
+        ActiveFault::Paused(node) => fill!(strings::ACTIVE_PAUSED, lang, node),
+        ActiveFault::Disk(node) => fill!(strings::ACTIVE_DISK, lang, node),
+        ActiveFault::Clock(node) => fill!(strings::ACTIVE_CLOCK, lang, node),
+        ActiveFault::Processor(node) => fill!(strings::ACTIVE_PROCESSOR, lang, node),
         ActiveFault::Lossy => strings::ACTIVE_LOSSY.get(lang).to_owned(),
     }
 }
@@ -383,39 +417,40 @@ pub fn describe_active_fault(fault: &ActiveFault, lang: Lang) -> String {
 pub fn describe_syntax_error(error: &ParseError, lang: Lang) -> String {
     let position = (error.offset + 1).to_string();
     let message = describe_syntax_error_kind(&error.kind, lang);
-    strings::SYNTAX_ERROR_AT.fill(lang, &[("position", &position), ("what", &message)])
+    fill!(strings::SYNTAX_ERROR_AT, lang, position, what = message)
 }
 
 /// Describes a syntax error in a run spec, without its position.
 pub fn describe_syntax_error_kind(kind: &ParseErrorKind, lang: Lang) -> String {
     match kind {
         ParseErrorKind::TooLong(limit) => {
-            strings::SYNTAX_TOO_LONG.fill(lang, &[("limit", &limit.to_string())])
+            fill!(strings::SYNTAX_TOO_LONG, lang, limit)
         }
         ParseErrorKind::TooManyActions(limit) => {
-            strings::SYNTAX_TOO_MANY_ACTIONS.fill(lang, &[("limit", &limit.to_string())])
+            fill!(strings::SYNTAX_TOO_MANY_ACTIONS, lang, limit)
         }
         ParseErrorKind::TooManyPanels(limit) => {
-            strings::SYNTAX_TOO_MANY_PANELS.fill(lang, &[("limit", &limit.to_string())])
+            fill!(strings::SYNTAX_TOO_MANY_PANELS, lang, limit)
         }
         ParseErrorKind::TooManySettings(limit) => {
-            strings::SYNTAX_TOO_MANY_SETTINGS.fill(lang, &[("limit", &limit.to_string())])
+            fill!(strings::SYNTAX_TOO_MANY_SETTINGS, lang, limit)
         }
         ParseErrorKind::MissingLab => strings::SYNTAX_MISSING_LAB.get(lang).to_owned(),
-        ParseErrorKind::UnsupportedRevision(found) => strings::SYNTAX_REVISION
-            .fill(lang, &[("found", &found.to_string()), ("known", &faultscope_sim::REVISION.to_string())]),
-        ParseErrorKind::UnknownField(word) => strings::SYNTAX_UNKNOWN_FIELD.fill(lang, &[("word", word)]),
-        ParseErrorKind::DuplicateField(word) => strings::SYNTAX_DUPLICATE.fill(lang, &[("word", word)]),
-        ParseErrorKind::BadNumber(word) => strings::SYNTAX_BAD_NUMBER.fill(lang, &[("word", word)]),
+        ParseErrorKind::UnsupportedRevision(found) => {
+            fill!(strings::SYNTAX_REVISION, lang, found, known = faultscope_sim::REVISION)
+        }
+        ParseErrorKind::UnknownField(word) => fill!(strings::SYNTAX_UNKNOWN_FIELD, lang, word),
+        ParseErrorKind::DuplicateField(word) => fill!(strings::SYNTAX_DUPLICATE, lang, word),
+        ParseErrorKind::BadNumber(word) => fill!(strings::SYNTAX_BAD_NUMBER, lang, word),
         ParseErrorKind::TimeOutOfRange(limit) => {
-            strings::SYNTAX_TIME_RANGE.fill(lang, &[("limit", &limit.to_string())])
+            fill!(strings::SYNTAX_TIME_RANGE, lang, limit)
         }
         ParseErrorKind::UnknownVerb(word, known) => match closest_match(word, known.iter().copied()) {
             Some(suggestion) => {
-                strings::SYNTAX_ACTION_SUGGESTION.fill(lang, &[("word", word), ("suggestion", suggestion)])
+                fill!(strings::SYNTAX_ACTION_SUGGESTION, lang, word, suggestion)
             }
-            None => strings::SYNTAX_UNKNOWN_ACTION.fill(lang, &[("word", word), ("known", &known.join(" "))]),
+            None => fill!(strings::SYNTAX_UNKNOWN_ACTION, lang, word, known = known.join(" ")),
         },
-        ParseErrorKind::BadArguments(form) => strings::SYNTAX_EXPECTED.fill(lang, &[("form", form)]),
+        ParseErrorKind::BadArguments(form) => fill!(strings::SYNTAX_EXPECTED, lang, form),
     }
 }

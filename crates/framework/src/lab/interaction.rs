@@ -2,6 +2,10 @@
 //!
 //! A view declares [`Hotspot`]s while it draws. The page hit-tests them, and lists them as buttons for keyboards and
 //! screen readers.
+//!
+//! Hotspots are hit-tested before nodes and messages. Their effects are ordinary actions or settings, so they go into
+//! the link. Only the selection within a picture, such as two events or a tab, stays in the controller. A drag sets
+//! that selection, and the view answers by declaring the drop targets.
 
 use faultscope_core::NodeId;
 use faultscope_scene::Rect;
@@ -25,7 +29,7 @@ pub enum Interaction {
 impl Interaction {
     /// Creates the interaction that sends a command, written as in a link without its node: `send.n2`.
     pub fn command(node: NodeId, command: &str) -> Self {
-        Self::Act(vec![Action::Command { node, tokens: command.split('.').map(str::to_owned).collect() }])
+        Self::Act(vec![Action::command(node, command)])
     }
 }
 

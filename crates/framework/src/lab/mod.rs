@@ -8,6 +8,7 @@ pub mod config_builder;
 pub mod control;
 pub mod diagram;
 pub mod experiment;
+pub mod failure_trace;
 pub mod i18n;
 pub mod impact;
 pub mod interaction;
@@ -15,12 +16,16 @@ pub mod linearizability;
 pub mod metric;
 pub mod model;
 pub mod names;
+pub(crate) mod obligation;
 pub mod on_call_console;
 pub mod open_error;
+pub mod operation_cost;
+pub mod prelude;
 pub mod request_liveness;
 pub mod schema;
-pub(crate) mod settling;
+mod settling;
 pub mod text_setting;
+mod type_erasure;
 pub mod units;
 pub mod view;
 
@@ -28,8 +33,8 @@ use std::sync::Arc;
 
 use faultscope_core::{NodeId, Protocol};
 use faultscope_sim::{
-    Evidence, Factory, FaultKind, InFlightMessage, Node, NodeSpec, Payload, Property, PropertyId, Recorder,
-    SimState, Step, TypedFactory, World,
+    Evidence, Factory, FaultKind, InFlightMessage, InterchangeableNodes, Node, NodeSpec, Payload, Property,
+    PropertyId, Recorder, SimState, Step, TypedFactory, World,
 };
 use serde_json::{Map, Value};
 
@@ -50,6 +55,9 @@ use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::metric::{MetricSpec, ModelScope, SourcedClaim};
 use crate::lab::schema::{CommandSchema, Setting, Settings};
 use crate::strings;
+
+/// The [cost](Variant::step_cost) from which steps are slow: frames and shrinking then simulate fewer of them.
+pub(crate) const SLOW_STEP_COST: u32 = 200;
 
 /// A group of related labs. Families are declared in home page order, and each fills one row of three cards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -323,8 +331,36 @@ pub struct VariantInfo {
     pub claims: &'static [PropertyId],
     /// Whether the variant also claims request liveness: that no client waits for ever while others are served.
     pub is_fair: bool,
+    /// How the variant differs from an ordinary one.
+    pub traits: VariantTraits,
     /// Pseudocode paraphrased from a tutorial. Empty if the variant is not based on one.
     pub code: &'static [CodeLine],
+}
+
+/// The ways in which a variant can differ from an ordinary one.
+#[derive(Clone, Copy, Debug)]
+pub struct VariantTraits {
+    /// Whether the user writes the protocol, in an editor that replaces the introduction, the variant menu and practice.
+    pub has_editor: bool,
+    /// Whether the protocol may fail at any time, even while it starts, and may send messages of undeclared types.
+    pub is_untested: bool,
+    /// Whether restoring a node's earlier state costs as much as simulating it again.
+    pub restores_by_replay: bool,
+    /// Whether the servers' names replace their ids even in exports and in the CLI. See [`LabView::node_name`].
+    pub has_display_ids: bool,
+    /// Whether clients time out. The variant's own monitors then replace request liveness, and track their obligations.
+    pub monitors_requests: bool,
+}
+
+impl VariantTraits {
+    /// The traits of a protocol that is part of its lab.
+    pub const ORDINARY: Self = Self {
+        has_editor: false,
+        is_untested: false,
+        restores_by_replay: false,
+        has_display_ids: false,
+        monitors_requests: false,
+    };
 }
 
 /// One line of a variant's pseudocode.
@@ -380,6 +416,7 @@ impl VariantStrings {
             assumptions,
             claims,
             is_fair: true,
+            traits: VariantTraits::ORDINARY,
             code,
         }
     }
@@ -405,6 +442,7 @@ impl VariantStrings {
             assumptions,
             claims,
             is_fair: true,
+            traits: VariantTraits::ORDINARY,
             code,
         }
     }
@@ -500,8 +538,7 @@ impl<P: Protocol> ClusterSpec<TypedFactory<P>> {
             .zip(roles)
             .map(|(number, role)| NodeSpec { id: NodeId::server(number), role, zone: 0 })
             .collect();
-        let max_servers =
-            node_configs.iter().filter(|node| node.role != faultscope_sim::SERVICE_ROLE).count();
+        let max_servers = node_configs.iter().filter(|node| node.may_fail()).count();
         node_configs.extend((1..=clients).map(|number| NodeSpec {
             id: NodeId::client(number),
             role: 0,
@@ -552,7 +589,7 @@ pub trait Variant: Sync {
     fn properties(&self, settings: &Settings) -> Vec<Property>;
 
     /// See [`LabModel::symmetry`].
-    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>>;
+    fn symmetry(&self, settings: &Settings) -> Option<InterchangeableNodes>;
 
     /// See [`LabAssumptions::settle_time_us`].
     fn settle_time_us(&self, settings: &Settings) -> u64;

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_sim::{ParseCommandError, ParseError};
 
-use crate::lab::i18n::{self, Lang, excerpt, unknown_name_message};
+use crate::lab::i18n::{self, Lang, excerpt, fill, unknown_name_message};
 use crate::strings;
 
 /// An error from opening a run or applying an action.
@@ -47,28 +47,31 @@ impl OpenError {
             Self::UnknownSetting(word, known) => {
                 unknown_name_message(strings::UNKNOWN_SETTING, word, known, lang)
             }
-            Self::BadSetting(key, value, expected) => strings::INVALID_SETTING.fill(
+            Self::BadSetting(key, value, expected) => fill!(
+                strings::INVALID_SETTING,
                 lang,
-                &[("key", key), ("value", &excerpt(value)), ("expected", &expected[lang as usize])],
+                key,
+                value = excerpt(value),
+                expected = &expected[lang as usize]
             ),
             Self::UnknownNode(action, node) => {
-                strings::ACTION_UNKNOWN_NODE.fill(lang, &[("action", action), ("node", &node.to_string())])
+                fill!(strings::ACTION_UNKNOWN_NODE, lang, action, node)
             }
-            Self::UnknownZone(action, zone) => strings::ACTION_UNKNOWN_ZONE
-                .fill(lang, &[("action", action), ("zone", &(zone + 1).to_string())]),
+            Self::UnknownZone(action, zone) => {
+                fill!(strings::ACTION_UNKNOWN_ZONE, lang, action, zone = zone + 1)
+            }
             Self::Command(action, ParseCommandError::Unknown { word, known }) => {
                 let what = unknown_name_message(strings::UNKNOWN_COMMAND, word, known, lang);
                 format!("{action}: {what}")
             }
             Self::Command(action, ParseCommandError::Argument { word, expected }) => {
-                strings::INVALID_ARGUMENT
-                    .fill(lang, &[("action", action), ("word", word), ("expected", expected)])
+                fill!(strings::INVALID_ARGUMENT, lang, action, word, expected)
             }
             Self::MissingBinary(digest) => {
-                strings::MISSING_BINARY.fill(lang, &[("digest", &excerpt(digest))])
+                fill!(strings::MISSING_BINARY, lang, digest = excerpt(digest))
             }
             Self::CursorTooFar(limit) => {
-                strings::CURSOR_OUT_OF_RANGE.fill(lang, &[("limit", &limit.to_string())])
+                fill!(strings::CURSOR_OUT_OF_RANGE, lang, limit)
             }
         }
     }
@@ -92,11 +95,11 @@ impl LinkError {
     /// Returns a localised error message.
     pub fn message(&self, lang: Lang) -> String {
         match self {
-            Self::Version(word) => strings::LINK_FORMAT.fill(lang, &[("word", word)]),
+            Self::Version(word) => fill!(strings::LINK_FORMAT, lang, word),
             Self::InvalidChar(at) => {
-                strings::LINK_CHARACTER.fill(lang, &[("position", &(at + 1).to_string())])
+                fill!(strings::LINK_CHARACTER, lang, position = at + 1)
             }
-            Self::TooLong(limit) => strings::LINK_TOO_LONG.fill(lang, &[("limit", &limit.to_string())]),
+            Self::TooLong(limit) => fill!(strings::LINK_TOO_LONG, lang, limit),
             Self::Corrupt => strings::LINK_CORRUPT.get(lang).to_owned(),
         }
     }

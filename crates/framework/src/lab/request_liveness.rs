@@ -2,6 +2,9 @@
 //!
 //! A closed-loop client always has a request outstanding, so a request is overdue only once it exceeds the
 //! variant's liveness timeout. Requests pending at a node when it crashes are abandoned.
+//!
+//! The property's id is `answered`. Only an `unfair` variant, such as a lock without a queue, does not claim it. A
+//! request's deadline restarts whenever an older request is answered.
 
 use std::fmt::Display;
 
@@ -54,11 +57,11 @@ impl StallReason {
     }
 }
 
-/// Creates the property, or returns `None` if the variant has no client commands. Also returns `None` for a coding
-/// task, because its clients time out and a timeout would count as a reply.
+/// Creates the property, or returns `None` if the variant has no client commands. Also returns `None` if its
+/// clients time out, because a timeout would count as a reply.
 pub fn property(variant: &dyn Variant, settings: &Settings) -> Option<Property> {
     let has_clients = variant.commands().iter().any(|command| command.target.is_client())
-        && variant.coding_task().is_none();
+        && !variant.info().traits.monitors_requests;
     let timeout_us = liveness_timeout_us(variant, settings);
     let deadline = RequestDeadline { timeout_us, deadline_us: u64::MAX };
     has_clients

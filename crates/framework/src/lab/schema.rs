@@ -2,21 +2,23 @@
 
 pub mod engine;
 mod key;
+mod list;
 mod preset;
 
 use std::borrow::Cow;
 use std::fmt::{self, Display};
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{DisabledRules, Environment, NodeId, Protocol};
 use faultscope_sim::{ClientWorkload, ParseCommandError};
 
 pub use self::key::{Lookup, SettingKey, SettingStrings};
+pub use self::list::SettingList;
 pub(crate) use self::preset::PresetValue;
 pub use self::preset::{Preset, with_presets};
 use crate::lab::code_setting;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::text_setting;
 use crate::lab::units::parse_duration_us;
 use crate::strings;
@@ -260,17 +262,19 @@ impl Setting {
             let (words, longest) =
                 (text_setting::word_count(&normalized), text_setting::longest_word_len(&normalized));
             let (expected, actual) = if words as u64 <= max_words {
-                let max = text_setting::MAX_WORD_LEN.to_string();
-                (strings::EXPECTED_WORD_LENGTH.fill(lang, &[("max", &max)]), longest)
+                (fill!(strings::EXPECTED_WORD_LENGTH, lang, max = text_setting::MAX_WORD_LEN), longest)
             } else {
                 (expected, words)
             };
-            return strings::EXPECTED_AND_ACTUAL
-                .fill(lang, &[("expected", &expected), ("actual", &actual.to_string())]);
+            return fill!(strings::EXPECTED_AND_ACTUAL, lang, expected, actual);
         }
         match self.suggestion(text) {
-            Some(suggestion) => strings::WITH_SUGGESTION
-                .fill(lang, &[("what", &expected), ("suggestion", &format!("{}={suggestion}", self.key))]),
+            Some(suggestion) => fill!(
+                strings::WITH_SUGGESTION,
+                lang,
+                what = expected,
+                suggestion = format!("{}={suggestion}", self.key)
+            ),
             None => expected,
         }
     }
@@ -285,14 +289,14 @@ impl Setting {
         match self.kind {
             SettingKind::Number { min, max, .. } => format!("{min}..{max}{unit}"),
             SettingKind::Range { min, max, .. } => {
-                strings::EXPECTED_RANGE.fill(lang, &[("range", &format!("{min}..{max}{unit}"))])
+                fill!(strings::EXPECTED_RANGE, lang, range = format!("{min}..{max}{unit}"))
             }
             SettingKind::Choice { options } => {
                 options.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(" | ")
             }
             SettingKind::Rules { ids } => format!("{NO_RULE} | {}", ids.join(" + ")),
             SettingKind::FreeText { max_words, .. } => {
-                strings::EXPECTED_WORDS.fill(lang, &[("max", &max_words.to_string())])
+                fill!(strings::EXPECTED_WORDS, lang, max = max_words)
             }
             SettingKind::Code => "starter | solution | js+… | wasm+…".to_owned(),
         }
@@ -363,14 +367,6 @@ impl Settings {
             Some(SettingValue::Range(low, high)) => (low, high),
             Some(other) => wrong_kind(key, other),
             None => default,
-        }
-    }
-
-    /// Returns the digest of the user's binary, if the servers run one.
-    pub fn binary_digest(&self) -> Option<&'static str> {
-        match self.get(code_setting::KEY)? {
-            SettingValue::Code(value) => code_setting::binary_digest(value),
-            _ => None,
         }
     }
 
@@ -467,27 +463,6 @@ pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting;
     ]
 }
 
-/// The strings of a command or argument, generated from the lab's `.i18n` file.
-#[derive(Clone, Copy, Debug)]
-pub struct CommandStrings {
-    /// The name used in run specs.
-    pub name: &'static str,
-    /// The display name.
-    pub title: LocalizedText,
-}
-
-impl CommandStrings {
-    /// Builds the schema of a command that the given nodes accept.
-    pub const fn targeting(self, target: CommandTarget, arguments: &'static [Argument]) -> CommandSchema {
-        CommandSchema { name: self.name, title: self.title, target, arguments }
-    }
-
-    /// Builds the schema of an argument.
-    pub const fn argument(self, kind: ArgumentKind) -> Argument {
-        Argument { name: self.name, title: self.title, kind }
-    }
-}
-
 /// The type of a command argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ArgumentKind {
@@ -541,7 +516,7 @@ impl CommandTarget {
     }
 }
 
-/// One command of a variant.
+/// One command of a variant. A `command` block of a lab's `.i18n` file compiles to one of these constants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommandSchema {
     /// The name used in run specs.
@@ -552,14 +527,20 @@ pub struct CommandSchema {
     pub target: CommandTarget,
     /// The arguments, in order.
     pub arguments: &'static [Argument],
+    /// How many more times the last argument may be given.
+    pub repeats: usize,
+    /// The 0-based position among the catalogue's commands, some of which may share a name.
+    pub index: usize,
 }
 
-/// A command that has been validated against its schema, so that a lab only has to interpret it.
+/// A command that has been validated against its schema, which a lab's generated `command::parse` converts
+/// to a typed value.
 ///
 /// Arguments are accessed by zero-based index. Accessors panic if the schema has no such argument.
 pub struct ParsedCommand {
-    /// The name used in run specs.
-    pub name: &'static str,
+    /// The schema's [`CommandSchema::index`].
+    pub index: usize,
+    name: &'static str,
     values: Vec<ArgumentValue>,
 }
 
@@ -575,18 +556,6 @@ impl ParsedCommand {
     /// # Errors
     /// Returns [`ParseCommandError`] if a token is unknown, missing, extra or invalid.
     pub fn parse(commands: &[CommandSchema], words: &[&str]) -> Result<Self, ParseCommandError> {
-        Self::parse_variadic(commands, words, 0)
-    }
-
-    /// Parses like [`ParsedCommand::parse`], but allows up to `repeats` repetitions of the last argument.
-    ///
-    /// # Errors
-    /// See [`ParsedCommand::parse`].
-    pub fn parse_variadic(
-        commands: &[CommandSchema],
-        words: &[&str],
-        repeats: usize,
-    ) -> Result<Self, ParseCommandError> {
         let invalid = |word: &str, expected: &str| ParseCommandError::Argument {
             word: word.to_owned(),
             expected: expected.to_owned(),
@@ -598,7 +567,7 @@ impl ParsedCommand {
             known.dedup();
             return Err(ParseCommandError::Unknown { word: name.to_owned(), known });
         };
-        let repeated = command.arguments.last().into_iter().cycle().take(repeats);
+        let repeated = command.arguments.last().into_iter().cycle().take(command.repeats);
         let mut arguments = command.arguments.iter().chain(repeated);
         let mut values = Vec::new();
         for word in words {
@@ -609,7 +578,7 @@ impl ParsedCommand {
         }
         match command.arguments.get(values.len()) {
             Some(missing) => Err(invalid("", missing.name)),
-            None => Ok(Self { name: command.name, values }),
+            None => Ok(Self { index: command.index, name: command.name, values }),
         }
     }
 
@@ -636,6 +605,17 @@ impl ParsedCommand {
 }
 
 impl ArgumentKind {
+    /// Declares a number that is read as an unsigned integer of `bits` bits.
+    ///
+    /// # Panics
+    /// If the bounds exceed the type or exclude the default. In a catalogue, this is a compile error.
+    pub const fn number(bounds: RangeInclusive<u64>, default: u64, bits: u32) -> Self {
+        let (min, max) = (*bounds.start(), *bounds.end());
+        assert!(u64::BITS - max.leading_zeros() <= bits, "the argument's bounds exceed its type");
+        assert!(min <= default && default <= max, "the default is outside the argument's bounds");
+        Self::Number { min, max, default }
+    }
+
     /// Describes the valid values in language-neutral form, such as `1..9` or `x | y`.
     pub fn expected(self) -> String {
         match self {

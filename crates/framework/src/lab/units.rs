@@ -60,6 +60,12 @@ pub fn format_scaled(number: u64, decimals: u32) -> String {
     format!("{whole}.{}", digits.trim_end_matches('0'))
 }
 
+/// Returns the smallest of 1, 2, 5, 10, 20, … that is at least `value`.
+pub(crate) fn round_up(value: u64) -> u64 {
+    let mut steps = (0..19).flat_map(|exponent| [1, 2, 5].map(|digit| digit * 10_u64.pow(exponent)));
+    steps.find(|&step| step >= value).unwrap_or(u64::MAX)
+}
+
 /// Parses the output of [`format_scaled`]. Returns `None` if the text is not a number, has too many decimals
 /// or overflows.
 pub fn parse_scaled(text: &str, decimals: u32) -> Option<u64> {

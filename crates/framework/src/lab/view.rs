@@ -1,7 +1,7 @@
 //! The typed trait for how a lab presents its simulation.
 
-use faultscope_core::{NodeId, Protocol, Uninhabited};
-use faultscope_sim::{History, TypedNode, TypedWorld};
+use faultscope_core::{Protocol, Uninhabited};
+use faultscope_sim::{History, InFlight, TypedNode, TypedWorld};
 use serde_json::{Map, Value};
 
 use crate::lab::appearance::NodeAppearance;
@@ -132,17 +132,15 @@ pub trait LabView: LabModel {
         diagram.peers();
     }
 
-    /// Returns the presentation of a message that travels between the nodes `(from, to)`. The default is its
-    /// short description.
+    /// Returns the presentation of a message. The default is its short description.
     fn message_style(
         &self,
         world: TypedWorld<'_, Self::Machine>,
-        ends: (NodeId, NodeId),
-        message: &<Self::Machine as Protocol>::Message,
+        sent: InFlight<'_, <Self::Machine as Protocol>::Message>,
         lang: Lang,
     ) -> MessageStyle {
-        let _ = (world, ends, lang);
-        MessageStyle::labeled((Self::FORMATTERS.message)(message, false))
+        let _ = (world, lang);
+        MessageStyle::labeled((Self::FORMATTERS.message)(sent.body, false))
     }
 
     /// Returns the two to four direct controls. Their number and kinds must not change during a run.

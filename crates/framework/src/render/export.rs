@@ -34,7 +34,9 @@ pub use animation::{
 };
 use faultscope_core::{NodeId, Outcome, collections};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
-use faultscope_sim::{Payload, Property, PropertyKind, REVISION, SentMessage, SimState, Step, StepKind};
+use faultscope_sim::{
+    Payload, Property, PropertyKind, REVISION, RunSpec, SentMessage, SimState, Step, StepKind,
+};
 pub use film_strip::film_strip;
 pub use handout::{Answers, lesson_handout};
 pub use mermaid::{MAX_MERMAID_LEN, ending as mermaid_ending, mermaid};
@@ -45,7 +47,7 @@ use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::Lab;
 use crate::lab::appearance::RenderOptions;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::impact::ImpactCount;
 use crate::lab::linearizability::{CallOutcome, KeyResult, history_event};
 use crate::lab::schema::SettingValue;
@@ -53,7 +55,7 @@ use crate::lab::units::format_seconds;
 use crate::render::diagram;
 use crate::render::spacetime::{self, TimeWindow};
 use crate::run::predicate::status_name;
-use crate::run::session::{Aliases, Session};
+use crate::run::session::{Session, with_display_ids};
 use crate::run::step_range::StepRange;
 use crate::run::vector_clock::{VectorClock, VectorClocks};
 use crate::strings;
@@ -172,8 +174,7 @@ pub fn diagram_svg(session: &Session, options: &RenderOptions, theme: Theme) -> 
 /// Appends violated assumptions to the title, because an exported image has no verdict panel.
 fn with_assumption_note(mut scene: Scene, session: &Session, until_us: u64, lang: Lang) -> Scene {
     if let Some(violated) = assumptions::summarize(&assumptions::violations(session, until_us), lang) {
-        scene.label =
-            strings::SUMMARY_LABEL.fill(lang, &[("label", &scene.label), ("assumptions", &violated)]);
+        scene.label = fill!(strings::SUMMARY_LABEL, lang, label = scene.label, assumptions = violated);
     }
     scene
 }
@@ -294,7 +295,7 @@ fn note_value(session: &Session, note: &Payload) -> Value {
     }
     fields.insert(
         "words".into(),
-        session.aliases().apply(&session.variant().describe_note(note, Lang::En)).into(),
+        session.with_display_ids(&session.variant().describe_note(note, Lang::En)).into(),
     );
     Value::Object(fields)
 }
@@ -408,9 +409,8 @@ fn calls(session: &Session, span: StepRange) -> Vec<ClientCall> {
 #[derive(Clone)]
 pub struct RunSummary {
     lab: &'static Lab,
-    aliases: Aliases,
     /// The run spec.
-    pub run: String,
+    pub run: RunSpec,
     /// The number of steps covered.
     pub steps: u64,
     /// The virtual time of the last step, in microseconds.
@@ -474,8 +474,7 @@ pub fn summary(session: &Session, last: u64) -> RunSummary {
     let result = |property: &Property| PropertyResult::new(context, property, &sim_state, end_us, is_over);
     RunSummary {
         lab: session.lab(),
-        aliases: session.aliases(),
-        run: session.spec_without_cursor().to_string(),
+        run: session.spec_without_cursor(),
         steps: last,
         now_us: sim_state.world.now_us(),
         fingerprint: sim_state.world.fingerprint(),
@@ -524,11 +523,16 @@ impl RunSummary {
                 if let Some(evidence) = result.reportable_evidence() {
                     fields.insert(
                         "finding".into(),
-                        self.aliases.apply(&self.lab.describe_evidence(result.id, evidence, Lang::En)).into(),
+                        with_display_ids(
+                            self.lab,
+                            &self.run,
+                            &self.lab.describe_evidence(result.id, evidence, Lang::En),
+                        )
+                        .into(),
                     );
                 }
                 if let Some(reason) = result.reason(Lang::En) {
-                    fields.insert("reason".into(), self.aliases.apply(&reason).into());
+                    fields.insert("reason".into(), with_display_ids(self.lab, &self.run, &reason).into());
                 }
                 Value::Object(fields)
             })
@@ -541,7 +545,7 @@ impl RunSummary {
             impact.insert("longest_gap".to_owned(), json!({"client": client.to_string(), "us": gap_us}));
         }
         json!({
-            "run": self.run,
+            "run": self.run.to_string(),
             "steps": self.steps,
             "now_us": self.now_us,
             "fingerprint": format_fingerprint(self.fingerprint),
@@ -559,8 +563,7 @@ impl RunSummary {
         lines.extend(assumptions::summarize(&self.assumption_violations, lang));
         lines.extend(self.format_unexcused(lang));
         for ImpactCount { label, count, total, .. } in &self.impact {
-            let values = [("count", &*count.to_string()), ("total", &*total.to_string())];
-            lines.push(self.format_field(*label, strings::SUMMARY_SHARE.fill(lang, &values), lang));
+            lines.push(self.format_field(*label, fill!(strings::SUMMARY_SHARE, lang, count, total), lang));
         }
         lines.extend(self.longest_gap.map(|(client, gap_us)| {
             self.format_field(
@@ -573,12 +576,14 @@ impl RunSummary {
         lines.extend(self.verdicts.iter().map(|result| self.verdict_line(result, lang)));
         lines.extend([
             String::new(),
-            self.format_field(strings::SUMMARY_RUN, self.run.clone(), lang),
+            self.format_field(strings::SUMMARY_RUN, self.run.to_string(), lang),
             self.format_field(
                 strings::SUMMARY_STEPS,
-                strings::SUMMARY_STEP_COUNT.fill(
+                fill!(
+                    strings::SUMMARY_STEP_COUNT,
                     lang,
-                    &[("steps", &self.steps.to_string()), ("time", &format_seconds(self.now_us))],
+                    steps = self.steps,
+                    time = format_seconds(self.now_us)
                 ),
                 lang,
             ),
@@ -599,7 +604,7 @@ impl RunSummary {
         let ids: Vec<&str> =
             violated.filter(|result| !self.is_excused(result)).map(|result| result.id).collect();
         (!ids.is_empty() && !self.assumption_violations.is_empty())
-            .then(|| strings::SUMMARY_NOT_EXCUSED.fill(lang, &[("ids", &ids.join(", "))]))
+            .then(|| fill!(strings::SUMMARY_NOT_EXCUSED, lang, ids = ids.join(", ")))
     }
 
     /// Names the claimed properties that are violated or, failing that, undecided.
@@ -610,8 +615,8 @@ impl RunSummary {
             listed.map(|result| result.id).collect::<Vec<_>>().join(", ")
         };
         match (claimed(PropertyVerdict::is_violated), claimed(PropertyVerdict::is_undecided)) {
-            (ids, _) if !ids.is_empty() => strings::SUMMARY_VIOLATED.fill(lang, &[("ids", &ids)]),
-            (_, ids) if !ids.is_empty() => strings::SUMMARY_UNDECIDED.fill(lang, &[("ids", &ids)]),
+            (ids, _) if !ids.is_empty() => fill!(strings::SUMMARY_VIOLATED, lang, ids),
+            (_, ids) if !ids.is_empty() => fill!(strings::SUMMARY_UNDECIDED, lang, ids),
             _ => strings::SUMMARY_NO_VIOLATION.get(lang).to_owned(),
         }
     }
@@ -622,9 +627,7 @@ impl RunSummary {
 
     fn format_messages(&self, lang: Lang) -> String {
         let text = strings::SUMMARY_MESSAGE_COUNT;
-        let entry = |(name, (sent, lost)): (&&str, &(u64, u64))| {
-            text.fill(lang, &[("name", name), ("sent", &sent.to_string()), ("lost", &lost.to_string())])
-        };
+        let entry = |(name, (sent, lost)): (&&str, &(u64, u64))| fill!(text, lang, name, sent, lost);
         let total = self.messages.values().fold((0, 0), |sum, entry| (sum.0 + entry.0, sum.1 + entry.1));
         let all = strings::SUMMARY_TOTAL;
         let mut parts = vec![entry((&all.get(lang), &total))];
@@ -633,7 +636,7 @@ impl RunSummary {
     }
 
     fn format_commands(&self, lang: Lang) -> String {
-        let mut line = strings::SUMMARY_COMMAND_COUNT.fill(lang, &[("given", &self.commands.to_string())]);
+        let mut line = fill!(strings::SUMMARY_COMMAND_COUNT, lang, given = self.commands);
         for (outcome, count) in &self.replies {
             line.push_str(&format!(", {count} {outcome}"));
         }
@@ -642,19 +645,17 @@ impl RunSummary {
 
     fn verdict_line(&self, result: &PropertyResult, lang: Lang) -> String {
         let label = result.verdict.title(result.mode).get(lang);
-        let mut line = strings::SUMMARY_VERDICT
-            .fill(lang, &[("id", result.id), ("word", label), ("count", &result.premises.to_string())]);
+        let mut line =
+            fill!(strings::SUMMARY_VERDICT, lang, id = result.id, word = label, count = result.premises);
         if let Some((step, at_us)) = result.verdict.step_and_time() {
-            line.push_str(
-                &strings::SUMMARY_AT_STEP
-                    .fill(lang, &[("step", &step.to_string()), ("time", &format_seconds(at_us))]),
-            );
+            line.push_str(&fill!(strings::SUMMARY_AT_STEP, lang, step, time = format_seconds(at_us)));
         }
         let found = result
             .reportable_evidence()
             .map(|evidence| self.lab.describe_evidence(result.id, evidence, lang));
         if let Some(detail) = found.or_else(|| result.reason(lang)) {
-            line.push_str(&strings::SUMMARY_REASON.fill(lang, &[("reason", &self.aliases.apply(&detail))]));
+            let reason = with_display_ids(self.lab, &self.run, &detail);
+            line.push_str(&fill!(strings::SUMMARY_REASON, lang, reason));
         }
         if !result.is_claimed {
             line.push_str(strings::SUMMARY_NOT_CLAIMED.get(lang));

@@ -6,6 +6,7 @@
 //! responses are dashed and a cross marks a loss. A network partition is a red dashed line between lanes.
 
 mod arrows;
+mod canvas;
 mod cone;
 mod density;
 mod draw;
@@ -19,20 +20,19 @@ mod panel;
 
 pub use cone::{CausalCone, cone, describe_cone};
 pub use density::{MessageDensity, density, sampled};
-pub use draw::{LanePlacement, THIN_LANE_HEIGHT, place_lanes, total_height};
 use faultscope_scene::Scene;
-pub use frontier::{CrossingMessage, CutFrontier, CutState, draw_frontier};
-pub use lane_layout::{LaneLayout, LaneRow};
+pub use frontier::{CrossingMessage, CutFrontier, CutState};
+pub use lane_layout::{LaneLayout, LanePlacement, LaneRow, THIN_LANE_HEIGHT, place_lanes, total_height};
 pub use lanes::natural_order;
 pub use model::{
     EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, MessageArrow, MessageOutcome,
     SpacetimeChart, chart,
 };
 pub use navigation::{adjacent_step, nearest_step, receiving_step, sending_step};
-pub use panel::{PanelContent, PanelOptions, panel};
+pub use panel::{PanelContent, PanelOptions, draw_frontier, panel};
 
-use crate::lab::i18n::Lang;
-use crate::lab::units::format_millis;
+use crate::lab::i18n::{Lang, fill};
+use crate::lab::units::{format_millis, round_up};
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 use crate::strings;
@@ -54,19 +54,6 @@ pub const DEFAULT_WINDOW_US: u64 = 400_000;
 
 /// The minimum and maximum length of a window sized by step count, in microseconds.
 const WINDOW_BOUNDS_US: (u64, u64) = (1_000, 20_000_000);
-
-/// Rounds up to 1, 2 or 5 times a power of ten.
-fn round_up(number: u64) -> u64 {
-    let mut unit: u64 = 1;
-    loop {
-        for factor in [1, 2, 5] {
-            if unit.saturating_mul(factor) >= number {
-                return unit.saturating_mul(factor);
-            }
-        }
-        unit = unit.saturating_mul(10);
-    }
-}
 
 impl TimeWindow {
     /// Returns the length in microseconds, which is at least 1.
@@ -137,13 +124,12 @@ pub struct TooManySteps {
 impl TooManySteps {
     /// Returns a localised message that suggests a shorter window.
     pub fn message(self, lang: Lang) -> String {
-        strings::SPACETIME_TOO_LARGE.fill(
+        fill!(
+            strings::SPACETIME_TOO_LARGE,
             lang,
-            &[
-                ("steps", &self.steps.to_string()),
-                ("limit", &MAX_STEPS.to_string()),
-                ("until", &format_millis(self.fits_until_us)),
-            ],
+            steps = self.steps,
+            limit = MAX_STEPS,
+            until = format_millis(self.fits_until_us)
         )
     }
 }

@@ -3,6 +3,13 @@
 //! After every move, the run is simulated ahead on a copy. Playback then runs to one of four stops: the goal, a
 //! moment at which the stored solution acts, the point at which the system has settled, or a miss. Virtual time
 //! passes only up to that stop, so the time limit cannot expire while the learner thinks.
+//!
+//! Each frame simulates a bounded number of steps ahead, up to the time limit. Before a move is called a miss, the
+//! attempt tries the rest of the solution from there, and then the other moves that remain. At the stop, it writes its
+//! feedback from the run. Whatever lies between the last visible effect and the stop takes 0.75 s.
+//!
+//! The attempt decides only where playback stops and what is said. Whether a goal is reached depends on the run alone,
+//! in the page as in `faultscope grade`.
 
 mod advice;
 mod cues;

@@ -1,4 +1,4 @@
-//! Side-by-side comparison of two runs: link syntax, divergence and cursor synchronisation.
+//! Side-by-side comparison of two runs, and its syntax in links.
 //!
 //! ```text
 //! raft:basic;r1;s42;@153200crash.n2&vs=local-read        same seed, settings and actions; another variant
@@ -11,7 +11,6 @@ use std::fmt::{self, Display};
 use faultscope_sim::RunSpec;
 
 use crate::lab::open_error::OpenError;
-use crate::run::session::Session;
 use crate::run::{lesson_link, link};
 
 /// The separator between the first run and the comparison. It never occurs in a run spec.
@@ -76,43 +75,6 @@ pub fn split(link: &str) -> (&str, Option<&str>) {
 /// Appends a comparison to a link.
 pub fn join(first: &str, second: &ComparisonSpec) -> String {
     format!("{first}{SEPARATOR}{second}")
-}
-
-impl Session {
-    /// Returns the last step shared with `other`, or `None` if the runs match as far as both were simulated.
-    pub fn divergence_step(&self, other: &Self) -> Option<u64> {
-        let shared = self.len().min(other.len());
-        // Fingerprints are cumulative, so the point of divergence can be found by bisection.
-        let is_same = |step: u64| {
-            self.run().state_after(step).world.fingerprint()
-                == other.run().state_after(step).world.fingerprint()
-        };
-        if is_same(shared) {
-            return None;
-        }
-        let (mut same, mut different) = (0, shared);
-        while same + 1 < different {
-            let middle = same + (different - same) / 2;
-            if is_same(middle) { same = middle } else { different = middle }
-        }
-        Some(same)
-    }
-
-    /// Aligns the cursor with that of `other`: by step before the runs diverge, and by time afterwards.
-    /// Simulates at most `max_steps` new steps.
-    pub fn follow(&mut self, other: &Self, divergence: Option<u64>, max_steps: u64) {
-        if divergence.is_none_or(|divergence| other.step() <= divergence) && other.step() <= self.len() {
-            self.seek_step(other.step());
-        }
-        if self.now_us() != other.now_us() {
-            match other.now_us() {
-                now_us if now_us <= self.end_us() => self.seek_time(now_us),
-                now_us => {
-                    self.advance(now_us, max_steps);
-                }
-            }
-        }
-    }
 }
 
 #[cfg(test)]

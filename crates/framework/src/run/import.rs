@@ -5,7 +5,7 @@
 
 use faultscope_sim::MAX_SPEC_BYTES;
 
-use crate::lab::i18n::{Lang, LocalizedText, excerpt};
+use crate::lab::i18n::{Lang, LocalizedText, excerpt, fill};
 use crate::lab::open_error::OpenError;
 use crate::run::lesson::{Lesson, LessonError};
 use crate::run::lesson_link;
@@ -118,16 +118,16 @@ impl ImportError {
     pub fn message(&self, lang: Lang) -> String {
         match self {
             Self::Empty => strings::IMPORT_EMPTY.get(lang).to_owned(),
-            Self::TooLarge(bytes) => strings::IMPORT_TOO_LARGE.fill(
+            Self::TooLarge(bytes) => fill!(
+                strings::IMPORT_TOO_LARGE,
                 lang,
-                &[
-                    ("size", &bytes.div_ceil(1024).to_string()),
-                    ("limit", &(MAX_SPEC_BYTES / 1024).to_string()),
-                ],
+                size = bytes.div_ceil(1024),
+                limit = MAX_SPEC_BYTES / 1024
             ),
             Self::NotText => strings::IMPORT_NOT_UTF8.get(lang).to_owned(),
-            Self::WrongFormat(detected, start) => strings::IMPORT_WRONG_FORMAT
-                .fill(lang, &[("what", detected.description().get(lang)), ("start", start)]),
+            Self::WrongFormat(detected, start) => {
+                fill!(strings::IMPORT_WRONG_FORMAT, lang, what = detected.description().get(lang), start)
+            }
             Self::Run(error) => error.message(lang),
             Self::Lesson(error) => error.message(lang),
             Self::DamagedLesson => strings::LESSON_LINK_DAMAGED.get(lang).to_owned(),

@@ -92,6 +92,7 @@
 //! `veil` for `mask`, `dark` for `hide-diagram`, `right` for `correct`, `why` for `explanation` and
 //! `pace cut` for `pace instant`.
 
+mod directive;
 mod draft;
 mod exercise;
 mod goal_parser;
@@ -102,11 +103,12 @@ mod parser;
 mod placeholders;
 mod player;
 mod step_focus;
+mod syntax;
 
 use faultscope_core::NodeId;
 use faultscope_sim::ParseErrorKind;
 
-use crate::lab::i18n::{self, Lang, unknown_name_message};
+use crate::lab::i18n::{self, Lang, fill, unknown_name_message};
 use crate::lab::open_error::OpenError;
 use crate::run::predicate::{ParsePredicateError, RenamedField};
 use crate::strings;
@@ -221,24 +223,24 @@ impl LessonError {
     /// Returns a localised message that includes the line number.
     pub fn message(&self, lang: Lang) -> String {
         let what = self.kind.message(lang);
-        strings::LESSON_ERROR_AT.fill(lang, &[("line", &self.line.to_string()), ("what", &what)])
+        fill!(strings::LESSON_ERROR_AT, lang, line = self.line, what)
     }
 }
 
 impl LessonErrorKind {
     fn message(&self, lang: Lang) -> String {
         match self {
-            Self::TooLong(limit) => strings::LESSON_TOO_LONG.fill(lang, &[("limit", &limit.to_string())]),
+            Self::TooLong(limit) => fill!(strings::LESSON_TOO_LONG, lang, limit),
             Self::UnknownKeyword(word, known) => {
                 unknown_name_message(strings::LESSON_UNKNOWN_KEYWORD, word, known, lang)
             }
             Self::Missing("text:") => strings::LESSON_NO_TEXT.get(lang).to_owned(),
-            Self::Missing(what) => strings::LESSON_MISSING.fill(lang, &[("what", what)]),
-            Self::Repeated(word) => strings::SYNTAX_DUPLICATE.fill(lang, &[("word", word)]),
-            Self::Syntax(syntax) => strings::SYNTAX_EXPECTED.fill(lang, &[("form", syntax)]),
+            Self::Missing(what) => fill!(strings::LESSON_MISSING, lang, what),
+            Self::Repeated(word) => fill!(strings::SYNTAX_DUPLICATE, lang, word),
+            Self::Syntax(syntax) => fill!(strings::SYNTAX_EXPECTED, lang, form = syntax),
             Self::Indentation => strings::LESSON_INDENTATION.get(lang).to_owned(),
             Self::Options => strings::LESSON_INVALID_QUESTION.get(lang).to_owned(),
-            Self::UnknownName(name) => strings::LESSON_UNBOUND_NAME.fill(lang, &[("name", name)]),
+            Self::UnknownName(name) => fill!(strings::LESSON_UNBOUND_NAME, lang, name),
             Self::Predicate(error) => error.message(lang),
             Self::UnknownProperty(word, known) => {
                 unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
@@ -248,23 +250,25 @@ impl LessonErrorKind {
             }
             Self::RenamedField(field) => field.message(lang),
             Self::ControlInExercise => strings::LESSON_CONTROL_IN_EXERCISE.get(lang).to_owned(),
-            Self::NoValue(key) => strings::LESSON_NO_VALUE.fill(lang, &[("key", key)]),
+            Self::NoValue(key) => fill!(strings::LESSON_NO_VALUE, lang, key),
             Self::UnknownControl(word, known) => {
                 unknown_name_message(strings::LESSON_UNKNOWN_CONTROL, word, known, lang)
             }
             Self::UnknownNode(node) => {
-                strings::LESSON_UNKNOWN_NODE.fill(lang, &[("node", &node.to_string())])
+                fill!(strings::LESSON_UNKNOWN_NODE, lang, node)
             }
             Self::Action(kind) => i18n::describe_syntax_error_kind(kind, lang),
             Self::ActsInThePast => strings::LESSON_ACTION_ORDER.get(lang).to_owned(),
             Self::Run(error) => error.message(lang),
-            Self::NotReached(predicate, step) => strings::LESSON_NOT_REACHED
-                .fill(lang, &[("condition", predicate), ("step", &step.to_string())]),
-            Self::ClaimFails(predicate, step) => strings::LESSON_ASSERTION_FAILED
-                .fill(lang, &[("condition", predicate), ("step", &step.to_string())]),
+            Self::NotReached(predicate, step) => {
+                fill!(strings::LESSON_NOT_REACHED, lang, condition = predicate, step)
+            }
+            Self::ClaimFails(predicate, step) => {
+                fill!(strings::LESSON_ASSERTION_FAILED, lang, condition = predicate, step)
+            }
             Self::SolutionFails => strings::LESSON_SOLUTION_FAILED.get(lang).to_owned(),
             Self::TrivialGoal => strings::LESSON_TRIVIAL_GOAL.get(lang).to_owned(),
-            Self::OfferNotAllowed(verb) => strings::LESSON_OFFER_NOT_ALLOWED.fill(lang, &[("verb", verb)]),
+            Self::OfferNotAllowed(verb) => fill!(strings::LESSON_OFFER_NOT_ALLOWED, lang, verb),
             Self::AmbiguousOffer => strings::LESSON_AMBIGUOUS_OFFER.get(lang).to_owned(),
         }
     }

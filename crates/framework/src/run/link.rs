@@ -9,11 +9,25 @@
 //! context frequency (PAQ, Mahoney 2002) and applies arithmetic coding (Witten, Neal, Cleary 1987). Links are
 //! slightly shorter than with DEFLATE, and the page saves the 16 KB of the usual DEFLATE crate. The header
 //! holds the text length as a LEB128 varint and a two-byte checksum.
-
-use std::hash::Hasher;
+//!
+//! The `f` field of a run spec is a fingerprint, which lets the page report a run that replays differently. Node
+//! positions, in the `l` field, do not affect it. A link is opened incrementally, and its cursor is limited to step
+//! 2,000,000.
+//!
+//! # The five encodings
+//!
+//! Published links and files depend on all of these, so none may change. Use one of them instead of adding a sixth.
+//!
+//! | What | Encoding | Where |
+//! |---|---|---|
+//! | A long run spec | Arithmetic coding, then base64url | This module |
+//! | A program, as a setting | An escape code that keeps repetitions, so that it compresses well | `lab::code_setting` |
+//! | Free text, as a setting | Words joined by `+`, with other characters in hexadecimal | `lab::text_setting` |
+//! | A user's lesson, or an assignment's title | UTF-8 in base64url | `run::lesson_link`, `faultscope_assignment` |
+//! | A hand-in that a learning platform stores | JSON, compressed with zlib, then base64url | `faultscope_assignment` |
 
 use data_encoding::BASE64URL_NOPAD;
-use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, StableHasher};
+use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, hash_text};
 
 use crate::lab::open_error::{LinkError, OpenError};
 use crate::run::lesson_link;
@@ -138,13 +152,8 @@ fn decompress_payload(encoded: &str) -> Result<String, LinkError> {
     if checksum(&text) == stored_checksum { Ok(text) } else { Err(LinkError::Corrupt) }
 }
 
-/// Hashes the text's bytes and a `0xff` terminator. It avoids `Hash for str`, which may change between Rust
-/// versions.
 fn checksum(text: &str) -> [u8; 2] {
-    let mut hasher = StableHasher::new(0);
-    hasher.write(text.as_bytes());
-    hasher.write_u8(0xff);
-    let [first, second, ..] = hasher.finish().to_le_bytes();
+    let [first, second, ..] = hash_text(text).to_le_bytes();
     [first, second]
 }
 

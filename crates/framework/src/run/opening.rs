@@ -28,9 +28,9 @@ pub enum Traffic {
 
 /// Moves the cursor to the earliest step with the most telling [`Traffic`] soon after the warm-up.
 ///
-/// A coding task has no warm-up, because its starter program is incomplete and soon fails.
+/// An untested protocol has no warm-up, because it may be incomplete and soon fail.
 pub fn seek_start(session: &mut Session) {
-    let warm_up_us = if session.variant().coding_task().is_some() { 0 } else { WARM_UP_US };
+    let warm_up_us = if session.traits().is_untested { 0 } else { WARM_UP_US };
     session.advance(warm_up_us, MAX_STEPS);
     let last_step = session.step() + MAX_STEPS;
     let mut best = (Traffic::None, session.step());

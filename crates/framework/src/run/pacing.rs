@@ -8,6 +8,19 @@
 //!    between cues is compressed. If that takes more than [`MAX_TRANSITION_US`], less detail is shown.
 //!
 //! The result is a [`CursorTransition`], which [`Playback`](super::playback::Playback) plays.
+//!
+//! Lessons, exercises, previews and exported animations all play such transitions. A lesson step's `Focus` overrides
+//! the lab's choice of foreground messages, for the planner and the diagram alike. If there is time to spare, a
+//! transition pauses while a deciding vote moves to its place.
+//!
+//! # Long transitions
+//!
+//! If a transition would exceed 20 s, the planner first stops pausing for message arrivals and counter changes. If that
+//! is not enough, continuous playback simply takes longer. Any other transition shows fewer than three rounds of each
+//! repetition and, as a last resort, is sped up as a whole.
+//!
+//! Planning replays at most 12,000 steps. In the middle of a longer transition, only actions and violations are shown.
+//! If more than 200 messages are in flight, a sample stands for the rest.
 
 mod cues;
 mod dashboard;

@@ -39,7 +39,7 @@ pub(crate) use self::query::Query;
 use crate::lab::i18n::Lang;
 use crate::lab::schema::Settings;
 use crate::lab::units::parse_duration_us;
-use crate::lab::{Lab, Variant, liveness_timeout_us, settling};
+use crate::lab::{Lab, Variant, liveness_timeout_us, obligation};
 use crate::strings;
 
 /// The word that selects the lab's summary instead of a node.
@@ -514,7 +514,7 @@ impl EvalContext<'_> {
             PropertyTest::Due => property.is_due(),
             PropertyTest::Unmet => {
                 let timeout_us = || liveness_timeout_us(self.variant, self.settings);
-                settling::is_unmet(property, self.world(), *self.timeout_us.get_or_init(timeout_us))
+                obligation::is_unmet(property, self.world(), *self.timeout_us.get_or_init(timeout_us))
             }
         })
     }

@@ -3,17 +3,16 @@
 //! A session holds a run and a cursor, which is a step and a virtual time at or after that step. Views show
 //! the state at the cursor, whereas verdicts cover everything simulated so far.
 
-mod aliases;
+mod alignment;
 mod branch_state;
 mod branches;
 mod node_names;
+mod node_roles;
 mod random_faults;
 mod run_until;
-mod services;
 
 use std::sync::Arc;
 
-pub use aliases::Aliases;
 use branch_state::BranchState;
 pub use branch_state::CursorPosition;
 use branches::BranchTree;
@@ -25,22 +24,21 @@ use faultscope_sim::{
     MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
 pub(crate) use node_names::push_name;
-pub use node_names::{NodeName, node_name};
+pub use node_names::{NodeName, node_name, with_display_ids};
+pub use node_roles::NodeRoles;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 use serde_json::Value;
-pub use services::Services;
 
-use crate::lab::coding_task::maelstrom_test;
 use crate::lab::config_builder::{
     build_config, is_inapplicable_setting, overridden_settings, parse_settings, validate_action,
     validate_actions,
 };
-use crate::lab::i18n::{self, Lang, LocalizedText};
+use crate::lab::i18n::{self, Lang, LocalizedText, fill};
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::{Setting, Settings, with_presets};
 use crate::lab::units::format_seconds;
-use crate::lab::{Lab, Variant};
+use crate::lab::{Lab, SLOW_STEP_COST, Variant, VariantTraits};
 use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::focus::Focus;
 use crate::run::{lesson_link, link};
@@ -57,8 +55,8 @@ const MAX_LOOKAHEAD_STEPS: u64 = 200_000;
 /// second for them.
 const FIRST_CHUNK_STEPS: u64 = 20_000;
 
-/// Roughly how many steps of a built-in protocol take as long as one step of a user's binary.
-const BINARY_STEP_COST: u64 = 100;
+/// The factor by which a run with slow steps may exceed a budget of time, so that its playback still advances.
+const SLOW_STEP_ALLOWANCE: u64 = 4;
 
 /// A run with its cursor, branches and undo history.
 ///
@@ -139,19 +137,21 @@ impl SessionEvent {
     pub fn message(&self, lang: Lang) -> String {
         match self {
             Self::BehaviorChanged => strings::NOTICE_FINGERPRINT.get(lang).to_owned(),
-            Self::BranchDropped(_, title) => strings::NOTICE_BRANCH_EVICTED
-                .fill(lang, &[("limit", &MAX_BRANCHES.to_string()), ("name", title.get(lang))]),
+            Self::BranchDropped(_, title) => {
+                fill!(strings::NOTICE_BRANCH_EVICTED, lang, limit = MAX_BRANCHES, name = title.get(lang))
+            }
             Self::InapplicableSetting(key, variant) => {
-                strings::NOTICE_UNUSED_SETTING.fill(lang, &[("key", key), ("variant", variant)])
+                fill!(strings::NOTICE_UNUSED_SETTING, lang, key, variant)
             }
             Self::OverriddenSetting([setting, other]) => {
-                strings::NOTICE_OVERRIDDEN_SETTING.fill(lang, &[("setting", setting), ("other", other)])
+                fill!(strings::NOTICE_OVERRIDDEN_SETTING, lang, setting, other)
             }
             Self::FieldsDropped(parts) => {
-                strings::NOTICE_LINK_RECOVERED.fill(lang, &[("what", &parts.join(" "))])
+                fill!(strings::NOTICE_LINK_RECOVERED, lang, what = parts.join(" "))
             }
-            Self::ActionNotReached { at_us, steps } => strings::NOTICE_DISTANT_ACTION
-                .fill(lang, &[("time", &format_seconds(*at_us)), ("steps", &steps.to_string())]),
+            Self::ActionNotReached { at_us, steps } => {
+                fill!(strings::NOTICE_DISTANT_ACTION, lang, time = format_seconds(*at_us), steps)
+            }
         }
     }
 }
@@ -197,15 +197,13 @@ impl Session {
     /// Returns [`OpenError`] if the spec is invalid for `lab`.
     pub fn at_start(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
         let session = Self::create(lab, spec)?;
-        match session.variant.coding_task().zip(session.settings.binary_digest()) {
-            Some((task, digest)) if !(task.has_binary)(digest) => {
-                Err(OpenError::MissingBinary(digest.to_owned()))
-            }
-            _ => Ok(session),
+        match session.variant.missing_file(&session.settings) {
+            Some(digest) => Err(OpenError::MissingBinary(digest.to_owned())),
+            None => Ok(session),
         }
     }
 
-    /// Like [`Session::at_start`], but accepts a binary that is not loaded. No step may then be simulated.
+    /// Like [`Session::at_start`], but does not need the [run's file](Settings::needs_file). No step may then be simulated.
     fn create(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
         if spec.lab != lab.id {
             return Err(OpenError::UnknownLab(spec.lab.clone(), vec![lab.id]));
@@ -219,8 +217,8 @@ impl Session {
             spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));
         let pairs = || applicable.iter().map(|(key, value)| (&**key, &**value));
         let mut settings = parse_settings(&schema, pairs())?;
-        if let Some(test) = maelstrom_test(variant, &settings) {
-            schema = with_presets(schema, test.presets);
+        if let presets @ [_, ..] = variant.selected_presets(&settings) {
+            schema = with_presets(schema, presets);
             settings = parse_settings(&schema, pairs())?;
         }
         let config = build_config(variant, &settings, spec.seed, spec.manual);
@@ -263,9 +261,13 @@ impl Session {
         })
     }
 
-    /// Returns the number of new steps that take about as long as `steps` steps of a built-in protocol.
+    /// Returns the number of new steps to simulate in place of `steps`. Slow steps reduce it by their
+    /// [cost](Variant::step_cost).
     pub fn step_budget(&self, steps: u64) -> u64 {
-        if self.settings.binary_digest().is_some() { steps.div_ceil(BINARY_STEP_COST) } else { steps }
+        match self.variant.step_cost(&self.settings) {
+            cost @ SLOW_STEP_COST.. => (steps * SLOW_STEP_ALLOWANCE).div_ceil(cost.into()),
+            _ => steps,
+        }
     }
 
     /// Returns whether more steps must be simulated before the cursor reaches the link's position.
@@ -382,6 +384,11 @@ impl Session {
     /// Returns the variant being run.
     pub fn variant(&self) -> &'static dyn Variant {
         self.variant
+    }
+
+    /// Returns how the variant differs from an ordinary one.
+    pub fn traits(&self) -> VariantTraits {
+        self.variant.info().traits
     }
 
     /// Returns the schema of the variant's settings.
@@ -685,9 +692,9 @@ impl Session {
         self.with_node_names(&self.describe_step_with_ids(step, lang), lang)
     }
 
-    /// Describes a command or reply for use in quotation marks, within which aliases are not applied later.
+    /// Describes a command or reply for use in quotation marks, within which ids are not replaced later.
     pub(crate) fn quotable_command(&self, body: &faultscope_sim::Payload, lang: Lang) -> String {
-        self.aliases().apply(&self.variant.describe_command(body, lang))
+        self.with_display_ids(&self.variant.describe_command(body, lang))
     }
 
     pub(crate) fn describe_step_with_ids(&self, step: &Step, lang: Lang) -> String {
@@ -701,7 +708,7 @@ impl Session {
         if matches!(step.kind, StepKind::Deliver | StepKind::Durable) {
             return notes;
         }
-        strings::EVENT_WITH_NOTES.fill(lang, &[("event", &description), ("notes", &notes)])
+        fill!(strings::EVENT_WITH_NOTES, lang, event = description, notes)
     }
 
     fn describe_trigger(&self, step: &Step, lang: Lang) -> String {

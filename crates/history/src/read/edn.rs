@@ -5,8 +5,9 @@
 
 use clojure_reader::edn::{self, Edn};
 
-use super::{Cursor, Entry, ReadError, ReadErrorKind, excerpt};
+use super::{Cursor, Entry};
 use crate::Value;
+use crate::error::{ReadError, ReadErrorKind, excerpt};
 
 /// The deepest nesting accepted, which bounds recursion.
 const MAX_DEPTH: usize = 128;

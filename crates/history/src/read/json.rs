@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 
 use serde_json::{Deserializer, Value as Json};
 
-use super::{Cursor, Entry, ReadError, ReadErrorKind, excerpt, outcome, pairing, reject_key_synonyms};
+use super::{Cursor, Entry, outcome, pairing, reject_key_synonyms};
+use crate::error::{ReadError, ReadErrorKind, excerpt};
 use crate::{Outcome, Value};
 
 /// The magnitude, 2^53, from which different integers may be rounded to the same `f64`.

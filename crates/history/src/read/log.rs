@@ -4,7 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{Cursor, Entry, ReadError, ReadErrorKind, edn, excerpt};
+use super::{Cursor, Entry, edn};
+use crate::error::{ReadError, ReadErrorKind, excerpt};
 use crate::stored::{StoredRun, logged_model};
 use crate::workload::transactions::Model;
 use crate::{Event, Value};

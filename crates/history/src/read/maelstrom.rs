@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{Entry, ReadError, ReadErrorKind, excerpt};
+use super::Entry;
+use crate::error::{ReadError, ReadErrorKind, excerpt};
 use crate::stored::{DEFAULT_MODEL, StoredOperation, StoredRun, Workload};
 use crate::{Event, Outcome, Value};
 

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{Entry, ReadError, ReadErrorKind, excerpt, name};
+use super::Entry;
+use crate::error::{ReadError, ReadErrorKind, excerpt};
 use crate::{Call, Event, History, Operation, Outcome, Value};
 
 /// A supported function.
@@ -158,7 +159,7 @@ impl Pairing {
             Value::List(parts) if !parts.is_empty() => &parts[0],
             process => process,
         };
-        let process = name(process).map_or_else(|| process.to_string(), str::to_owned);
+        let process = process.name().map_or_else(|| process.to_string(), str::to_owned);
         let (key, value) = self.key_and_value(entry)?;
         // The invocation of a read may already carry a value.
         let call =

@@ -1,7 +1,6 @@
 //! The adapters of `echo` and `unique-ids`, whose replies are judged as they arrive.
 
 use super::{Adapter, Anomaly, AnomalyKind, Judgment, StoredOperation};
-use crate::read::name;
 use crate::workload::echo::is_echoed;
 use crate::workload::unique_ids::IdChecker;
 use crate::{Outcome, ReadError, Value};
@@ -20,7 +19,7 @@ impl Adapter for Echo {
             return Ok(());
         }
         let Value::Map(body) = &operation.result else { return Err(operation.invalid_result()) };
-        let echo = body.iter().find(|(key, _)| name(key) == Some("echo")).map(|(_, echo)| echo);
+        let echo = body.iter().find(|(key, _)| key.name() == Some("echo")).map(|(_, echo)| echo);
         if !is_echoed(&operation.argument, echo) {
             judgment.reject(
                 Anomaly::new(AnomalyKind::WrongEcho, &[index]).with("payload", operation.argument.clone()),

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use super::{Adapter, Anomaly, AnomalyKind, Interner, Judgment, Obstacle, StoredOperation};
 use crate::isolation::Anomaly as Phenomenon;
-use crate::read::name;
 use crate::workload::transactions::{self, Access, Model, TooLarge, Transaction};
 use crate::{Outcome, ReadError, ReadErrorKind, Value};
 
@@ -25,7 +24,7 @@ impl Transactions {
     fn accesses(&mut self, transaction: &Value) -> Option<Vec<Access>> {
         let access = |parts: &Value| {
             let [function, key, value] = parts.items()? else { return None };
-            let is_write = name(function).filter(|name| matches!(*name, "r" | "w"))? == "w";
+            let is_write = function.name().filter(|name| matches!(*name, "r" | "w"))? == "w";
             let value = (*value != Value::Nil).then(|| self.names.number(value) as i64);
             Some(Access { is_write, key: self.names.number(key), value })
         };

@@ -76,7 +76,7 @@ fn verify(history: &History) -> bool {
 #[test]
 fn verdicts_and_explanations_match_exhaustive_search() {
     use Workload::{AmbiguousAppend, Append, Cas, Unique};
-    let cases = by_tier(300, 2_000, 100_000);
+    let cases = by_tier(2_000, 100_000);
     for (workload, max_operations) in
         [(Cas(2), 24), (Cas(3), 24), (Cas(6), 24), (Unique, 20), (Append, 11), (AmbiguousAppend, 12)]
     {
@@ -106,7 +106,7 @@ fn verdicts_and_explanations_match_exhaustive_search() {
 #[test]
 fn long_valid_histories_with_many_clients_are_decided() {
     for workload in [Workload::Cas(5), Workload::Unique, Workload::Append] {
-        for (seed, timing) in (0..by_tier(3, 6, 60)).zip(TIMINGS.into_iter().cycle()) {
+        for (seed, timing) in (0..by_tier(6, 60)).zip(TIMINGS.into_iter().cycle()) {
             for (clients, timeout_percent) in [(5, 10), (20, 2), (50, 0)] {
                 let shape = Shape {
                     workload,

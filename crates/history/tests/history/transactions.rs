@@ -83,7 +83,7 @@ fn snapshot_database(count: u64, lag: u64) -> Vec<Transaction> {
 
 #[test]
 fn long_histories_satisfy_exactly_the_model_of_their_database() {
-    let count = by_tier(5_000, 20_000, 100_000);
+    let count = by_tier(20_000, 100_000);
     assert_eq!(check(&snapshot_database(count, 0), Model::StrictSerializable), Ok(None));
     let concurrent = snapshot_database(count, 3);
     assert_eq!(check(&concurrent, Model::SnapshotIsolation), Ok(None));

@@ -1,10 +1,12 @@
-//! Generates the typed declaration of a setting.
+//! Generates the typed declaration of a setting, and the functions over all settings of a catalogue.
 
 use super::error::CodegenError;
-use super::text::{child, heading, required_child, text_expr, text_exprs};
+use super::text::{child, heading, id_and_constant, location_comment, required_child, text_expr, text_exprs};
 use crate::Entry;
 
-const SCHEMA: &str = "faultscope_framework::lab::schema";
+pub(super) const SCHEMA: &str = "faultscope_framework::lab::schema";
+/// The keyword that leaves a setting or command out of the generated list.
+pub(super) const UNLISTED: &str = "unlisted";
 const INTEGER_TYPES: &[&str] = &["u8", "u16", "u32", "u64", "i32"];
 const EXPECTED_TYPE: &str = "expected type INTEGER-TYPE MIN..=MAX, ppm INTEGER-TYPE MIN..=MAX, duration, \
                              duration-range, text MAX-WORDS, verbatim-text MAX-WORDS or code";
@@ -22,7 +24,9 @@ pub(super) fn items(
         return choice(entry, name, &strings, location);
     }
     let declared = required_child(entry, "type")?;
-    let default = || required_child(entry, "default").map(Entry::text);
+    let default = || {
+        default_expr(entry)?.ok_or_else(|| CodegenError::new(entry.line, "“param” or “default” is missing"))
+    };
     let number = |integer: &str, unit: &str, bounds: &str| {
         if !INTEGER_TYPES.contains(&integer) || !bounds.contains("..=") {
             return Err(CodegenError::new(declared.line, EXPECTED_TYPE));
@@ -52,7 +56,49 @@ pub(super) fn items(
     ))
 }
 
-fn split_word(text: &str) -> (&str, &str) {
+/// Returns an expression for the default that a `param` or `default` line gives.
+fn default_expr(entry: &Entry<'_>) -> Result<Option<String>, CodegenError> {
+    match (child(entry, "param"), child(entry, "default")) {
+        (Some(_), Some(default)) => {
+            Err(CodegenError::new(default.line, "a setting with “param” has its default in `Params`"))
+        }
+        // A reference avoids the destructor of `Params`, which cannot run in a constant.
+        (Some(param), None) => Ok(Some(format!("const {{ &Params::DEFAULT }}.{}", param.rest))),
+        (None, default) => Ok(default.map(Entry::text)),
+    }
+}
+
+/// Generates `all`, which lists the settings, and `params` and `apply`, which copy them into the protocol's `Params`.
+pub(super) fn functions(file: &str, entries: &[Entry<'_>]) -> String {
+    let (mut listed, mut assignments) = (String::new(), String::new());
+    for entry in entries.iter().filter(|entry| entry.keyword == "setting") {
+        let (location, (_, name)) = (location_comment(file, entry), id_and_constant(entry));
+        if child(entry, UNLISTED).is_none() {
+            listed += &format!("{name}.schema(), ");
+        }
+        if let Some(param) = child(entry, "param") {
+            assignments += &format!("{location}params.{} = settings.read({name});\n", param.rest);
+        }
+    }
+    let mut functions = String::new();
+    // Each experiment lists its own settings, and the compiler should report one that none of them uses.
+    if !listed.is_empty() && file != "experiments.i18n" {
+        functions += &format!(
+            "pub(crate) fn all() -> {SCHEMA}::SettingList {{ {SCHEMA}::SettingList::new(const {{ &[{listed}] }}) }}\n"
+        );
+    }
+    if !assignments.is_empty() {
+        functions += &format!(
+            "pub(crate) fn apply(settings: &{SCHEMA}::Settings, mut params: Params) -> Params {{\n\
+             params.without = settings.disabled_rule_mask();\n{assignments}params\n}}\n\
+             #[allow(dead_code)] pub(crate) fn params(settings: &{SCHEMA}::Settings) -> Params {{ \
+             apply(settings, Params::default()) }}\n"
+        );
+    }
+    functions
+}
+
+pub(super) fn split_word(text: &str) -> (&str, &str) {
     text.split_once(' ').map_or((text, ""), |(word, rest)| (word, rest.trim()))
 }
 
@@ -73,7 +119,7 @@ fn choice(entry: &Entry<'_>, name: &str, strings: &str, location: &str) -> Resul
     let type_name = camel_case(&name.to_lowercase());
     let declared = child(entry, "type").map(|declared| declared.rest);
     let value_type = declared.unwrap_or(&type_name);
-    let mut default = child(entry, "default").map(Entry::text);
+    let mut default = default_expr(entry)?;
     let (mut variants, mut options) = (String::new(), String::new());
     for option in entry.children.iter().filter(|child| child.keyword == "option") {
         let heading = heading(option);
@@ -101,7 +147,7 @@ fn choice(entry: &Entry<'_>, name: &str, strings: &str, location: &str) -> Resul
 }
 
 /// Converts an id to a type or variant name: `two-phase` to `TwoPhase`.
-fn camel_case(id: &str) -> String {
+pub(super) fn camel_case(id: &str) -> String {
     let mut name = String::new();
     for word in id.split(['-', '_']) {
         let mut chars = word.chars();
@@ -141,6 +187,7 @@ mod tests {
         for (children, line, part) in [
             ("  default 3", 1, "“type” is missing"),
             ("  type u16 1..=9", 1, "“default” is missing"),
+            ("  type u16 1..=9\n  param size\n  default 3", 5, "has its default in `Params`"),
             ("  type u16\n  default 3", 3, "expected type"),
             ("  type f64 1..=9\n  default 3", 3, "expected type"),
             ("  at-most nodes\n  option big  en: big  zh: 大", 3, "only a number"),

@@ -56,6 +56,13 @@ pub(super) fn heading(entry: &Entry<'_>) -> String {
     entry.rest[..label.unwrap_or(entry.rest.len())].trim().to_owned()
 }
 
+/// Returns a block's id, which is its first word, and the name of its constant, which comes from the last word of its
+/// heading.
+pub(super) fn id_and_constant<'a>(entry: &Entry<'a>) -> (&'a str, String) {
+    let name = heading(entry).split(' ').next_back().unwrap_or_default().to_uppercase().replace('-', "_");
+    (entry.rest.split_whitespace().next().unwrap_or_default(), name)
+}
+
 /// Returns the byte offset of a label that starts a word in `line`.
 fn find_label(label: &str, line: &str) -> Option<usize> {
     let mut offsets = line.match_indices(label).map(|(offset, _)| offset);

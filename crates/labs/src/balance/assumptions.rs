@@ -1,15 +1,11 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, LabFault, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Algorithm, Balance, HealthChecking};
-use faultscope_sim::{FaultKind, PropertyId};
 
-use super::model::{BalanceModel, MAX_LOAD};
+use super::model::BalanceModel;
 use super::strings::{self, command_name, property, setting};
-use super::{Node, properties};
+use super::{MAX_LOAD, Node, properties};
 
 /// The properties that fail if a healthy server appears faulty, because it is overloaded or given too little time.
 const AVAILABILITY: &[PropertyId] = &[property::UP_STAYS_UP, property::HEALTHY_ANSWERS];

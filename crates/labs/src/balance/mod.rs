@@ -12,11 +12,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Algorithm, Balance, HealthChecking, Rule};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::BalanceModel;
@@ -25,6 +22,9 @@ use self::strings::{property, setting, variant};
 type World<'a> = TypedWorld<'a, Balance>;
 type Node<'a> = TypedNode<'a, Balance>;
 type Step<'a> = TypedStep<'a, Balance>;
+
+/// The maximum request rate per second, or number of users, of a client.
+const MAX_LOAD: u64 = 1_000;
 
 /// The load balancing lab.
 pub static LAB: Lab = Lab {

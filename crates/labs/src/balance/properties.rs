@@ -1,11 +1,10 @@
 //! Load balancing properties, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{
     self, BALANCER, Balance, Balancer, HealthChecking, Message, Note, REGISTRY, SERVER, Status,
 };
-use faultscope_sim::{Action, ActiveFault, Observation, Property, Status as NodeStatus, StepKind};
+use faultscope_sim::Status as NodeStatus;
 
 use super::strings::{evidence, property, setting};
 use super::{Node, Step, World, query};
@@ -60,7 +59,7 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
         / u64::from(settings.read(setting::WORKERS));
     let breaker_us = settings.read(setting::BREAKER).map_or(0, |_| settings.read(setting::BREAKER_OPEN_US));
     (detection_deadline_us(settings) + readmission_us + timeouts_us + drain_us + breaker_us)
-        .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        .max(MIN_SETTLE_TIME_US)
 }
 
 /// A tracker of whether the run has been free of injected faults for `required_us`.

@@ -1,9 +1,7 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Backend, Balance, Balancer, HealthChecking, Job, Params, PendingRequest};
-use faultscope_sim::Status;
 
 use super::{Node, World, strings};
 

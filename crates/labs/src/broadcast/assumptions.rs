@@ -1,9 +1,6 @@
 //! The faults that broadcast tolerates, and how long it takes to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, MIN_SETTLE_TIME_US};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::{BroadcastModel, max_ack_delay_us};
 use super::strings::{self, setting};

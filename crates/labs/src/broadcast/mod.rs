@@ -10,10 +10,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{Order, Process, Reliability, Rule};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, MAJORITY_ASSUMPTIONS};
 use self::model::BroadcastModel;

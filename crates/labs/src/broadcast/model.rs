@@ -1,15 +1,7 @@
 //! The model of broadcast: settings, cluster and commands.
 
-use std::sync::Arc;
-
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine,
-    engine_settings,
-};
-use faultscope_protocol::broadcast::{Command, Order, Params, Process, Reliability, Rule, WINDOW};
-use faultscope_sim::{ParseCommandError, Property, PropertyId, TypedFactory};
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::broadcast::{Order, Params, Process, Reliability, Rule, WINDOW};
 
 use super::properties;
 use super::strings::{command, property, setting};
@@ -42,43 +34,26 @@ pub(super) fn max_ack_delay_us(settings: &Settings) -> u64 {
     outstanding * settings.read(engine::DISK_US).1 + settings.round_trip_us()
 }
 
-const COMMANDS: &[CommandSchema] = &[command::BROADCAST.targeting(CommandTarget::Server, &[])];
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    ParsedCommand::parse(COMMANDS, tokens).map(|_| Command::Broadcast)
-}
-
 impl LabModel for BroadcastModel {
     type Machine = Process;
 
-    const COMMANDS: &'static [CommandSchema] = COMMANDS;
+    const COMMANDS: &'static [CommandSchema] = command::ALL;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![
-            setting::PROCESSES.schema(),
-            setting::AUTOMATIC.schema(),
-            setting::INTERVAL_US.schema(),
-            setting::RETRY_US.schema(),
-        ];
-        if self.fixed_reliability.is_none() {
-            settings.push(setting::RELAY.schema());
-        }
-        settings.push(disabled_rules_setting(Rule::SWITCHABLE));
-        settings.extend(engine_settings((10_000, 10_000), (0, 0)));
-        settings
+        setting::all()
+            .only_if(self.fixed_reliability.is_none(), &[setting::RELAY.key])
+            .with_rules(Rule::SWITCHABLE)
+            .with_engine((10_000, 10_000), (0, 0))
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Process> {
         let params = Params {
             order: self.order,
             reliability: self.reliability(settings),
-            without: settings.disabled_rule_mask(),
-            is_automatic: settings.read(setting::AUTOMATIC),
-            interval_us: settings.read(setting::INTERVAL_US),
-            retry_us: settings.read(setting::RETRY_US),
             max_ack_delay_us: max_ack_delay_us(settings),
+            ..setting::params(settings)
         };
-        let factory = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let factory = TypedFactory::new(params, command::parse_listed);
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(settings.read(setting::PROCESSES), 0)], 0, factory)

@@ -3,10 +3,8 @@
 //! Agreement concerns runs in which a process stays crashed, where liveness is never decided. It is therefore checked
 //! as an invariant: a delivered message must be able to reach every running process without the help of a crashed one.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Message, Note};
-use faultscope_sim::{Observation, Property};
 
 use super::query::{Causality, Counts, Delivery, MAX_LAG, durable_state, is_within, process_index};
 use super::strings::{evidence, message_name, property};

@@ -1,7 +1,6 @@
 //! Typed reads of the processes' state, and the causal order of a run's messages.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Note, Process, WINDOW};
 
 use super::{MAX_PROCESSES, Node, Step, World};

@@ -1,9 +1,6 @@
 //! What the generals assume: a synchronous system with few enough traitors.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, Correctness, LabFault, SettingConstraint};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::GeneralsModel;
 use super::strings::{self, command_name, setting};

@@ -11,9 +11,8 @@ mod strings;
 mod two_generals;
 mod view;
 
-use faultscope_framework::lab::{Lab, Variant};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::General;
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ORAL_ASSUMPTIONS, SIGNED_ASSUMPTIONS};
 use self::model::GeneralsModel;

@@ -1,8 +1,7 @@
 //! The monitors of the interactive consistency conditions, IC1 and IC2.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, InstanceId, Note, Order};
-use faultscope_sim::{Observation, Property};
 
 use super::strings::{evidence, property};
 use super::{Step, World};

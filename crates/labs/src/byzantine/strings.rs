@@ -1,6 +1,6 @@
 //! Localised strings generated from `byzantine.i18n`.
 
-use faultscope_protocol::byzantine::{Command, Message, Note, Order, Reply, Report, Tactic};
+use faultscope_protocol::byzantine::{Command, Message, Note, Order, Params, Reply, Report, Tactic};
 
 include!(concat!(env!("OUT_DIR"), "/byzantine/byzantine.rs"));
 

@@ -1,4 +1,7 @@
 //! Loads a user's binary, so that the runs that name its digest can be opened.
+//!
+//! A run's setting holds only the digest, so the file must be loaded before the run opens. In the page, all WASI code
+//! is in the chunk `binary`, which this module loads.
 
 use std::pin::Pin;
 

@@ -1,8 +1,6 @@
 //! The faults that logical clocks tolerate.
 
-use faultscope_framework::lab::Assumptions;
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::LogicalModel;
 use super::strings;

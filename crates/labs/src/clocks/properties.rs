@@ -1,7 +1,7 @@
 //! Monitors that compare the order of timestamps with happens-before.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Comparison, MAX_PROCESSES, Note, Timestamp, process_index};
-use faultscope_sim::{Observation, Property};
 
 use super::query::{Causality, Event};
 use super::strings::{evidence, property};

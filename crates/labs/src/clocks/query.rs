@@ -2,12 +2,10 @@
 
 use std::collections::VecDeque;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{
     EventKind, MAX_PROCESSES, Message, Note, Timestamp, Vector, process_index,
 };
-use faultscope_sim::StepKind;
 
 use super::{Step, World};
 

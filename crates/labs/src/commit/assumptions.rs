@@ -1,10 +1,7 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, Correctness, LabFault, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{PARTICIPANT, Params, Variant as Protocol};
-use faultscope_sim::{FaultKind, PropertyId};
 
 use super::Node;
 use super::model::CommitModel;

@@ -12,11 +12,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::schema::Preset;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Rule, Variant as Protocol};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, SYNCHRONOUS_ASSUMPTIONS};
 use self::experiments::costs;
@@ -26,6 +23,9 @@ use self::strings::{property, setting, variant};
 type World<'a> = TypedWorld<'a, Commit>;
 type Node<'a> = TypedNode<'a, Commit>;
 type Step<'a> = TypedStep<'a, Commit>;
+
+/// The maximum number of participants.
+const PARTICIPANTS_MAX: u64 = 8;
 
 /// The atomic commit lab.
 pub static LAB: Lab = Lab {

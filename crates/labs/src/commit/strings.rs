@@ -2,10 +2,11 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_framework::fill;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_protocol::commit::{
-    Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State, TransferPart,
-    TransferRejectReason, Vote,
+    self as protocol, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State,
+    TransferPart, TransferRejectReason, Vote,
 };
 
 use super::query::TransactionStatus;
@@ -21,7 +22,7 @@ pub(super) fn list<T: ToString>(
     lang: faultscope_framework::lab::i18n::Lang,
 ) -> String {
     let items = items.map(|item| item.to_string());
-    let join = |prefix: String, next: String| ENUMERATION.fill(lang, &[("some", &prefix), ("next", &next)]);
+    let join = |prefix: String, next: String| fill!(ENUMERATION, lang, some = prefix, next);
     items.reduce(join).unwrap_or_default()
 }
 
@@ -32,13 +33,12 @@ fn transfer(parts: &[TransferPart], lang: faultscope_framework::lab::i18n::Lang)
         list::<NodeId>(nodes, lang)
     };
     let sum = parts.iter().map(|part| part.amount.max(0)).fold(0_i64, i64::saturating_add);
-    TRANSFER.fill(
+    fill!(
+        TRANSFER,
         lang,
-        &[
-            ("sum", &sum.to_string()),
-            ("from", &nodes_where(|amount| amount < 0)),
-            ("to", &nodes_where(|amount| amount >= 0)),
-        ],
+        sum,
+        from = nodes_where(|amount| amount < 0),
+        to = nodes_where(|amount| amount >= 0)
     )
 }
 

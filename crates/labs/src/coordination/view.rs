@@ -1,20 +1,12 @@
 //! The diagram and inspector fields of the coordination service. The diagram shows a queue of znodes with
 //! their watches and sessions, above the servers that store it.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::{
     Client, ClientOperation, Message, OpResult, Role, Server, SessionId, SessionState, State, Znode,
 };
 use faultscope_protocol::lock::LockAttemptId;
-use faultscope_scene::{ColorToken, Point, Rect, Segment, Style};
 use faultscope_sim::{ArmedTimer, Node};
-use serde_json::{Value, json};
 
 use super::strings::{self, last_part};
 
@@ -124,7 +116,7 @@ pub(crate) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
         Message::Response { answer: OpResult::Created { path, .. }, .. } => with_znode("created", path),
         Message::Response { answer: OpResult::Children(names), .. } => {
             let text = if names.len() == 1 { strings::ONE_CHILD } else { strings::CHILDREN };
-            MessageStyle::labeled(text.fill(lang, &[("count", &names.len().to_string())]))
+            MessageStyle::labeled(fill!(text, lang, count = names.len()))
         }
         // Without a payload, the label is kept even when a whole herd is notified at once.
         Message::WatchEvent { .. } => MessageStyle::labeled(faultscope_core::Message::name(message)),
@@ -216,7 +208,7 @@ impl Ensemble<'_> {
             let (znode, owner) = (znode_label(&entry.path), entry.owner.to_string());
             let full = match znode.starts_with('#') {
                 true => format!("{znode} {owner}"),
-                false => self.terms.entry.fill(lang, &[("znode", &znode), ("owner", &owner)]),
+                false => fill!(self.terms.entry, lang, znode, owner),
             };
             let label = if font::CAPTION.width_of(&full) <= bounds.width { full } else { owner };
             let state = if index == 0 { ChipState::Emphasized } else { ChipState::Pending };
@@ -276,13 +268,13 @@ pub(crate) fn server_state(server: &Server) -> Value {
     };
     let committed = server.as_leader().map_or(server.committed, |leader| leader.committed.zxid);
     let znodes = server.state.znodes.iter().filter(|(path, _)| path.as_str() != "/");
-    let znodes: serde_json::Map<String, Value> = znodes
+    let znodes: Map<String, Value> = znodes
         .map(|(path, znode)| {
             let value = json!({ "data": znode.data, "version": znode.version, "owner": znode.owner, "created": znode.created });
             (path.clone(), value)
         })
         .collect();
-    let sessions: serde_json::Map<String, Value> =
+    let sessions: Map<String, Value> =
         server.state.sessions.iter().map(|(id, session)| (id.to_string(), json!(session.client))).collect();
     json!({
         "service_role": role,

@@ -1,9 +1,6 @@
 //! The faults that replicated data types tolerate, and how long they take to converge.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, MIN_SETTLE_TIME_US};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::CrdtModel;
 use super::properties::round_us;

@@ -1,20 +1,11 @@
 //! The model of replicated data types: settings, cluster and commands.
 
-use std::sync::Arc;
-
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine, engine_settings,
-};
-use faultscope_protocol::crdt::{
-    Command, DataType, Item, Kind, MAX_TEXT_LENGTH, Params, REPLICAS, Replica, Rule,
-};
-use faultscope_sim::{ParseCommandError, Property, PropertyId, TypedFactory};
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::crdt::{Command, DataType, Item, Kind, Params, REPLICAS, Replica, Rule};
 
 use super::properties;
-use super::strings::{argument, command, command_name, setting};
+use super::strings::command::Parsed;
+use super::strings::{command, setting};
 
 pub(super) struct CrdtModel {
     pub(super) data_type: DataType,
@@ -40,43 +31,17 @@ impl CrdtModel {
     }
 }
 
-const ITEM: Argument = argument::ITEM.argument(ArgumentKind::Choice(&Item::IDS));
-const VALUE: Argument = argument::VALUE.argument(ArgumentKind::Number { min: 0, max: 999, default: 1 });
-/// Concurrent insertions let every replica contribute a text of the full length.
-const MAX_INDEX: u64 = (REPLICAS.len() * MAX_TEXT_LENGTH) as u64;
-const INDEX: Argument = argument::INDEX.argument(ArgumentKind::Number { min: 0, max: MAX_INDEX, default: 0 });
-const LETTER: Argument = argument::LETTER.argument(ArgumentKind::Choice(&[
-    "a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", "n", "o", "p", "q", "r", "s", "t", "u",
-    "v", "w", "x", "y", "z",
-]));
-
-const ADD: CommandSchema = command::ADD.targeting(CommandTarget::Server, &[ITEM]);
-const REMOVE: CommandSchema = command::REMOVE.targeting(CommandTarget::Server, &[ITEM]);
-const INCREMENT: CommandSchema = command::INCREMENT.targeting(CommandTarget::Server, &[]);
-const DECREMENT: CommandSchema = command::DECREMENT.targeting(CommandTarget::Server, &[]);
-const SET: CommandSchema = command::SET.targeting(CommandTarget::Server, &[VALUE]);
-const INSERT: CommandSchema = command::INSERT.targeting(CommandTarget::Server, &[INDEX, LETTER]);
-const DELETE: CommandSchema = command::DELETE.targeting(CommandTarget::Server, &[INDEX]);
-const MANUAL: CommandSchema = command::MANUAL.targeting(CommandTarget::Server, &[]);
-const AUTOMATIC: CommandSchema = command::AUTOMATIC.targeting(CommandTarget::Server, &[]);
-const COMMANDS: &[CommandSchema] =
-    &[ADD, REMOVE, INCREMENT, DECREMENT, SET, INSERT, DELETE, MANUAL, AUTOMATIC];
-
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
-    Ok(match parsed.name {
-        command_name::ADD => Command::Add(Item::ALL[parsed.number(0) as usize]),
-        command_name::REMOVE => Command::Remove(Item::ALL[parsed.number(0) as usize]),
-        command_name::INCREMENT => Command::Increment,
-        command_name::DECREMENT => Command::Decrement,
-        command_name::SET => Command::Set(parsed.number(0) as u32),
-        command_name::INSERT => Command::Insert {
-            index: parsed.number(0) as u8,
-            character: char::from(b'a' + parsed.number(1) as u8),
-        },
-        command_name::MANUAL => Command::Manual,
-        command_name::AUTOMATIC => Command::Automatic,
-        _ => Command::Delete { index: parsed.number(0) as u8 },
+    Ok(match command::parse_listed(tokens)? {
+        Parsed::Add { item } => Command::Add(Item::ALL[item]),
+        Parsed::Remove { item } => Command::Remove(Item::ALL[item]),
+        Parsed::Increment => Command::Increment,
+        Parsed::Decrement => Command::Decrement,
+        Parsed::Set { value } => Command::Set(value),
+        Parsed::Insert { index, letter } => Command::Insert { index, character: char::from(b'a' + letter) },
+        Parsed::Delete { index } => Command::Delete { index },
+        Parsed::Manual => Command::Manual,
+        Parsed::Automatic => Command::Automatic,
     })
 }
 
@@ -84,17 +49,17 @@ impl LabModel for CrdtModel {
     type Machine = Replica;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings =
-            vec![setting::AUTOMATIC.schema(), setting::INTERVAL_US.schema(), setting::SYNC_US.schema()];
-        if matches!(self.data_type, DataType::LwwRegister | DataType::NewestList) {
-            settings.push(setting::TIMESTAMPS.schema());
-        }
-        settings.push(disabled_rules_setting(Rule::SWITCHABLE));
-        settings.extend(engine_settings((10_000, 10_000), (0, 0)));
-        settings
+        setting::all()
+            .only_if(
+                matches!(self.data_type, DataType::LwwRegister | DataType::NewestList),
+                &[setting::TIMESTAMPS.key],
+            )
+            .with_rules(Rule::SWITCHABLE)
+            .with_engine((10_000, 10_000), (0, 0))
     }
 
     fn commands(&self) -> &'static [CommandSchema] {
+        use command::{ADD, AUTOMATIC, DECREMENT, DELETE, INCREMENT, INSERT, MANUAL, REMOVE, SET};
         match self.data_type.kind() {
             Kind::Set => &[ADD, REMOVE, MANUAL, AUTOMATIC],
             Kind::Counter => &[INCREMENT, DECREMENT, MANUAL, AUTOMATIC],
@@ -106,13 +71,10 @@ impl LabModel for CrdtModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Replica> {
         let params = Params {
             data_type: self.data_type.without(settings.disabled_rule_mask()),
-            without: settings.disabled_rule_mask(),
-            uses_wall_clock: settings.read(setting::TIMESTAMPS),
-            is_automatic: settings.read(setting::AUTOMATIC),
             interval_us: self.edit_interval_us(settings),
-            sync_us: settings.read(setting::SYNC_US),
+            ..setting::params(settings)
         };
-        let factory = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let factory = TypedFactory::new(params, parse_command);
         ClusterSpec { has_durable_notes: true, ..ClusterSpec::new(&[(REPLICAS.len() as u16, 0)], 0, factory) }
     }
 

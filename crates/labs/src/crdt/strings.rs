@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_protocol::crdt::{
-    Command, Item, Message, Note, Operation, Params, Refusal, Reply, Value, VersionVector,
+    self as protocol, Command, Item, Message, Note, Operation, Params, Refusal, Reply, Value, VersionVector,
 };
 
 use super::query::replica_index;

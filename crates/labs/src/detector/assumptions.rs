@@ -1,12 +1,9 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, Correctness, LabFault, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Rule, margin_us};
-use faultscope_sim::FaultKind;
 
-use super::model::{DetectorModel, params};
+use super::model::DetectorModel;
 use super::strings::{self, command_name, property, setting};
 use super::{Node, properties};
 
@@ -21,7 +18,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
         needed_for: &[property::ACCURACY],
         holds: |settings| {
             // Ignoring jitter is the flaw of the variant with a fixed timeout, so it must not be an excuse there.
-            let is_adaptive = params(settings).is_enabled(Rule::LearnTimeout);
+            let is_adaptive = setting::params(settings).is_enabled(Rule::LearnTimeout);
             let silence_us =
                 if is_adaptive { longest_silence_us(settings) } else { settings.read(setting::INTERVAL_US) };
             settings.read(setting::METHOD) != DetectionMethod::Heartbeat
@@ -88,7 +85,7 @@ fn longest_silence_us(settings: &Settings) -> u64 {
 /// Returns whether phi tolerates the silence between two heartbeats. A burst can drive the estimated interval to
 /// zero, leaving only the pause and the margin.
 fn phi_covers_interval(settings: &Settings) -> bool {
-    let params = params(settings);
+    let params = setting::params(settings);
     longest_silence_us(settings) + params.tick_us
         < params.pause_us + margin_us(params.threshold * 100, params.deviation_us)
 }

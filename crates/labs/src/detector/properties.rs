@@ -1,12 +1,9 @@
 //! Failure detector properties, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{
     DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
 };
-use faultscope_sim::{Observation, Property, Status, StepKind};
 
 use super::query::{healthy_members, may_change_suspicions, suspected_or_faulty_peers};
 use super::strings::{evidence, property, setting, timer_name};
@@ -65,8 +62,7 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
     } else {
         16
     };
-    (rounds * settings.read(setting::INTERVAL_US) + 2 * settings.round_trip_us())
-        .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+    (rounds * settings.read(setting::INTERVAL_US) + 2 * settings.round_trip_us()).max(MIN_SETTLE_TIME_US)
 }
 
 /// The time of the last fault action, in microseconds. Actions that only choose among normal behaviours do

@@ -1,8 +1,8 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{Member, Note, PeerStatus};
-use faultscope_sim::{Payload, Status, Step, StepKind};
+use faultscope_sim::{Payload, Step};
 
 use super::World;
 

@@ -1,10 +1,7 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::Variant as Algorithm;
-use faultscope_sim::FaultKind;
 
 use super::GUARANTEES;
 use super::model::ElectionModel;
@@ -133,7 +130,7 @@ impl LabAssumptions for ElectionModel {
             timeouts_us
                 + settings.read(engine::LATENCY_US).1.saturating_mul(2 * u64::from(params.participants))
         };
-        waits_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        waits_us.saturating_mul(4).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

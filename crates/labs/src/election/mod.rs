@@ -11,11 +11,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{Election, Rule, Variant as Algorithm};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{BULLY_ASSUMPTIONS, RING_ASSUMPTIONS, SERVICE_ASSUMPTIONS, TUTORIAL_ASSUMPTIONS};
 use self::model::ElectionModel;

@@ -1,10 +1,8 @@
 //! Election properties, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::PersistentMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::{Note as ServiceNote, WatchedChange};
 use faultscope_protocol::election::Note;
-use faultscope_sim::{Observation, Property, Status};
 
 use super::query::{leader_view, leaders, participants};
 use super::strings::{evidence, property};

@@ -1,7 +1,9 @@
 //! Localised strings generated from `election.i18n`.
 
 use faultscope_protocol::coordination::Params as ServiceParams;
-use faultscope_protocol::election::{Command, Message, Note, Params, Reply, RingOrder, StartMode};
+use faultscope_protocol::election::{
+    self as protocol, Command, Message, Note, Params, Reply, RingOrder, StartMode,
+};
 
 use crate::coordination::strings as coordination;
 use crate::coordination::strings::last_part;

@@ -1,10 +1,6 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::FailoverModel;
 use super::strings::{self, property, setting};
@@ -30,8 +26,7 @@ impl LabAssumptions for FailoverModel {
         let phases =
             [setting::DETECT_US, setting::DETECT_US, setting::DECIDE_US, setting::START_US, setting::TTL_US];
         let failover_us: u64 = phases.into_iter().map(|phase| settings.read(phase)).sum();
-        (failover_us + settings.read(setting::CLIENT_RETRY_US) * 5)
-            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        (failover_us + settings.read(setting::CLIENT_RETRY_US) * 5).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {

@@ -1,20 +1,14 @@
 //! Failover experiments: recovery time (RTO), data at risk (RPO) and the latency of synchronous replication.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::{Preset, SettingKey, Settings, engine};
-use faultscope_protocol::failover::{Note, Reply, SITES};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::SettingKey;
+use faultscope_protocol::failover::{Note, SITES};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Action, ActionTime, NodeAction, Run, ScheduledAction};
+use faultscope_sim::NodeAction;
 use strings::{experiment, setting};
 
 use super::model::FailoverModel;
-use super::query::site_of;
+use super::query::{acknowledged_write, site_of};
 use super::strings::setting as lab_setting;
 use super::{ASYNC, Step, WITH_WITNESS, World};
 
@@ -26,23 +20,9 @@ mod strings {
 
 const SECOND_US: u64 = 1_000_000;
 
-fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic {
-        statistic: Statistic::Mean,
-        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
-    }]
-}
-
 /// Returns a time within the span, spread evenly even over a small number of seeds.
 const fn spread_time_us(seed: u64, from_us: u64, span_us: u64) -> u64 {
     from_us + seed % 1_000 * 618 % 1_000 * span_us / 1_000
-}
-
-fn acknowledged_write(step: Step<'_>) -> Option<Write> {
-    match *step.reply()? {
-        Reply::Written { write } => Some(write),
-        Reply::Begun | Reply::WrongRole => None,
-    }
 }
 
 /// Measures each phase of an outage, and their sum.
@@ -73,12 +53,10 @@ pub(super) static RTO: Experiment = experiment::FAILOVER_RTO
             let names = ["1 detect", "2 decide", "3 start", "4 TTL", "RTO"];
             let all_series =
                 names.into_iter().zip(expected_values).enumerate().map(|(phase, (name, expected))| {
-                    TrialSeries {
-                        name: name.to_owned(),
-                        measure: SampleUnit::Time,
-                        statistics: expected_mean(expected),
-                        trial: Box::new(move |seed| outage_trial(phases_us, seed, phase)),
-                    }
+                    let statistics = [ReportedStatistic::mean(expected, strings::FORMULA)];
+                    TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
+                        outage_trial(phases_us, seed, phase)
+                    })
                 });
             Ok(all_series.collect())
         },
@@ -108,8 +86,7 @@ fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> TrialSample {
     // Vary both the age of the cached address and the phase of the heartbeats.
     let crash_us = spread_time_us(seed, SECOND_US, phases_us[3] + HEARTBEAT_US);
     let crash = Action::Zone { zone: 0, node_action: NodeAction::Crash };
-    let actions =
-        vec![ScheduledAction { time: ActionTime { at_us: crash_us, after_steps: 0 }, action: crash }];
+    let actions = vec![at(crash_us, crash)];
     let mut run = trial_run(&WITH_WITNESS, &overrides, seed, actions);
     // The times of the crash, detection, decision, service start and first acknowledged write.
     let mut milestones = vec![crash_us];
@@ -143,7 +120,7 @@ fn run_with_site_latency(
     let slow_link = |from: NodeId, to: NodeId| {
         let action =
             Action::parse(&format!("latency.{from}-{to}.{site_latency_us}-{site_latency_us}")).ok()?;
-        Some(ScheduledAction { time: ActionTime { at_us: 1_000, after_steps: 0 }, action })
+        Some(at(1_000, action))
     };
     let [first, second] = SITES;
     let actions = [slow_link(first, second), slow_link(second, first)].into_iter().flatten().collect();
@@ -152,15 +129,13 @@ fn run_with_site_latency(
 
 /// Measures the number of acknowledged writes that only the active site has.
 pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new, |_| {
-    let series = |name: &str,
-                  variant: &'static VariantRow<FailoverModel>,
-                  site_latency_us: u64,
-                  expected: f64| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Count,
-        statistics: expected_mean(expected),
-        trial: Box::new(move |seed| unreplicated_writes(variant, site_latency_us, seed)),
-    };
+    let series =
+        |name: &str, variant: &'static VariantRow<FailoverModel>, site_latency_us: u64, expected: f64| {
+            let statistics = [ReportedStatistic::mean(expected, strings::FORMULA)];
+            TrialSeries::new(name, SampleUnit::Count, statistics, move |seed| {
+                unreplicated_writes(variant, site_latency_us, seed)
+            })
+        };
     let rate = 3.0 / WRITE_PERIOD_US as f64;
     let mut all_series: Vec<TrialSeries> = [10_000, 50_000, 200_000]
         .map(|us| series(&format!("async, {} ms", us / 1_000), &ASYNC, us, rate * us as f64))
@@ -198,11 +173,12 @@ pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.bui
     let series = |name: &str,
                   variant: &'static VariantRow<FailoverModel>,
                   site_latency_us: u64,
-                  round_trips: u64| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Time,
-        statistics: expected_mean((2_000 + 2 * site_latency_us * round_trips) as f64),
-        trial: Box::new(move |seed| write_latency(variant, site_latency_us, seed)),
+                  round_trips: u64| {
+        let statistics =
+            [ReportedStatistic::mean((2_000 + 2 * site_latency_us * round_trips) as f64, strings::FORMULA)];
+        TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
+            write_latency(variant, site_latency_us, seed)
+        })
     };
     Ok(vec![
         series("async, 50 ms", &ASYNC, 50_000, 0),

@@ -1,13 +1,10 @@
 //! Failover properties and outage timing, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
-use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::failover::{Note, Reply, Site, View};
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::failover::{Note, Site, View};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Observation, Property, StepKind};
 
-use super::query::{self, site_of};
+use super::query::{self, acknowledged_write, site_of};
 use super::strings::{evidence, property};
 use super::{Step, World};
 
@@ -26,14 +23,6 @@ pub(super) fn all() -> Vec<Property> {
 fn active_site_in<'a>(world: World<'a>, step: Step<'_>) -> Option<(NodeId, &'a Site)> {
     let node = world.node(step.node?)?;
     Some((node.id, site_of(node).filter(|site| site.leading.is_some())?))
-}
-
-/// Returns the write that a client completes in `step`, if any.
-fn acknowledged_write(step: Step<'_>) -> Option<Write> {
-    match *step.reply()? {
-        Reply::Written { write } => Some(write),
-        Reply::Begun | Reply::WrongRole => None,
-    }
 }
 
 /// The acknowledged writes, and the latest view in which a site acted as the active one.

@@ -1,11 +1,10 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_core::NodeId;
-use faultscope_protocol::failover::{Failover, FailoverMilestones, Rule, SITES, Site, View};
-use faultscope_protocol::replication::Log;
-use faultscope_sim::Status;
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::failover::{Failover, FailoverMilestones, Reply, Rule, SITES, Site, View, peer_of};
+use faultscope_protocol::replication::{Log, Write};
 
-use super::{Node, World};
+use super::{Node, Step, World};
 
 /// Returns the node's state if it is a running site.
 pub(super) fn site_of(node: Node<'_>) -> Option<&Site> {
@@ -23,11 +22,6 @@ pub(super) fn sites(world: World<'_>) -> impl Iterator<Item = (NodeId, &Site)> {
 /// Returns the site that is active or starting. If both are, the newer view wins.
 pub(super) fn active_site(world: World<'_>) -> Option<(NodeId, &Site)> {
     sites(world).filter(|(_, site)| site.leading.is_some()).max_by_key(|(_, site)| site.view)
-}
-
-/// Returns the other site.
-pub(super) fn peer_of(site: NodeId) -> NodeId {
-    if site == SITES[0] { SITES[1] } else { SITES[0] }
 }
 
 /// Returns the latest view known to any server.
@@ -75,4 +69,12 @@ pub(super) fn outage_phases(outage: FailoverMilestones) -> [Option<u64>; 4] {
     let FailoverMilestones { heard_us, detected_us, decided_us, started_us, served_us } = outage;
     [(heard_us, detected_us), (detected_us, decided_us), (decided_us, started_us), (started_us, served_us)]
         .map(|(from_us, until_us)| (until_us > 0).then(|| until_us.saturating_sub(from_us)))
+}
+
+/// Returns the write that a client completes in `step`, if any.
+pub(super) fn acknowledged_write(step: Step<'_>) -> Option<Write> {
+    match *step.reply()? {
+        Reply::Written { write } => Some(write),
+        Reply::Begun | Reply::WrongRole => None,
+    }
 }

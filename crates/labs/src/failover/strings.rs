@@ -1,6 +1,8 @@
 //! Localised strings generated from `failover.i18n`, and their formatting functions.
 
-use faultscope_protocol::failover::{Command, FailoverTrigger, Message, Note, Params, Reply};
+use faultscope_protocol::failover::{
+    self as protocol, Command, FailoverTrigger, Message, Note, Params, Reply,
+};
 use faultscope_protocol::replication::Record;
 
 include!(concat!(env!("OUT_DIR"), "/failover/failover.rs"));

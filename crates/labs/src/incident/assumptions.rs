@@ -1,15 +1,10 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, LabFault, SettingConstraint};
-use faultscope_sim::{FaultKind, PropertyId};
+use faultscope_framework::lab::prelude::*;
 
-use super::model::{IncidentModel, MAX_REQUESTS};
+use super::model::IncidentModel;
 use super::strings::{self, command_name, property, setting};
-use super::{Node, properties, query};
+use super::{MAX_REQUESTS, Node, properties, query};
 
 /// The properties that fail if healthy replicas appear faulty.
 const DIAGNOSIS: &[PropertyId] = &[property::MASKED, property::RIGHT_ONE, property::BACK_TO_N];

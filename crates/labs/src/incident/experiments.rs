@@ -1,14 +1,8 @@
 //! Incident experiments: availability by number of replicas, and the duration of each incident stage.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{Note, Params, Reply, Rule, Service};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, NodeAction, ScheduledAction};
+use faultscope_sim::NodeAction;
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -22,17 +16,6 @@ mod strings {
 
 const SECOND_US: u64 = 1_000_000;
 
-fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic {
-        statistic: Statistic::Mean,
-        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
-    }]
-}
-
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
 /// Measures the fraction of successful requests while hosts fail and recover, independently or together.
 pub(super) static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.build(
     150,
@@ -40,11 +23,11 @@ pub(super) static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.b
     |settings: &Settings| {
         let uptime_percent = settings.read(setting::UP);
         let down = 1.0 - uptime_percent as f64 / 100.0;
-        let series = |name: String, replicas: u32, is_correlated: bool| TrialSeries {
-            name,
-            measure: SampleUnit::Fraction,
-            statistics: expected_mean(1.0 - down.powi(replicas as i32)),
-            trial: Box::new(move |seed| availability_trial(seed, replicas, uptime_percent, is_correlated)),
+        let series = |name: String, replicas: u32, is_correlated: bool| {
+            let statistics = [ReportedStatistic::mean(1.0 - down.powi(replicas as i32), strings::FORMULA)];
+            TrialSeries::new(name, SampleUnit::Fraction, statistics, move |seed| {
+                availability_trial(seed, replicas, uptime_percent, is_correlated)
+            })
         };
         let independent = (1..=3).map(|replicas| series(format!("n = {replicas}"), replicas, false));
         Ok(independent.chain([series("n = 3, z1".to_owned(), 3, true)]).collect())
@@ -78,7 +61,7 @@ fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlat
     } else {
         let placement = Params { shops: replicas, stocks: 1, ..Params::default() }.initial_placement();
         let shops = placement.iter().filter(|(_, job)| job.service == Service::Shop).map(|(host, _)| *host);
-        shops.map(|node| (Action::Restart(node), Action::Crash { node, keep: 0 })).collect()
+        shops.map(|node| (Action::Restart(node), Action::crash(node))).collect()
     };
     let mut actions = Vec::new();
     for (domain, (restart, crash)) in failure_domains.into_iter().enumerate() {
@@ -93,7 +76,7 @@ fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlat
             actions.push(at(now_us, if is_up { restart.clone() } else { crash.clone() }));
         }
     }
-    let buy = Action::Command { node: NodeId::client(1), tokens: vec!["buy".to_owned()] };
+    let buy = Action::command(NodeId::client(1), "buy");
     // Skip the first cycles, which are biased by the initial state.
     actions.extend(
         (3 * CYCLE_US / PROBE_INTERVAL_US..TRIAL_US / PROBE_INTERVAL_US)
@@ -132,11 +115,11 @@ pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
             let names = ["1 detect", "2 locate", "3 recover", "4 restore", "1–4"];
             let all_series = names.into_iter().zip(expected_values.into_iter().chain([sum])).enumerate();
             Ok(all_series
-                .map(|(stage_index, (name, expected))| TrialSeries {
-                    name: name.to_owned(),
-                    measure: SampleUnit::Time,
-                    statistics: expected_mean(expected),
-                    trial: Box::new(move |seed| stage_trial([check, hold, start], seed, stage_index)),
+                .map(|(stage_index, (name, expected))| {
+                    let statistics = [ReportedStatistic::mean(expected, strings::FORMULA)];
+                    TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
+                        stage_trial([check, hold, start], seed, stage_index)
+                    })
                 })
                 .collect())
         },
@@ -156,7 +139,7 @@ fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usi
     ];
     // Spread the crash evenly over the check interval, even with few seeds.
     let crash_us = 5 * check_us + seed % 1_000 * 618 % 1_000 * check_us / 1_000;
-    let crash = Action::Crash { node: NodeId::server(3), keep: 0 };
+    let crash = Action::crash(NodeId::server(3));
     let mut run = trial_run(&COMPLETE, &overrides, seed, vec![at(crash_us, crash)]);
     let mut milestones = vec![crash_us];
     run.play_with_observer(crash_us + (2 * hold + 9) * check_us + 3 * start_us, u64::MAX, |_, step| {

@@ -12,11 +12,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{IncidentNode, Rule};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::IncidentModel;
@@ -25,6 +22,9 @@ use self::strings::{property, setting, variant};
 type World<'a> = TypedWorld<'a, IncidentNode>;
 type Node<'a> = TypedNode<'a, IncidentNode>;
 type Step<'a> = TypedStep<'a, IncidentNode>;
+
+/// The maximum number of requests per customer, which stands for an unbounded workload.
+const MAX_REQUESTS: u64 = 1_000_000;
 
 /// The incident response lab.
 pub static LAB: Lab = Lab {

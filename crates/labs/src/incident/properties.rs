@@ -1,10 +1,7 @@
 //! Redundancy and self-healing properties, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{Command, HOST, MONITOR_ID, Note, OperatorAction, Service, machine_of};
-use faultscope_sim::{ActiveFault, Observation, Property, StepKind};
 
 use super::query::{host, responsive_replicas, running_hosts};
 use super::strings::{evidence, property, setting};
@@ -36,7 +33,7 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
     let replicas = u64::from(settings.read(setting::REDUNDANCY) + settings.read(setting::STOCKS));
     (checks_us + 3 * settings.read(setting::START_US))
         .max(4 * replicas * settings.read(setting::CALL_US))
-        .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        .max(MIN_SETTLE_TIME_US)
 }
 
 /// A tracker of the last disturbance and of whether it fits the fault model: one host failing after a quiet

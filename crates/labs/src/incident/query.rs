@@ -1,11 +1,10 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, Balancer, Host, HostFault, IncidentMilestones, IncidentNode, MONITOR_ID, Monitor, Service,
     hosts,
 };
-use faultscope_sim::Status;
 
 use super::{Node, World};
 

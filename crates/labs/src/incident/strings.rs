@@ -4,7 +4,8 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::detector::monitor::{SpanStatus, Trace};
 use faultscope_protocol::incident::{
-    Command, ConsoleEvent, Message, Note, OperatorAction, Params, Replica, Reply, Service, ServiceVersion,
+    self as protocol, Command, ConsoleEvent, Message, Note, OperatorAction, Params, Replica, Reply, Service,
+    ServiceVersion,
 };
 
 include!(concat!(env!("OUT_DIR"), "/incident/incident.rs"));

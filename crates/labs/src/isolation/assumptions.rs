@@ -1,9 +1,6 @@
 //! The faults that the database tolerates, and how long it takes to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, Correctness, MIN_SETTLE_TIME_US, SettingConstraint};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::IsolationModel;
 use super::query;

@@ -2,15 +2,15 @@
 
 use std::io::{self, Write};
 
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError, unknown_name_message};
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, unknown_name_message};
 use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::i18n::{Lang, excerpt};
-use faultscope_framework::lab::schema::{SettingValue, Settings};
-use faultscope_framework::lab::{Variant, text_setting};
+use faultscope_framework::lab::i18n::excerpt;
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::SettingValue;
+use faultscope_framework::lab::text_setting;
 use faultscope_protocol::isolation::{
     AbortReason, Key, Note, Operation, Response, Schedule, ScheduleError, Session, TxnId,
 };
-use faultscope_sim::Run;
 
 use super::checker::{Edge, Finding, History, Scope, Status, TransactionId};
 use super::query::{checker_id, dirty_writer, engine, session, txn_id};
@@ -37,7 +37,7 @@ const OPERATION_US: u64 = 500_000;
 /// Describes where a schedule is malformed, and what was expected there.
 pub(super) fn describe_error(error: &ScheduleError, lang: Lang) -> String {
     let expected = strings::expected(&error.expected, lang);
-    strings::MALFORMED.fill(lang, &[("position", &error.position.to_string()), ("expected", &expected)])
+    fill!(strings::MALFORMED, lang, position = error.position, expected)
 }
 
 fn run(args: &[String], _: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {

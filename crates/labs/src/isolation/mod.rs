@@ -12,10 +12,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{Isolation, Level, Rule, Scenario};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::IsolationModel;

@@ -13,9 +13,6 @@ pub(super) mod view {
     include!(concat!(env!("OUT_DIR"), "/isolation/view.rs"));
 }
 
-/// A reference, because a constant expression cannot drop the schedule.
-const DEFAULTS: &Params = &Params::DEFAULT;
-
 /// Formats versions as `x=10, y=20`.
 pub(super) fn assignments(versions: &[Version]) -> String {
     versions.iter().map(|version| format!("{}={}", version.key, version.value)).collect::<Vec<_>>().join(", ")

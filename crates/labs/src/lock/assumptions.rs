@@ -1,12 +1,8 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::lock::{Fsync, Variant as LockKind};
-use faultscope_sim::{FaultKind, PropertyId};
 
 use super::model::LockModel;
 use super::properties;
@@ -105,10 +101,7 @@ impl LabAssumptions for LockModel {
     /// every client, since a request also waits for its client's earlier ones.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let turn_us = u64::from(settings.read(setting::CLIENTS)) * settings.read(setting::WORK_US);
-        properties::grant_timeout_us(settings)
-            .saturating_mul(2)
-            .max(4 * turn_us)
-            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        properties::grant_timeout_us(settings).saturating_mul(2).max(4 * turn_us).max(MIN_SETTLE_TIME_US)
     }
 
     fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {

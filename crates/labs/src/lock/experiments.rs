@@ -1,14 +1,7 @@
 //! Experiments on lock handover after a crash and on clock skew, compared with measurements of real products.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{Lock, Note};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
 use strings::experiment;
 
 use super::{Node, Step, TTL, World, ZNODE};
@@ -60,29 +53,16 @@ const ACQUIRE_US: u64 = 2 * SECOND_US;
 const LEADER_CRASH_DELAY_US: u64 = 8 * SECOND_US;
 const TRIAL_TIMEOUT_US: u64 = 60 * SECOND_US;
 
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
-const fn crash(node: NodeId) -> Action {
-    Action::Crash { node, keep: 0 }
-}
-
-fn command_action(node: NodeId, command: &str) -> Action {
-    Action::Command { node, tokens: vec![command.to_owned()] }
-}
-
 /// Measures the time for a crashed holder's lock to pass to another client.
 pub(super) static SESSION: Experiment = experiment::LOCK_SESSION.build(100, Vec::new, session_series);
 
 fn session_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let seconds =
         |statistic, seconds: f64, source| ReportedStatistic::with_reference(statistic, seconds * 1e6, source);
-    let series = |name: &str, reported, product, leader_crashes| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Time,
-        statistics: reported,
-        trial: Box::new(move |seed| handover_time(seed, product, leader_crashes)),
+    let series = |name: &str, reported, product, leader_crashes| {
+        TrialSeries::new(name, SampleUnit::Time, reported, move |seed| {
+            handover_time(seed, product, leader_crashes)
+        })
     };
     let source = strings::ZOOKEEPER;
     Ok(vec![
@@ -113,45 +93,35 @@ fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> Tri
     let crash_us = acquire_us + 50_000;
     let mut actions = vec![
         at(10_000, Action::Fire { node: leader, index: 0 }),
-        at(acquire_us, command_action(holder, "increment")),
-        at(crash_us, crash(holder)),
-        at(crash_us, command_action(next, "increment")),
+        at(acquire_us, Action::command(holder, "increment")),
+        at(crash_us, Action::crash(holder)),
+        at(crash_us, Action::command(next, "increment")),
     ];
     if leader_crashes {
-        actions.push(at(crash_us + LEADER_CRASH_DELAY_US, crash(leader)));
+        actions.push(at(crash_us + LEADER_CRASH_DELAY_US, Action::crash(leader)));
     }
     let mut run = trial_run(&ZNODE, &product.overrides(), seed, actions);
-    let mut acquired_us = None;
-    while acquired_us.is_none() {
-        let steps_run = run.play_with_observer(crash_us + TRIAL_TIMEOUT_US, 64, |_, step| {
-            let is_handover =
-                |note: &Note| matches!(note, Note::Acquired { owner, .. } if owner.client == next);
-            if Step::from(step).notes().any(is_handover) {
-                acquired_us.get_or_insert(step.at_us);
-            }
-        });
-        if steps_run == 0 {
-            return TrialSample::Censored(TRIAL_TIMEOUT_US as f64);
-        }
-    }
-    acquired_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value((at_us - crash_us) as f64))
+    let is_handover = |note: &Note| matches!(note, Note::Acquired { owner, .. } if owner.client == next);
+    let waited_us = run.play_until_found(crash_us + TRIAL_TIMEOUT_US, |_, step| {
+        Step::from(step).notes().any(is_handover).then(|| (step.at_us - crash_us) as f64)
+    });
+    waited_us.map_or(TrialSample::Censored(TRIAL_TIMEOUT_US as f64), TrialSample::Value)
 }
 
 /// Measures the number of simultaneous holders after a failover, with and without clock skew.
 pub(super) static CLOCK: Experiment = experiment::LOCK_CLOCK.build(20, Vec::new, clock_series);
 
 fn clock_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let series = |name: &str, reported, ahead_us| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Count,
-        statistics: vec![reported],
-        trial: Box::new(move |seed| holders_after_failover(seed, ahead_us)),
+    let series = |name: &str, reported, ahead_us| {
+        TrialSeries::new(name, SampleUnit::Count, [reported], move |seed| {
+            holders_after_failover(seed, ahead_us)
+        })
     };
     Ok(vec![
         series("Redis, clocks agree", ReportedStatistic::new(Statistic::Mean), 0),
         series(
             "Redis, replica 20 s ahead",
-            ReportedStatistic::with_reference(Statistic::Mean, 2.0, strings::REDIS),
+            ReportedStatistic::mean(2.0, strings::REDIS),
             20 * SECOND_US as i64,
         ),
     ])
@@ -163,10 +133,10 @@ fn holders_after_failover(seed: u64, ahead_us: i64) -> TrialSample {
     let [first, second] = [1, 2].map(NodeId::client);
     let actions = vec![
         at(10_000, Action::StepClock { node: replica, by_us: ahead_us }),
-        at(SECOND_US, command_action(first, "increment")),
-        at(2 * SECOND_US, crash(master)),
-        at(2 * SECOND_US, command_action(replica, "promote")),
-        at(2 * SECOND_US, command_action(second, "increment")),
+        at(SECOND_US, Action::command(first, "increment")),
+        at(2 * SECOND_US, Action::crash(master)),
+        at(2 * SECOND_US, Action::command(replica, "promote")),
+        at(2 * SECOND_US, Action::command(second, "increment")),
     ];
     let mut run = trial_run(&TTL, &REDIS.overrides(), seed, actions);
     run.play_until(4 * SECOND_US, u64::MAX);

@@ -10,11 +10,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{Fsync, Lock, Rule, Variant as LockKind};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, FENCED_ASSUMPTIONS, REDLOCK_ASSUMPTIONS, SERVICE_ASSUMPTIONS};
 use self::model::LockModel;

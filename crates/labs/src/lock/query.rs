@@ -1,11 +1,10 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_core::{NodeId, collections};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::{Server, SessionId, State, Zxid};
 use faultscope_protocol::lock::{
     Client, LOCK_ROOT, Lock, LockAttemptId, RESOURCE, Resource, SERVICE, Stable, Store, Variant,
 };
-use faultscope_sim::Status;
 
 use super::{Node, World};
 
@@ -83,7 +82,7 @@ pub(super) fn holders(world: World<'_>) -> Vec<NodeId> {
             newest.and_then(|(store, _)| Some(store.lock?.owner.client)).into_iter().collect()
         }
     };
-    collections::sort(&mut holders);
+    sort(&mut holders);
     holders.dedup();
     holders
 }

@@ -1,7 +1,10 @@
 //! Localised strings generated from `lock.i18n`.
 
+use faultscope_framework::fill;
 use faultscope_protocol::coordination::Params as ServiceParams;
-use faultscope_protocol::lock::{Command, Fsync, Message, Note, Params, Phase, Reply, StoreCommand};
+use faultscope_protocol::lock::{
+    self as protocol, Command, Fsync, Message, Note, Params, Phase, Reply, StoreCommand,
+};
 
 use crate::coordination::strings as coordination;
 
@@ -9,5 +12,5 @@ include!(concat!(env!("OUT_DIR"), "/lock/lock.rs"));
 
 /// Formats a fencing token, such as "token 33".
 pub(super) fn token_label(token: u64, lang: faultscope_framework::lab::i18n::Lang) -> String {
-    TOKEN_NUMBER.fill(lang, &[("token", &token.to_string())])
+    fill!(TOKEN_NUMBER, lang, token)
 }

@@ -1,9 +1,6 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::{MapReduceModel, params};
 use super::strings::{self, property, setting};
@@ -47,8 +44,7 @@ impl LabAssumptions for MapReduceModel {
         let lines: usize = params.text.iter().map(|lines| lines.len() + 1).sum();
         let waits_us = params.dead_us + params.pause_us + params.backup_us + params.retry_us;
         let tasks_us = lines as u64 * params.map_us + u64::from(params.reducers) * 3 * params.reduce_us;
-        (waits_us.saturating_mul(4) + tasks_us.saturating_mul(2))
-            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        (waits_us.saturating_mul(4) + tasks_us.saturating_mul(2)).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {

@@ -1,10 +1,8 @@
 //! Safety, liveness and reachability properties of `MapReduce`, checked against global state after every
 //! step.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Message, Note, Params, Stable, Task};
-use faultscope_sim::{Observation, Property, StepKind};
 
 use super::query::{self, master, parse_counts};
 use super::strings::{evidence, property};

@@ -1,7 +1,7 @@
 //! Localised strings generated from `mapreduce.i18n`.
 
 use faultscope_protocol::mapreduce::{
-    BlockId, Command, Message, Note, OutputDestination, Params, Reply, part_name,
+    self as protocol, BlockId, Command, Message, Note, OutputDestination, Params, Reply, part_name,
 };
 
 include!(concat!(env!("OUT_DIR"), "/mapreduce/mapreduce.rs"));

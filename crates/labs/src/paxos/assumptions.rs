@@ -1,11 +1,7 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::Backoff;
-use faultscope_sim::FaultKind;
 
 use super::model::PaxosModel;
 use super::properties;
@@ -54,10 +50,7 @@ impl LabAssumptions for PaxosModel {
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let waits_us =
             settings.read(setting::CLIENT_RETRY_US).max(settings.read(setting::QUERY_US)).saturating_mul(4);
-        properties::progress_timeout_us(settings)
-            .saturating_mul(2)
-            .max(waits_us)
-            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        properties::progress_timeout_us(settings).saturating_mul(2).max(waits_us).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

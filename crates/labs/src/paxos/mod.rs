@@ -12,10 +12,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{Paxos, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::PaxosModel;
@@ -25,6 +23,13 @@ use self::strings::{property, variant};
 type World<'a> = TypedWorld<'a, Paxos>;
 type Node<'a> = TypedNode<'a, Paxos>;
 type Step<'a> = TypedStep<'a, Paxos>;
+
+/// The maximum number of proposers, and so the number of epochs per round.
+const MAX_PROPOSERS: u64 = 5;
+/// The highest instance that a command accepts.
+const MAX_INSTANCE: u64 = 1_000_000;
+/// The highest value that a command accepts.
+const MAX_VALUE: u64 = 9_999_999;
 
 /// The Paxos lab.
 pub static LAB: Lab = Lab {

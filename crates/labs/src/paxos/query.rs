@@ -1,6 +1,6 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_protocol::paxos::{ByInstance, InstanceState, Paxos, Rule};
+use faultscope_protocol::paxos::{ByInstance, InstanceState, LEARNER, PROPOSER, Paxos, Rule};
 
 use super::Node;
 
@@ -20,4 +20,14 @@ pub(super) fn is_writing(node: Node<'_>) -> bool {
 
 fn is_volatile(node: Node<'_>) -> bool {
     node.params().is_some_and(|params| !params.is_enabled(Rule::StableStorage))
+}
+
+/// Returns the value of a node's `role` field, in both protocols.
+pub(super) fn role_key(node: &faultscope_sim::Node) -> &'static str {
+    match node.role() {
+        _ if node.id.is_client() => "client",
+        PROPOSER => "proposer",
+        LEARNER => "learner",
+        _ => "acceptor",
+    }
 }

@@ -1,5 +1,5 @@
 //! Localised strings generated from `paxos.i18n`.
 
-use faultscope_protocol::paxos::{Backoff, Command, Message, Note, Params, Reply};
+use faultscope_protocol::paxos::{self as protocol, Backoff, Command, Message, Note, Params, Reply};
 
 include!(concat!(env!("OUT_DIR"), "/paxos/paxos.rs"));

@@ -3,6 +3,12 @@
 //! Each variant is a challenge, with a workload, properties, and a starter and a solution in `programs`.
 //! The messages follow Maelstrom's protocol (`doc/workloads.md` in jepsen-io/maelstrom),
 //! except for leader election, which Maelstrom does not have.
+//!
+//! The program travels in the link as a setting. A compiled program, or the setting `conventions`, selects the task's
+//! `MaelstromTest`, which has other defaults, weaker properties and a finite workload. A `WorkloadGate` holds back its
+//! final reads until the world is quiet. They are therefore not actions, and shrinking keeps them.
+//!
+//! The playground is not in `LABS`, which lists the labs that the course and the conformance tests cover in full.
 
 mod assumptions;
 mod model;
@@ -12,19 +18,14 @@ mod strings;
 mod view;
 
 use faultscope_framework::lab::coding_task::CodingTask;
-use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::{VariantInfo, VariantTraits};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::{ChallengeModel, handler_call, parse, probe};
 use self::properties::gossip_glomers;
-use self::protocol::Challenge;
-use self::protocol::client::{MAX_DELTA, MAX_VALUE};
-use self::protocol::kafka::LOG_COUNT;
-use self::protocol::state_machine::PlaygroundNode;
-use self::protocol::transactions::REGISTER_COUNT;
-use self::strings::{argument, command, property, setting, variant};
+use self::protocol::{Challenge, PlaygroundNode};
+use self::strings::{command, property, setting, variant};
 use self::view::trace_failure;
 
 type World<'a> = TypedWorld<'a, PlaygroundNode>;
@@ -39,28 +40,23 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-const SERVER: Argument = argument::SERVER.argument(ArgumentKind::Server);
-const KEY: Argument = argument::KEY.argument(ArgumentKind::Number { min: 0, max: 1_000, default: 0 });
-const LOG: Argument =
-    argument::KEY.argument(ArgumentKind::Number { min: 0, max: LOG_COUNT as u64 - 1, default: 0 });
-const REGISTER: Argument =
-    argument::KEY.argument(ArgumentKind::Number { min: 0, max: REGISTER_COUNT as u64 - 1, default: 0 });
-const DELTA: Argument =
-    argument::DELTA.argument(ArgumentKind::Number { min: 0, max: MAX_DELTA as u64, default: 1 });
-const VALUE_KIND: ArgumentKind = ArgumentKind::Number { min: 1, max: MAX_VALUE as u64, default: 1 };
-const VALUE: Argument = argument::VALUE.argument(VALUE_KIND);
-const EXPECTED: Argument = argument::EXPECTED.argument(VALUE_KIND);
+const TRAITS: VariantTraits = VariantTraits {
+    has_editor: true,
+    is_untested: true,
+    restores_by_replay: true,
+    has_display_ids: true,
+    monitors_requests: true,
+};
 
 /// Defines a challenge's variant. Its programs are `programs/ID.starter.js` and `programs/ID.solution.js`.
 macro_rules! challenge {
     (
         $challenge:ident, $strings:ident, $id:literal, $statement:ident, $messages:literal,
         claims: [$($claim:ident),*],
-        commands: [$($command:ident($($argument:ident),*)),*],
+        commands: [$($command:ident),*],
         preset: $preset:expr $(,)?
     ) => {{
-        const COMMANDS: &[CommandSchema] =
-            &[$(command::$command.targeting(CommandTarget::Client, &[SERVER, $($argument),*])),*];
+        const COMMANDS: &[CommandSchema] = &[$(command::$command),*];
         static TASK: CodingTask = CodingTask {
             lab: &LAB,
             statement: strings::$statement,
@@ -75,11 +71,15 @@ macro_rules! challenge {
             maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
             efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
         };
-        &variant::$strings.correct(ASSUMPTIONS, &[property::NO_ERRORS, property::VALID_REPLIES, $(property::$claim),*]).row(ChallengeModel {
+        const INFO: VariantInfo = VariantInfo {
+            traits: TRAITS,
+            ..variant::$strings.correct(ASSUMPTIONS, &[property::NO_ERRORS, property::VALID_REPLIES, $(property::$claim),*])
+        };
+        &INFO.row(ChallengeModel {
                 challenge: Challenge::$challenge,
                 task: &TASK,
                 commands: COMMANDS,
-                parse_command: |words| parse(Challenge::$challenge, COMMANDS, words),
+                parse_command: |words| parse(COMMANDS, words),
             }).preset($preset)
     }};
 }
@@ -89,13 +89,13 @@ static VARIANTS: &[&dyn Variant] = &[
     challenge!(
         Echo, ECHO, "echo", TASK_ECHO, "echo {echo} → echo_ok {echo}",
         claims: [AVAILABLE, RESPONSIVE],
-        commands: [ECHO()],
+        commands: [ECHO],
         preset: &[],
     ),
     challenge!(
         UniqueIds, UNIQUE_IDS, "unique-ids", TASK_UNIQUE_IDS, "generate → generate_ok {id}",
         claims: [AVAILABLE, UNIQUE, RESPONSIVE, MAJORITY_SERVES],
-        commands: [GENERATE(), REGENERATE()],
+        commands: [GENERATE, REGENERATE],
         // Requests must sometimes arrive in the same millisecond, or timestamps would pass as ids.
         preset: &[setting::CLIENTS.preset(3), setting::THINK_US.preset((10_000, 60_000))],
     ),
@@ -103,13 +103,13 @@ static VARIANTS: &[&dyn Variant] = &[
         Broadcast, BROADCAST, "broadcast", TASK_BROADCAST,
         "broadcast {message} → broadcast_ok\nread → read_ok {messages}\ntopology {topology: {n1: [\"n2\", …], …}}",
         claims: [AVAILABLE, INTEGRITY, DELIVERED, MAJORITY_SERVES, MONOTONIC_MESSAGES],
-        commands: [BROADCAST(), READ()],
+        commands: [BROADCAST, READ_MESSAGES],
         preset: &[setting::SERVERS.preset(5)],
     ),
     challenge!(
         Counter, G_COUNTER, "g-counter", TASK_G_COUNTER, "add {delta} → add_ok\nread → read_ok {value}",
         claims: [AVAILABLE, NO_OVERCOUNT, CONVERGES, MAJORITY_SERVES, MONOTONIC_VALUE],
-        commands: [ADD(DELTA), READ()],
+        commands: [ADD, READ_COUNTER],
         preset: &[],
     ),
     challenge!(
@@ -117,27 +117,27 @@ static VARIANTS: &[&dyn Variant] = &[
         "send {key, msg} → send_ok {offset}\npoll {offsets: {key: offset}} → poll_ok {msgs: {key: [[offset, msg], …]}}\n\
         commit_offsets {offsets} → commit_offsets_ok\nlist_committed_offsets {keys} → list_committed_offsets_ok {offsets}",
         claims: [VALID_LOGS, VALID_COMMITS, POLLED, COMMITS_KEPT, MAJORITY_SERVES],
-        commands: [SEND(LOG), POLL(), CONSUME(), LIST()],
+        commands: [SEND, POLL, CONSUME, LIST],
         preset: &[setting::SERVERS.preset(2), setting::CLIENTS.preset(4)],
     ),
     challenge!(
         Transactions, TXN_RW_REGISTER, "txn-rw-register", TASK_TXN_RW_REGISTER,
         "txn {txn: [[\"r\", key, null], [\"w\", key, value], …]} → txn_ok {txn}",
         claims: [ISOLATED, REPLICATED, TOTAL_AVAILABILITY, MAJORITY_SERVES],
-        commands: [TXN(REGISTER), READ()],
+        commands: [TXN, READ_REGISTERS],
         preset: &[setting::SERVERS.preset(2), setting::CLIENTS.preset(4)],
     ),
     challenge!(
         LeaderElection, LEADER_ELECTION, "leader-election", TASK_LEADER_ELECTION, "leader → leader_ok {term, leader}",
         claims: [AVAILABLE, ONE_LEADER, FAILOVER, AGREEMENT, MAJORITY_ELECTS, MONOTONIC_TERM],
-        commands: [LEADER()],
+        commands: [LEADER],
         preset: &[setting::THINK_US.preset((20_000, 80_000))],
     ),
     challenge!(
         KeyValue, LIN_KV, "lin-kv", TASK_LIN_KV,
         "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n… → error {code}",
         claims: [LINEARIZABLE, PROGRESS, MAJORITY_SERVES, SAME_ENTRIES],
-        commands: [WRITE(KEY, VALUE), READ(KEY), CAS(KEY, EXPECTED, VALUE)],
+        commands: [WRITE, READ, CAS],
         preset: &[setting::CLIENTS.preset(3), setting::THINK_US.preset((40_000, 160_000))],
     ),
 ];

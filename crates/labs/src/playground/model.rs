@@ -2,14 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall, Probe};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, ParsedCommand, Setting, Settings, engine_settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_sandbox::Program;
-use faultscope_sim::{ClientWorkload, ParseCommandError, Property, SERVICE_ROLE, StepKind, TypedFactory};
+use faultscope_sim::{ClientWorkload, SERVICE_ROLE};
 
 use super::properties::gossip_glomers::is_maelstrom;
 use super::protocol::client::{KEY_LIFETIME_US, MAX_VALUE};
@@ -18,10 +14,10 @@ use super::protocol::maelstrom::{gate, next_request};
 use super::protocol::server::Call;
 use super::protocol::service::ServiceKind;
 use super::protocol::setup::SETUP_CLIENT;
-use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::transactions::{Plan, REGISTER_COUNT};
-use super::protocol::{Challenge, Operation, Params, Request, abbreviate};
-use super::strings::{command_name, setting};
+use super::protocol::{Challenge, Operation, Params, PlaygroundNode, Request, abbreviate};
+use super::strings::command::Parsed;
+use super::strings::{command, command_name, setting};
 use super::{World, properties};
 
 pub(super) struct ChallengeModel {
@@ -31,34 +27,30 @@ pub(super) struct ChallengeModel {
     pub(super) parse_command: fn(&[&str]) -> Result<Request, ParseCommandError>,
 }
 
-/// Parses a command of a challenge.
-pub(super) fn parse(
-    challenge: Challenge,
-    commands: &[CommandSchema],
-    words: &[&str],
-) -> Result<Request, ParseCommandError> {
-    let parsed = ParsedCommand::parse(commands, words)?;
-    let number = |index| parsed.number(index);
-    let operation = match (parsed.name, challenge) {
-        (command_name::ECHO, _) => Operation::Echo,
-        (command_name::GENERATE, _) => Operation::Generate,
-        (command_name::REGENERATE, _) => Operation::GenerateAfterRestart,
-        (command_name::BROADCAST, _) => Operation::Broadcast,
-        (command_name::ADD, _) => Operation::Add { delta: number(1) },
-        (command_name::LEADER, _) => Operation::GetLeader,
-        (command_name::WRITE, _) => Operation::Write { key: number(1), value: number(2) },
-        (command_name::CAS, _) => Operation::CompareAndSet { key: number(1), from: number(2), to: number(3) },
-        (command_name::SEND, _) => Operation::Send { key: number(1) },
-        (command_name::POLL, _) => Operation::Poll { offsets: Offsets::START },
-        (command_name::CONSUME, _) => Operation::Consume,
-        (command_name::LIST, _) => Operation::ListOffsets,
-        (command_name::TXN, _) => Operation::Transaction { plan: Plan::update(number(1)) },
-        (_, Challenge::Transactions) => Operation::Transaction { plan: Plan::read_all() },
-        (_, Challenge::Broadcast) => Operation::ReadMessages,
-        (_, Challenge::Counter) => Operation::ReadCounter,
-        _ => Operation::ReadKey { key: number(1) },
+/// Parses one of a challenge's commands.
+pub(super) fn parse(commands: &[CommandSchema], words: &[&str]) -> Result<Request, ParseCommandError> {
+    let (server, operation) = match command::parse(commands, words)? {
+        Parsed::Echo { server } => (server, Operation::Echo),
+        Parsed::Generate { server } => (server, Operation::Generate),
+        Parsed::Regenerate { server } => (server, Operation::GenerateAfterRestart),
+        Parsed::Broadcast { server } => (server, Operation::Broadcast),
+        Parsed::Add { server, delta } => (server, Operation::Add { delta }),
+        Parsed::Leader { server } => (server, Operation::GetLeader),
+        Parsed::Read { server, key } => (server, Operation::ReadKey { key }),
+        Parsed::ReadMessages { server } => (server, Operation::ReadMessages),
+        Parsed::ReadCounter { server } => (server, Operation::ReadCounter),
+        Parsed::ReadRegisters { server } => (server, Operation::Transaction { plan: Plan::read_all() }),
+        Parsed::Write { server, key, value } => (server, Operation::Write { key, value }),
+        Parsed::Cas { server, key, expected, value } => {
+            (server, Operation::CompareAndSet { key, from: expected, to: value })
+        }
+        Parsed::Send { server, key } => (server, Operation::Send { key }),
+        Parsed::Poll { server } => (server, Operation::Poll { offsets: Offsets::START }),
+        Parsed::Consume { server } => (server, Operation::Consume),
+        Parsed::List { server } => (server, Operation::ListOffsets),
+        Parsed::Txn { server, key } => (server, Operation::Transaction { plan: Plan::update(key) }),
     };
-    Ok(Request { server: parsed.node(0), operation })
+    Ok(Request { server, operation })
 }
 
 /// Returns the words of the command for a request that a check adds to the workload.
@@ -150,23 +142,11 @@ impl LabModel for ChallengeModel {
     type Machine = PlaygroundNode;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![
-            setting::CODE.schema(),
-            setting::CONVENTIONS.schema(),
-            setting::SERVERS.schema(),
-            setting::CLIENTS.schema(),
-            setting::THINK_US.schema(),
-            setting::TIMEOUT_US.schema(),
-        ];
-        if self.challenge.is_gossip_glomers() {
-            settings.push(setting::UPDATE_WINDOW.schema());
-        }
-        settings.extend(self.task.efficiency.map(|_| setting::RATE.schema()));
-        if self.challenge == Challenge::Transactions {
-            settings.push(setting::CONSISTENCY.schema());
-        }
-        settings.extend(engine_settings((10_000, 30_000), (1_000, 3_000)));
-        settings
+        setting::all()
+            .only_if(self.challenge.is_gossip_glomers(), &[setting::UPDATE_WINDOW.key])
+            .only_if(self.task.efficiency.is_some(), &[setting::RATE.key])
+            .only_if(self.challenge == Challenge::Transactions, &[setting::CONSISTENCY.key])
+            .with_engine((10_000, 30_000), (1_000, 3_000))
     }
 
     fn commands(&self) -> &'static [CommandSchema] {

@@ -2,6 +2,6 @@
 
 use faultscope_history::workload::transactions::Model;
 
-use super::protocol::{Note, Operation};
+use super::protocol::{self, Note, Operation};
 
 include!(concat!(env!("OUT_DIR"), "/playground/playground.rs"));

@@ -1,11 +1,7 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Acks, CommitMode, MAX_POLL_RECORDS};
-use faultscope_sim::{FaultKind, PropertyId};
 
 use super::model::QueueModel;
 use super::strings::{self, property, setting};
@@ -143,7 +139,7 @@ impl LabAssumptions for QueueModel {
             setting::POLL_INTERVAL_US,
         ];
         let longest_us = timeouts.into_iter().map(|key| settings.read(key)).max().unwrap_or(0);
-        longest_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        longest_us.saturating_mul(4).max(MIN_SETTLE_TIME_US)
     }
 
     /// Allows a restarted broker to register, fetch the records it lost and rejoin the ISR, and the others to flush

@@ -1,17 +1,9 @@
 //! Experiments that reproduce measurements of real queues: redelivery after a worker crash, durability across
 //! a broker restart, and reordering after a rejected record.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{Message, Note, Stable};
 use faultscope_protocol::queue::{RecordId, TopicPartition};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -88,13 +80,8 @@ fn run_with(
     Some(trial_run(*variant, &[&product.overrides(), overrides].concat(), seed, actions))
 }
 
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
 fn publish(count: u64) -> Action {
-    let tokens = ["publish", "1", &count.to_string()].map(str::to_owned).to_vec();
-    Action::Command { node: NodeId::client(1), tokens }
+    Action::command(NodeId::client(1), &format!("publish.1.{count}"))
 }
 
 const BROKER: NodeId = NodeId::server(1);
@@ -117,16 +104,13 @@ fn redelivery_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedT
     let prefetch = settings.read(setting::PREFETCH);
     // Reference measurements exist only for a prefetch of 10.
     let statistic = |value: f64| match prefetch {
-        10 => vec![ReportedStatistic::with_reference(Statistic::Mean, value, strings::RABBITMQ)],
+        10 => vec![ReportedStatistic::mean(value, strings::RABBITMQ)],
         _ => vec![ReportedStatistic::new(Statistic::Mean)],
     };
     let series = |name: &str, value, product: &'static ProductPreset, crashes, count: fn(Step<'_>) -> u64| {
-        TrialSeries {
-            name: name.to_owned(),
-            measure: SampleUnit::Count,
-            statistics: statistic(value),
-            trial: Box::new(move |seed| count_events(prefetch, product, crashes, count, seed)),
-        }
+        TrialSeries::new(name, SampleUnit::Count, statistic(value), move |seed| {
+            count_events(prefetch, product, crashes, count, seed)
+        })
     };
     Ok(vec![
         series("RabbitMQ, worker dies: taken back", 10.0, &RABBITMQ, true, requeued),
@@ -147,7 +131,7 @@ fn count_events(
     let worker = NodeId::server(2);
     let mut actions = vec![at(WORK_US, publish(if crashes { prefetch * 2 } else { prefetch }))];
     if crashes {
-        actions.push(at(WORK_US * 9 / 2 + 6_000, Action::Crash { node: worker, keep: 0 }));
+        actions.push(at(WORK_US * 9 / 2 + 6_000, Action::crash(worker)));
         actions.push(at(SPAN_US / 2, Action::Restart(worker)));
     }
     let Some(mut run) =
@@ -190,7 +174,7 @@ fn restart_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
         statistics: vec![statistic],
         trial,
     };
-    let measured = |value, source| ReportedStatistic::with_reference(Statistic::Mean, value, source);
+    let measured = ReportedStatistic::mean;
     Ok(vec![
         series(
             "RabbitMQ, persistent: messages",
@@ -221,7 +205,7 @@ fn restart_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
 fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed: u64) -> TrialSample {
     let killed_us =
         seconds * 1_000_000 + idle_us - KeyedRandom::new(seed, "crash", 0, 0).in_range(&(0..100_000));
-    let crash = at(killed_us, Action::Crash { node: BROKER, keep: 0 });
+    let crash = at(killed_us, Action::crash(BROKER));
     // Each command publishes two messages, and the next one comes after 10 ms.
     let commands = seconds * 100;
     let Some(mut run) =
@@ -259,7 +243,7 @@ fn surviving_ids(workers: u16, seed: u64) -> TrialSample {
     let actions = vec![
         at(10_000, publish(COUNT)),
         at(10_001, Action::Partition { from: vec![BROKER], to: vec![NodeId::client(1)], one_way: true }),
-        at(RESTART_US, Action::Crash { node: BROKER, keep: 0 }),
+        at(RESTART_US, Action::crash(BROKER)),
         at(RESTART_US + 1_000, Action::Restart(BROKER)),
     ];
     let overrides = [
@@ -279,13 +263,12 @@ fn surviving_ids(workers: u16, seed: u64) -> TrialSample {
 
 /// The probability that one transient error reorders a partition.
 pub(super) static ORDER: Experiment = experiment::PARTITION_ORDER.build(20, Vec::new, |_| {
-    let series =
-        |name: &str, product: &'static ProductPreset, set: &'static [Preset], value, source| TrialSeries {
-            name: name.to_owned(),
-            measure: SampleUnit::Fraction,
-            statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, value, source)],
-            trial: Box::new(move |seed| is_out_of_order(product, set, seed)),
-        };
+    let series = |name: &str, product: &'static ProductPreset, set: &'static [Preset], value, source| {
+        let statistics = [ReportedStatistic::mean(value, source)];
+        TrialSeries::new(name, SampleUnit::Fraction, statistics, move |seed| {
+            is_out_of_order(product, set, seed)
+        })
+    };
     Ok(vec![
         series(
             "librdkafka, 5 in flight",

@@ -12,10 +12,8 @@ mod strings;
 mod view;
 mod work_queue;
 
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Acks, Queue, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{
     ANY_CRASHES, FLUSHED_CONSTRAINTS, ONE_CRASH_AT_A_TIME, REPLICATED_CONSTRAINTS, TRANSACTIONAL_CONSTRAINTS,
@@ -26,6 +24,9 @@ use self::strings::{property, setting, variant};
 type World<'a> = TypedWorld<'a, Queue>;
 type Node<'a> = TypedNode<'a, Queue>;
 type Step<'a> = TypedStep<'a, Queue>;
+
+/// The largest value that a command accepts.
+const MAX_VALUE: u64 = 999_999;
 
 /// The message queue lab.
 pub static LAB: Lab = Lab {

@@ -1,9 +1,7 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{AppState, Broker, Controller, Log, Queue, Replica, Stable, TopicPartition};
-use faultscope_sim::Status;
 
 use super::strings::stall;
 use super::{Node, World};

@@ -2,8 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_protocol::queue::{
-    Acks, Command, CommitMode, ElectionReason, Message, Note, Params, ProduceResult, Record, RecordKind,
-    Reply, TOPICS, TopicPartition,
+    self as protocol, Acks, Command, CommitMode, ElectionReason, Message, Note, Params, ProduceResult,
+    Record, RecordKind, Reply, TOPICS, TopicPartition,
 };
 
 include!(concat!(env!("OUT_DIR"), "/queue/queue.rs"));

@@ -1,11 +1,7 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::Versioning;
-use faultscope_sim::FaultKind;
 
 use super::model::QuorumModel;
 use super::properties::{self, ConsistencyGuarantee};

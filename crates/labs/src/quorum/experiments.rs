@@ -1,15 +1,10 @@
 //! Reproduces "Probabilistically Bounded Staleness": how long after a write a read may still miss it.
 
-use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_framework::lab::config_builder::{after_boots, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings, engine};
-use faultscope_framework::without;
+use faultscope_core::Reply as _;
+use faultscope_framework::lab::config_builder::after_boots;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Reply, Rule};
-use faultscope_sim::{Action, Latency, LatencyDistribution, LinkSelector, Run};
+use faultscope_sim::{LatencyDistribution, LinkSelector};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -96,7 +91,7 @@ impl WriteThenRead {
         if await_reply(&mut run, c1).is_none() {
             return TrialSample::Discarded;
         }
-        run.apply_action(run.head().world.now_us() + after_us, command_action(c2, "read.1"));
+        run.apply_action(run.head().world.now_us() + after_us, Action::command(c2, "read.1"));
         match await_reply(&mut run, c2) {
             Some(Reply::Value { records, .. }) => TrialSample::Value(f64::from(u8::from(records.is_empty()))),
             _ => TrialSample::Discarded,
@@ -125,27 +120,17 @@ impl WriteThenRead {
                 Latency { distribution: LatencyDistribution::Exponential, range_us: 0..self.mean_us };
             Action::Latency { links, latency }
         };
-        let actions = (1..=self.replicas).map(slow).chain([command_action(writer, "write.1.7")]);
+        let actions = (1..=self.replicas).map(slow).chain([Action::command(writer, "write.1.7")]);
         let nodes = self.replicas + 2;
         let scheduled = actions.zip(0..).map(|(action, index)| after_boots(nodes, index, action));
         trial_run(&STRICT, &set, seed, scheduled.collect())
     }
 }
 
-fn command_action(node: NodeId, command: &str) -> Action {
-    Action::Command { node, tokens: command.split('.').map(str::to_owned).collect() }
-}
-
 /// Runs until `client` gets a reply. Returns `None` if its operation fails.
 fn await_reply(run: &mut Run, client: NodeId) -> Option<Reply> {
-    let mut result = None;
-    while result.is_none() {
-        let played = run.play_with_observer(u64::MAX, 1, |_, step| {
-            result = Step::from(step).reply().filter(|_| step.node == Some(client)).cloned();
-        });
-        if played == 0 {
-            break;
-        }
-    }
+    let result = run.play_until_found(u64::MAX, |_, step| {
+        Step::from(step).reply().filter(|_| step.node == Some(client)).cloned()
+    });
     result.filter(|reply| reply.outcome() == Outcome::Ok)
 }

@@ -10,20 +10,20 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Quorum, Rule, Versioning};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
-use self::model::{CART_COMMANDS, QuorumModel, REGISTER_COMMANDS};
+use self::model::QuorumModel;
 use self::properties::ConsistencyGuarantee;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Quorum>;
 type Node<'a> = TypedNode<'a, Quorum>;
 type Step<'a> = TypedStep<'a, Quorum>;
+
+/// The largest value that a command accepts.
+const MAX_VALUE: u64 = 9_999_999;
 
 /// The quorum lab.
 pub static LAB: Lab = Lab {
@@ -74,11 +74,11 @@ static VARIANTS: &[&dyn Variant] = &[
         .preset(&[setting::SERVERS.preset(5), without![Rule::OwnReplicas, Rule::WriteBack]]),
     &variant::LWW
         .naive(SKEWED_CLOCK, ASSUMPTIONS, &[property::FRESH, property::NO_UPDATE_LOST])
-        .row(QuorumModel { commands: CART_COMMANDS, ..STRICT.model })
+        .row(QuorumModel { has_carts: true, ..STRICT.model })
         .preset(&[setting::VERSIONS.preset(Versioning::Clock), without![Rule::WriteBack]]),
     &variant::SIBLINGS
         .correct(ASSUMPTIONS, &[property::NO_UPDATE_LOST, property::CONVERGES])
-        .row(QuorumModel { guarantee: ConsistencyGuarantee::NoLostUpdates, commands: CART_COMMANDS })
+        .row(QuorumModel { guarantee: ConsistencyGuarantee::NoLostUpdates, has_carts: true })
         .preset(&[
             setting::SERVERS.preset(5),
             setting::VERSIONS.preset(Versioning::Vector),
@@ -89,5 +89,5 @@ static VARIANTS: &[&dyn Variant] = &[
 /// Strict quorums (R + W > N) without write-back.
 const STRICT: VariantRow<QuorumModel> = variant::STRICT
     .correct(ASSUMPTIONS, &[property::FRESH, property::CONVERGES])
-    .row(QuorumModel { guarantee: ConsistencyGuarantee::Fresh, commands: REGISTER_COMMANDS })
+    .row(QuorumModel { guarantee: ConsistencyGuarantee::Fresh, has_carts: false })
     .preset(&[without![Rule::WriteBack]]);

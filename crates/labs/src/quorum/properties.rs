@@ -1,13 +1,12 @@
 //! Consistency properties, checked after every step against client histories and stored data.
 
-use faultscope_core::collections::{PersistentMap, VecMap};
-use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_core::Reply as _;
+use faultscope_framework::lab::linearizability::HistoryAdapter;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{
     Command, Note, Quorum, Records, Reply, Versioning, dominates, items, merge,
 };
-use faultscope_sim::{Observation, Property, StepKind, stable_hash};
+use faultscope_sim::stable_hash;
 
 use super::query::{Hints, Store, replicas, storage};
 use super::strings::{evidence, format_items, format_value, property, setting};

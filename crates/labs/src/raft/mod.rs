@@ -8,12 +8,8 @@ pub mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::engine;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{MembershipMode, Params, Raft, ReadMode, Rule};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, LEASE_ASSUMPTIONS};
 use self::model::RaftModel;
@@ -22,6 +18,9 @@ use self::strings::{property, setting, variant};
 type World<'a> = TypedWorld<'a, Raft>;
 type Node<'a> = TypedNode<'a, Raft>;
 type Step<'a> = TypedStep<'a, Raft>;
+
+/// The keys of the replicated map.
+const KEYS: &[&str] = &["x", "y", "z"];
 
 /// The Raft lab.
 pub static LAB: Lab = Lab {

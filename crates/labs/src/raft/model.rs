@@ -2,20 +2,13 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
-};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Command, MembershipMode, Params, Raft, ReadMode, Rule};
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
+use faultscope_sim::InterchangeableNodes;
 
-use super::World;
 use super::properties::{self, stall_reason};
-use super::strings::{argument, command, command_name, setting};
+use super::strings::{command, setting};
+use super::{KEYS, World};
 
 /// The model of the Raft lab.
 pub(super) struct RaftModel {
@@ -26,50 +19,19 @@ pub(super) struct RaftModel {
 /// The maximum number of servers that can join during a run.
 const MAX_JOINING_SERVERS: usize = 4;
 
-const KEYS: &[&str] = &["x", "y", "z"];
-
-const COMMANDS: &[CommandSchema] = &[
-    command::WRITE.targeting(
-        CommandTarget::Client,
-        &[KEY, argument::VALUE.argument(ArgumentKind::Number { min: 0, max: 999, default: 7 })],
-    ),
-    command::READ.targeting(CommandTarget::Client, &[KEY]),
-    command::ADD.targeting(CommandTarget::Client, &[argument::SERVER.argument(ArgumentKind::Server)]),
-    command::REMOVE.targeting(CommandTarget::Client, &[argument::SERVER.argument(ArgumentKind::Server)]),
-    command::ENTER.targeting(CommandTarget::JoiningServer, &[]),
-    command::REPLACE.targeting(
-        CommandTarget::Client,
-        &[argument::OLD.argument(ArgumentKind::Server), argument::NEW.argument(ArgumentKind::Server)],
-    ),
-];
-
-/// The length of the prefix of `COMMANDS` that is available with fixed membership.
-const BASIC_COMMAND_COUNT: usize = 2;
-const SINGLE_CHANGE_COMMAND_COUNT: usize = 5;
-
-const KEY: Argument = argument::KEY.argument(ArgumentKind::Choice(KEYS));
-
-/// Parses one of the first `command_count` commands.
-fn parse_command(command_count: usize, tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    let parsed = ParsedCommand::parse(&COMMANDS[..command_count], tokens)?;
-    Ok(match parsed.name {
-        command_name::WRITE => Command::Write { key: parsed.number(0) as u8, value: parsed.number(1) as u32 },
-        command_name::ADD => Command::Add { server: parsed.node(0) },
-        command_name::REMOVE => Command::Remove { server: parsed.node(0) },
-        command_name::ENTER => Command::Enter,
-        command_name::REPLACE => Command::Replace { old: parsed.node(0), new: parsed.node(1) },
-        _ => Command::Read { key: parsed.number(0) as u8 },
-    })
+const fn commands(changes: MembershipMode) -> &'static [CommandSchema] {
+    match changes {
+        MembershipMode::Never => &[command::WRITE, command::READ],
+        MembershipMode::Single => {
+            &[command::WRITE, command::READ, command::ADD, command::REMOVE, command::ENTER]
+        }
+        MembershipMode::Joint => command::ALL,
+    }
 }
 
 /// Generates the workload: two writes per read on average, over three keys, each write with a unique value.
 /// If configured, the first client also issues periodic membership changes.
-fn next_command(
-    params: &Params,
-    client: NodeId,
-    number: u64,
-    env: &mut dyn faultscope_core::Environment,
-) -> Command {
+fn next_command(params: &Params, client: NodeId, number: u64, env: &mut dyn Environment) -> Command {
     if client == NodeId::client(1)
         && params.change_every > 0
         && (number + 1).is_multiple_of(params.change_every)
@@ -99,71 +61,30 @@ fn next_change(params: &Params, number: u64) -> Command {
     }
 }
 
-impl RaftModel {
-    /// Returns the settings of this variant's extensions.
-    fn extension_settings(&self) -> Vec<Setting> {
-        let mut settings = Vec::new();
-        if self.base.reads == ReadMode::Lease {
-            settings.push(setting::DRIFT_BOUND_PPM.schema());
-        }
-        if self.base.check_quorum {
-            settings.push(setting::RESTARTS_BY_TERM.schema());
-        }
-        if self.base.allows_membership_changes() {
-            settings.push(setting::CHANGE_EVERY.schema());
-        }
-        settings
-    }
-}
-
 impl LabModel for RaftModel {
     type Machine = Raft;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![
-            setting::SERVERS.schema(),
-            setting::CLIENTS.schema(),
-            setting::COMMANDS.schema(),
-            setting::ELECTION_TIMEOUT_US.schema(),
-            setting::HEARTBEAT_US.schema(),
-            setting::CLIENT_RETRY_US.schema(),
-            setting::THINK_US.schema(),
-        ];
-        settings.push(setting::SNAPSHOT_AFTER.schema());
-        settings.extend(self.extension_settings());
-        settings.push(setting::UNEQUAL_LOGS.schema());
-        if !self.base.needs_leader_noop() {
-            settings.push(setting::LEADER_NOOP.schema());
-        }
-        settings.push(disabled_rules_setting(Rule::SWITCHABLE));
-        settings.extend(engine_settings((8_000, 15_000), (1_000, 2_000)));
-        settings
+        setting::all()
+            .only_if(self.base.reads == ReadMode::Lease, &[setting::DRIFT_BOUND_PPM.key])
+            .only_if(self.base.check_quorum, &[setting::RESTARTS_BY_TERM.key])
+            .only_if(self.base.allows_membership_changes(), &[setting::CHANGE_EVERY.key])
+            .only_if(!self.base.needs_leader_noop(), &[setting::LEADER_NOOP.key])
+            .with_rules(Rule::SWITCHABLE)
+            .with_engine((8_000, 15_000), (1_000, 2_000))
     }
 
     fn commands(&self) -> &'static [CommandSchema] {
-        match self.base.changes {
-            MembershipMode::Joint => COMMANDS,
-            MembershipMode::Single => &COMMANDS[..SINGLE_CHANGE_COMMAND_COUNT],
-            MembershipMode::Never => &COMMANDS[..BASIC_COMMAND_COUNT],
-        }
+        commands(self.base.changes)
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Raft> {
         let servers = settings.read(setting::SERVERS);
         let clients = settings.read(setting::CLIENTS);
         let params = Params {
-            without: settings.disabled_rule_mask(),
-            election_timeout_us: settings.read(setting::ELECTION_TIMEOUT_US),
-            restarts_by_term: settings.read(setting::RESTARTS_BY_TERM),
-            heartbeat_us: settings.read(setting::HEARTBEAT_US),
-            client_retry_us: settings.read(setting::CLIENT_RETRY_US),
-            leader_noop: settings.read(setting::LEADER_NOOP),
-            unequal_logs: settings.read(setting::UNEQUAL_LOGS),
-            snapshot_after: settings.read(setting::SNAPSHOT_AFTER),
-            drift_bound_ppm: settings.read(setting::DRIFT_BOUND_PPM),
             change_every: settings.read_offered(setting::CHANGE_EVERY).unwrap_or(0),
             change_among: servers,
-            ..self.base
+            ..setting::apply(settings, self.base)
         };
         let factory = TypedFactory {
             params: Arc::new(params),
@@ -176,9 +97,9 @@ impl LabModel for RaftModel {
                 )
             }),
             parse_command: match self.base.changes {
-                MembershipMode::Joint => |tokens| parse_command(COMMANDS.len(), tokens),
-                MembershipMode::Single => |tokens| parse_command(SINGLE_CHANGE_COMMAND_COUNT, tokens),
-                MembershipMode::Never => |tokens| parse_command(BASIC_COMMAND_COUNT, tokens),
+                MembershipMode::Joint => |tokens| command::parse(commands(MembershipMode::Joint), tokens),
+                MembershipMode::Single => |tokens| command::parse(commands(MembershipMode::Single), tokens),
+                MembershipMode::Never => |tokens| command::parse(commands(MembershipMode::Never), tokens),
             },
         };
         let joiners = if self.base.allows_membership_changes() { MAX_JOINING_SERVERS } else { 0 };
@@ -188,12 +109,13 @@ impl LabModel for RaftModel {
 
     /// Returns the interchangeable servers. There are none with clients, which try servers in order, or with
     /// unequal initial logs.
-    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
+    fn symmetry(&self, settings: &Settings) -> Option<InterchangeableNodes> {
         match settings.read(setting::CLIENTS) {
             0 if !settings.read(setting::UNEQUAL_LOGS) => {
-                vec![(1..=settings.read(setting::SERVERS)).map(NodeId::server).collect()]
+                let servers = (1..=settings.read(setting::SERVERS)).map(NodeId::server).collect();
+                Some(InterchangeableNodes::new::<Raft>(vec![servers]))
             }
-            _ => Vec::new(),
+            _ => None,
         }
     }
 

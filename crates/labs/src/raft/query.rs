@@ -1,8 +1,7 @@
 //! Typed reads of the servers' state: the leader, its election and pending writes.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Message, Note, Role};
-use faultscope_sim::{Status, StepKind};
 
 use super::{Node, Step, World};
 

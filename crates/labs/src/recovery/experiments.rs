@@ -1,15 +1,7 @@
 //! Checkpointing experiments: the latency added by output commit, and the optimal checkpoint interval.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Note};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, StepKind};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -37,11 +29,7 @@ fn latency_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     let series = |name: String, method: CheckpointMethod, interval_us: u64, expected_us: u64| TrialSeries {
         name,
         measure: SampleUnit::Time,
-        statistics: vec![ReportedStatistic::with_reference(
-            Statistic::Mean,
-            expected_us as f64,
-            strings::FORMULA,
-        )],
+        statistics: vec![ReportedStatistic::mean(expected_us as f64, strings::FORMULA)],
         trial: Box::new(move |seed| latency_trial(seed, method, interval_us, latency_us, disk_us)),
     };
     let checkpoints = INTERVALS_US.map(|interval_us| {
@@ -76,10 +64,8 @@ fn latency_trial(
         engine::DISK_US.preset((disk_us, disk_us)),
     ];
     let phase_us = KeyedRandom::new(seed, "phase", 0, 0).in_range(&(0..interval_us));
-    let tokens = ["transfer", "n2", "n3", "10"].map(str::to_owned).to_vec();
-    let transfer = Action::Command { node: NodeId::client(1), tokens };
-    let time = ActionTime { at_us: WARM_UP_US + phase_us, after_steps: 0 };
-    let mut run = trial_run(&COORDINATED, &overrides, seed, vec![ScheduledAction { time, action: transfer }]);
+    let transfer = at(WARM_UP_US + phase_us, Action::command(NodeId::client(1), "transfer.n2.n3.10"));
+    let mut run = trial_run(&COORDINATED, &overrides, seed, vec![transfer]);
     let mut waited_us = None;
     run.play_with_observer(WARM_UP_US + 4 * interval_us, u64::MAX, |_, step| {
         if step.kind == StepKind::Reply {
@@ -112,8 +98,7 @@ fn interval_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
         TrialSeries {
             name: format!("T = {} ms", interval_us / 1_000),
             measure: SampleUnit::Fraction,
-            statistics: vec![ReportedStatistic::with_reference(
-                Statistic::Mean,
+            statistics: vec![ReportedStatistic::mean(
                 cost / interval + interval / (2.0 * mtbf),
                 strings::YOUNG,
             )],
@@ -142,12 +127,8 @@ fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> T
         if at_us >= until_us {
             break;
         }
-        let schedule =
-            |at_us: u64, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
-        crashes.extend([
-            schedule(at_us, Action::Crash { node: n2, keep: 0 }),
-            schedule(at_us + 1, Action::Restart(n2)),
-        ]);
+
+        crashes.extend([at(at_us, Action::crash(n2)), at(at_us + 1, Action::Restart(n2))]);
     }
     let mut run = trial_run(&COORDINATED, &overrides, seed, crashes);
     // Track the time of each checkpoint, the start of the current blocked period and the last crash.

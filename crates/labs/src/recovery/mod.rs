@@ -11,11 +11,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{CheckpointMethod, RecoveryNode, Rule};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::RecoveryModel;

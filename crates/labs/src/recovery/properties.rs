@@ -1,12 +1,10 @@
 //! Rollback recovery properties, checked after every step against durable state, live state and client
 //! responses.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{
     Account, BranchStorage, CheckpointMethod, Message, OPENING_BALANCE, Reply,
 };
-use faultscope_sim::{Observation, Property, StepKind};
 
 use super::query::{branch, recoverable_account};
 use super::strings::{evidence, property};

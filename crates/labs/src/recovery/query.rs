@@ -3,6 +3,7 @@
 use faultscope_protocol::recovery::{
     Account, BankBranch, BranchStorage, CheckpointMethod, Event, RecoveryNode,
 };
+use serde::Serialize;
 
 use super::Node;
 
@@ -30,13 +31,22 @@ pub(super) fn has_unsaved_transfer(node: Node<'_>) -> bool {
     branch.account.links.iter().any(|(&peer, link)| link.sent > latest.account.link(peer).sent)
 }
 
-/// Returns the name of a branch's checkpointing phase.
-pub(super) fn phase(node: Node<'_>, branch: &BankBranch) -> &'static str {
+/// A branch's progress in taking a checkpoint.
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Phase {
+    Recording,
+    Tentative,
+    Running,
+}
+
+/// Returns a branch's checkpointing phase.
+pub(super) fn phase(node: Node<'_>, branch: &BankBranch) -> Phase {
     let is_two_phase = node.params().is_some_and(|params| params.method == CheckpointMethod::TwoPhase);
     match branch {
-        BankBranch { recording: Some(_), .. } => "recording",
-        BankBranch { tentative: Some(_), .. } if is_two_phase => "tentative",
-        _ => "running",
+        BankBranch { recording: Some(_), .. } => Phase::Recording,
+        BankBranch { tentative: Some(_), .. } if is_two_phase => Phase::Tentative,
+        _ => Phase::Running,
     }
 }
 

@@ -1,11 +1,7 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{ConfirmLevel, ReplicationMode};
-use faultscope_sim::FaultKind;
 
 use super::model::ReplicationModel;
 use super::strings::{self, property, setting};
@@ -60,7 +56,7 @@ impl LabAssumptions for ReplicationModel {
         let backlog = u64::from(settings.read(setting::CLIENTS)) + 10;
         (failover_us + settings.read(setting::RESEND_US) * 5)
             .max(backlog * slowdown * settings.read(setting::APPLY_US))
-            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+            .max(MIN_SETTLE_TIME_US)
     }
 
     fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {

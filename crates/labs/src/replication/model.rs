@@ -1,44 +1,24 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::impact::{ImpactMeter, LostWrites};
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
-};
+use faultscope_framework::lab::impact::LostWrites;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{
     Command, MANAGER, Params, Replication, ReplicationMode, Reply, Rule, SERVER,
 };
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
-use super::strings::{argument, command, command_name, setting, stall};
+use super::strings::command::Parsed;
+use super::strings::{command, setting, stall};
 use super::{Step, World, properties, query};
 
 pub(super) struct ReplicationModel;
 
-const READ_ARGUMENTS: &[Argument] = &[argument::SERVER.argument(ArgumentKind::Server)];
-
-const COMMANDS: &[CommandSchema] = &[
-    command::WRITE.targeting(CommandTarget::Client, &[]),
-    command::READ.targeting(CommandTarget::Client, READ_ARGUMENTS),
-    command::CANCEL.targeting(CommandTarget::Client, &[]),
-    command::RETRY.targeting(CommandTarget::Client, &[]),
-    command::HANDOVER.targeting(CommandTarget::Role(MANAGER), &[]),
-];
-
-fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
-    let parsed = ParsedCommand::parse(COMMANDS, args)?;
-    Ok(match parsed.name {
-        command_name::WRITE => Command::Write,
-        command_name::READ => Command::Read { at: parsed.node(0) },
-        command_name::CANCEL => Command::Cancel,
-        command_name::RETRY => Command::Retry,
-        _ => Command::Handover,
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    Ok(match command::parse_listed(tokens)? {
+        Parsed::Write => Command::Write,
+        Parsed::Read { server } => Command::Read { at: server },
+        Parsed::Cancel => Command::Cancel,
+        Parsed::Retry => Command::Retry,
+        Parsed::Handover => Command::Handover,
     })
 }
 
@@ -54,47 +34,22 @@ fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Enviro
 impl LabModel for ReplicationModel {
     type Machine = Replication;
 
-    const COMMANDS: &'static [CommandSchema] = COMMANDS;
+    const COMMANDS: &'static [CommandSchema] = command::ALL;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![
-            setting::STANDBYS.schema(),
-            setting::WAIT_FOR.schema(),
-            setting::NAMED.schema(),
-            setting::CONFIRM.schema(),
-            setting::ASK.schema(),
-            setting::COPYING.schema(),
-            setting::CLIENTS.schema(),
-            setting::OPERATIONS.schema(),
-            setting::THINK_US.schema(),
-            setting::APPLY_US.schema(),
-            setting::BUSY_ONE_IN.schema(),
-            setting::DETECT_US.schema(),
-            setting::PING_US.schema(),
-            setting::DEGRADE_US.schema(),
-            setting::DEMOTE_US.schema(),
-            setting::PULL_US.schema(),
-            setting::RESEND_US.schema(),
-            setting::CLIENT_RETRY_US.schema(),
-            disabled_rules_setting(Rule::SWITCHABLE),
-        ];
-        settings.extend(engine_settings((2_000, 5_000), (1_000, 2_000)));
-        settings
+        setting::all().with_rules(Rule::SWITCHABLE).with_engine((2_000, 5_000), (1_000, 2_000))
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Replication> {
-        let params = params(settings);
+        let params = setting::params(settings);
         let servers = params.standbys + 1;
-        let machine = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                20_000..60_000,
-                setting::THINK_US,
-                settings.read(setting::OPERATIONS),
-                next_command,
-            )),
-            parse_command,
-        };
+        let workload = settings.workload(
+            20_000..60_000,
+            setting::THINK_US,
+            settings.read(setting::OPERATIONS),
+            next_command,
+        );
+        let machine = TypedFactory::new(params, parse_command).with_workload(workload);
         ClusterSpec::new(&[(servers, SERVER), (1, MANAGER)], settings.read(setting::CLIENTS), machine)
     }
 
@@ -133,26 +88,5 @@ impl LabModel for ReplicationModel {
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         properties::all(settings)
-    }
-}
-
-fn params(settings: &Settings) -> Params {
-    Params {
-        without: settings.disabled_rule_mask(),
-        standbys: settings.read(setting::STANDBYS),
-        wait_for: settings.read(setting::WAIT_FOR),
-        sync_candidates: settings.read(setting::NAMED),
-        confirm: settings.read(setting::CONFIRM),
-        ask: settings.read(setting::ASK),
-        mode: settings.read(setting::COPYING),
-        apply_us: settings.read(setting::APPLY_US),
-        busy_one_in: settings.read(setting::BUSY_ONE_IN),
-        degrade_us: settings.read(setting::DEGRADE_US),
-        resend_us: settings.read(setting::RESEND_US),
-        pull_us: settings.read(setting::PULL_US),
-        ping_us: settings.read(setting::PING_US),
-        detect_us: settings.read(setting::DETECT_US),
-        demote_us: settings.read(setting::DEMOTE_US),
-        client_retry_us: settings.read(setting::CLIENT_RETRY_US),
     }
 }

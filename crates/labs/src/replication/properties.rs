@@ -3,14 +3,10 @@
 use std::any::Any;
 use std::hash::Hash;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
-use faultscope_framework::lab::linearizability::{
-    CallOutcome, HistoryEvent, KeyHistories, KeyOperation, KeyResult,
-};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::linearizability::{CallOutcome, HistoryEvent, KeyHistories};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Server, Write};
-use faultscope_sim::{HistorySource, Monitor, Observation, Property, PropertyKind, StableHasher, StepKind};
+use faultscope_sim::{HistorySource, Monitor, StableHasher};
 
 use super::query::{self, as_server};
 use super::strings::{evidence, property, record_label, setting};

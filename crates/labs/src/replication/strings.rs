@@ -1,7 +1,7 @@
 //! Localised strings generated from `replication.i18n`.
 
 use faultscope_protocol::replication::{
-    Command, ConfirmLevel, Message, Note, Params, Record, ReplicationMode, Reply,
+    self as protocol, Command, ConfirmLevel, Message, Note, Params, Record, ReplicationMode, Reply,
 };
 
 include!(concat!(env!("OUT_DIR"), "/replication/replication.rs"));

@@ -1,9 +1,6 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, CommandConstraint};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::RingModel;
 use super::strings::{self, command_name, property, setting};

@@ -8,13 +8,9 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::Preset;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Ring, Rule};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::experiments::cli_tool;
@@ -24,6 +20,10 @@ use self::strings::{property, setting, variant};
 type World<'a> = TypedWorld<'a, Ring>;
 type Node<'a> = TypedNode<'a, Ring>;
 type Step<'a> = TypedStep<'a, Ring>;
+
+/// The role of every storage node except the first, which is the coordinator.
+const STORE: u8 = 0;
+const COORDINATOR: u8 = 1;
 
 /// The hash ring lab.
 pub static LAB: Lab = Lab {

@@ -2,31 +2,19 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::Variant;
 use faultscope_framework::lab::config_builder::parse_settings;
-use faultscope_framework::lab::experiment::ProductPreset;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::model::{LabModel, TypedCluster, VariantRow};
-use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
-};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme};
-use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, KEY_NAMES, Params, Ring, Rule};
-use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError, Property, TypedFactory};
+use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, Params, Ring, Rule};
+use faultscope_sim::{ClientWorkload, MakeCommand};
 
-use super::properties;
 use super::query::{has_load_bound, has_ring};
-use super::strings::{argument, command, command_name, setting};
+use super::strings::command::Parsed;
+use super::strings::{command, setting};
+use super::{COORDINATOR, STORE, properties};
 
 /// The index of the key that the hot workload reads.
 pub(super) const HOT_KEY: u32 = 7;
-
-/// The role of every storage node except the first, which is the coordinator.
-const STORE: u8 = 0;
-pub(super) const COORDINATOR: u8 = 1;
 
 /// The maximum number of servers in a run, including those that join later.
 const MAX_SERVERS: usize = 12;
@@ -39,32 +27,14 @@ pub(super) struct RingModel {
     pub(super) algorithm: Algorithm,
 }
 
-const KEY: Argument =
-    argument::KEY.argument(ArgumentKind::Number { min: 0, max: Params::MAX_KEYS as u64 - 1, default: 17 });
-
-const COMMANDS: &[CommandSchema] = &[
-    command::JOIN.targeting(CommandTarget::JoiningServer, &[]),
-    command::LEAVE.targeting(CommandTarget::Role(STORE), &[]),
-    command::REMOVE
-        .targeting(CommandTarget::Role(COORDINATOR), &[argument::NODE.argument(ArgumentKind::Role(STORE))]),
-    command::GET.targeting(CommandTarget::Client, &[KEY]),
-    command::PUT.targeting(
-        CommandTarget::Client,
-        &[KEY, argument::VALUE.argument(ArgumentKind::Number { min: 0, max: 999_999, default: 1 })],
-    ),
-    command::READ
-        .targeting(CommandTarget::Client, &[argument::KEY.argument(ArgumentKind::Choice(&KEY_NAMES))]),
-];
-
-fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
-    let parsed = ParsedCommand::parse(COMMANDS, args)?;
-    Ok(match parsed.name {
-        command_name::JOIN => Command::Join,
-        command_name::LEAVE => Command::Leave,
-        command_name::REMOVE => Command::Remove { node: parsed.node(0) },
-        command_name::GET => Command::Get { key: parsed.number(0) as u32 },
-        command_name::READ => Command::Get { key: FIRST_NAMED_KEY + parsed.number(0) as u32 },
-        _ => Command::Put { key: parsed.number(0) as u32, value: parsed.number(1) },
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    Ok(match command::parse_listed(tokens)? {
+        Parsed::Join => Command::Join,
+        Parsed::Leave => Command::Leave,
+        Parsed::Remove { node } => Command::Remove { node },
+        Parsed::Get { key } => Command::Get { key },
+        Parsed::Put { key, value } => Command::Put { key, value },
+        Parsed::Read { key } => Command::Get { key: FIRST_NAMED_KEY + key },
     })
 }
 
@@ -119,63 +89,24 @@ fn slow_workload() -> ClientWorkload<Ring> {
 
 impl RingModel {
     pub(super) fn params(&self, settings: &Settings) -> Params {
-        Params {
-            algorithm: self.algorithm,
-            virtual_nodes: settings.read(setting::VIRTUAL_NODES),
-            hashed_keys: settings.read(setting::HASHED_KEYS),
-            bound_percent: settings.read(setting::BOUND_PERCENT),
-            proxy: settings.read(setting::PROXY),
-            replication_factor: settings.read(setting::REPLICATION_FACTOR),
-            keys: settings.read(setting::KEYS),
-            named_keys: settings.read(setting::NAMED_KEYS),
-            named_servers: settings.read(setting::NAMED_SERVERS),
-            batch_keys: settings.read(setting::BATCH_KEYS),
-            retry_us: settings.read(setting::RETRY_US),
-            members: settings.read(setting::NODES),
-            join_after_us: settings.read(setting::JOIN_AFTER_US),
-            leave_after_us: settings.read(setting::LEAVE_AFTER_US),
-            without: settings.disabled_rule_mask(),
-            ..Params::default()
-        }
+        Params { algorithm: self.algorithm, ..setting::params(settings) }
     }
 }
 
 impl LabModel for RingModel {
     type Machine = Ring;
 
-    const COMMANDS: &'static [CommandSchema] = COMMANDS;
+    const COMMANDS: &'static [CommandSchema] = command::ALL;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![setting::NODES.schema(), setting::NAMED_SERVERS.schema()];
-        if self.algorithm.has_virtual_nodes() {
-            settings.push(setting::VIRTUAL_NODES.schema());
-        }
-        if self.algorithm.supports_proxy() {
-            settings.push(setting::PROXY.schema());
-        }
-        if has_load_bound(self.algorithm) {
-            settings.push(setting::BOUND_PERCENT.schema());
-        }
-        settings.push(setting::REPLICATION_FACTOR.schema());
-        settings.extend([setting::KEYS.schema(), setting::NAMED_KEYS.schema()]);
-        if self.algorithm == Algorithm::ModN {
-            settings.push(setting::HASHED_KEYS.schema());
-        }
-        settings.push(setting::LOOK_UP.schema());
-        if has_ring(self.algorithm) {
-            settings.push(setting::COMPARE.schema());
-        }
-        settings.extend([
-            setting::CLIENTS.schema(),
-            setting::READS.schema(),
-            setting::JOIN_AFTER_US.schema(),
-            setting::LEAVE_AFTER_US.schema(),
-            setting::BATCH_KEYS.schema(),
-            setting::RETRY_US.schema(),
-        ]);
-        settings.push(disabled_rules_setting(Rule::SWITCHABLE));
-        settings.extend(engine_settings((8_000, 20_000), (0, 2_000)));
-        settings
+        setting::all()
+            .only_if(self.algorithm.has_virtual_nodes(), &[setting::VIRTUAL_NODES.key])
+            .only_if(self.algorithm.supports_proxy(), &[setting::PROXY.key])
+            .only_if(has_load_bound(self.algorithm), &[setting::BOUND_PERCENT.key])
+            .only_if(self.algorithm == Algorithm::ModN, &[setting::HASHED_KEYS.key])
+            .only_if(has_ring(self.algorithm), &[setting::COMPARE.key])
+            .with_rules(Rule::SWITCHABLE)
+            .with_engine((8_000, 20_000), (0, 2_000))
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Ring> {

@@ -6,11 +6,10 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Command, Items, Reply, Version, View, key_name};
-use faultscope_sim::{NodeDigestFn, Observation, Property, PropertyId, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{NodeDigestFn, TypedMonitor};
 
 use super::query::{durable_store, has_load_bound, read_members};
 use super::strings::{evidence, property};

@@ -2,7 +2,7 @@
 
 use faultscope_protocol::ring::placement::Proxy;
 use faultscope_protocol::ring::{
-    ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name, placement,
+    self as protocol, ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name,
 };
 
 use super::query::MemberStatus;

@@ -1,12 +1,7 @@
 //! An experiment comparing the client latency of the coordination styles.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{after_boots, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::schema::engine;
-use faultscope_sim::{Action, StepKind};
+use faultscope_framework::lab::config_builder::after_boots;
+use faultscope_framework::lab::prelude::*;
 use strings::{experiment, setting};
 
 use super::VARIANTS;
@@ -35,29 +30,21 @@ pub(super) static LATENCY: Experiment = experiment::SAGA_LATENCY.build(
 
 fn latency_series(sellers: u64, id: &'static str, delays: u64) -> TrialSeries {
     let reference = ReferenceValue { value: (delays * DELAY_US) as f64, source: strings::BY_HAND };
-    TrialSeries {
-        name: format!("n = {}, {id}", sellers + 1),
-        measure: SampleUnit::Time,
-        statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
-        trial: Box::new(move |seed| {
-            let variant = VARIANTS.iter().find(|variant| variant.info().id == id);
-            let Some(&variant) = variant else { return TrialSample::Discarded };
-            let overrides = [
-                lab_setting::SELLERS.preset(sellers as u16),
-                lab_setting::CLIENTS.preset(1),
-                lab_setting::ORDERS.preset(0),
-                engine::LATENCY_US.preset((DELAY_US, DELAY_US)),
-                engine::DISK_US.preset((0, 0)),
-            ];
-            let book = Action::Command { node: NodeId::client(1), tokens: vec!["book".to_owned()] };
-            let mut run = trial_run(variant, &overrides, seed, vec![after_boots(sellers + 3, 0, book)]);
-            let mut replied_us = None;
-            run.play_with_observer(1_000_000, u64::MAX, |_, step| {
-                if step.kind == StepKind::Reply {
-                    replied_us = replied_us.or(Some(step.at_us));
-                }
-            });
-            replied_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value(at_us as f64))
-        }),
-    }
+    let statistics = [ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }];
+    TrialSeries::new(format!("n = {}, {id}", sellers + 1), SampleUnit::Time, statistics, move |seed| {
+        let variant = VARIANTS.iter().find(|variant| variant.info().id == id);
+        let Some(&variant) = variant else { return TrialSample::Discarded };
+        let overrides = [
+            lab_setting::SELLERS.preset(sellers as u16),
+            lab_setting::CLIENTS.preset(1),
+            lab_setting::ORDERS.preset(0),
+            engine::LATENCY_US.preset((DELAY_US, DELAY_US)),
+            engine::DISK_US.preset((0, 0)),
+        ];
+        let book = Action::command(NodeId::client(1), "book");
+        let mut run = trial_run(variant, &overrides, seed, vec![after_boots(sellers + 3, 0, book)]);
+        let replied_us =
+            run.play_until_found(1_000_000, |_, step| (step.kind == StepKind::Reply).then_some(step.at_us));
+        replied_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value(at_us as f64))
+    })
 }

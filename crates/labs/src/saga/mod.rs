@@ -11,10 +11,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{CoordinationStyle, Rule, Saga};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, OUTBOX_ASSUMPTIONS};
 use self::model::SagaModel;
@@ -23,6 +21,9 @@ use self::strings::{property, setting, variant};
 type World<'a> = TypedWorld<'a, Saga>;
 type Node<'a> = TypedNode<'a, Saga>;
 type Step<'a> = TypedStep<'a, Saga>;
+
+/// The largest stock or count that a setting or command accepts.
+const MAX_STOCK: u64 = 99;
 
 /// The saga lab.
 pub static LAB: Lab = Lab {

@@ -1,8 +1,7 @@
 //! Safety and liveness monitors for sagas, evaluated after every step.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{CoordinationStyle, Message, Note, Order, Params, Reply, State};
-use faultscope_sim::{Observation, Property};
 
 use super::query::{self, MoneyBreakdown};
 use super::strings::{evidence, property};

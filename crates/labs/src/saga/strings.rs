@@ -1,7 +1,7 @@
 //! Localised strings generated from `saga.i18n`, and their formatting helpers.
 
 use faultscope_framework::lab::units::format_thousands;
-use faultscope_protocol::saga::{Command, Message, Note, Order, Params, Reply, StepAction};
+use faultscope_protocol::saga::{self as protocol, Command, Message, Note, Order, Params, Reply, StepAction};
 
 include!(concat!(env!("OUT_DIR"), "/saga/saga.rs"));
 

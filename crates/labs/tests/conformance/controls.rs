@@ -2,18 +2,12 @@
 
 use std::mem::discriminant;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::lab::interaction::{Interaction, PlacedHotspot};
 use faultscope_framework::render::diagram::hotspots;
-use faultscope_framework::run::session::Session;
 use faultscope_scene::Rect;
-use faultscope_sim::Action;
 
-use super::harness::{Check, once, per_lab};
-use super::{sample, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(controls_apply_and_go_into_the_link),
@@ -31,7 +25,7 @@ fn controls_apply_and_go_into_the_link(lab: &'static Lab) {
     assert_eq!(opening.lab().id, lab.id);
     let open =
         |variant| Session::open(lab, &trial(lab, variant, 1, 3_000_000).spec()).expect("the run should open");
-    for mut session in sample(variants(lab)).map(open).chain([opening]) {
+    for mut session in variants(lab).map(open).chain([opening]) {
         let spec = session.spec_without_cursor();
         let kinds = |session: &Session| {
             controls(session).iter().map(|control| discriminant(&control.kind)).collect::<Vec<_>>()

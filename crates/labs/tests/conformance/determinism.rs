@@ -1,17 +1,10 @@
 //! Determinism tests: a run spec fully determines a run, however it is repeated, reopened or navigated.
 
-use std::collections::BTreeMap;
-
 use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{Run, RunSpec, StepKind};
-use faultscope_testing::by_tier;
+use faultscope_sim::Run;
 
-use super::harness::{Check, per_lab};
 use super::translations::example_values;
-use super::{qualified_name, sample, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(same_seed_gives_same_run),
@@ -56,9 +49,8 @@ fn node_digest_does_not_change_verdicts(lab: &'static Lab) {
         if properties.iter().all(|property| property.digest_fn.is_none()) {
             continue;
         }
-        let mut specs: Vec<String> = (1..=by_tier(1, 4, 40))
-            .map(|seed| trial(lab, variant, seed, UNTIL_US).spec().to_string())
-            .collect();
+        let mut specs: Vec<String> =
+            (1..=by_tier(4, 40)).map(|seed| trial(lab, variant, seed, UNTIL_US).spec().to_string()).collect();
         if let Correctness::Naive { broken_by, .. } = variant.info().correctness {
             specs.push(broken_by.to_owned());
         }
@@ -99,7 +91,7 @@ fn seeking_reproduces_every_state(lab: &'static Lab) {
         session.run().replay(1, last, |state, _| fingerprints.push(state.world.fingerprint()));
         assert_eq!(fingerprints.len() as u64, last + 1);
         // Seek near and far, in both directions.
-        let scattered = (0..by_tier(6, 40, 40_u64)).map(|index| index * 7_919 % (last + 1));
+        let scattered = (0..40_u64).map(|index| index * 7_919 % (last + 1));
         for step in scattered.chain([last, 0, last]) {
             session.seek_step(step);
             assert_eq!(session.step(), step);
@@ -134,9 +126,7 @@ fn acting_in_the_past_can_be_undone(lab: &'static Lab) {
         session.seek_step(end / 2);
         let midpoint = session.world().fingerprint();
         let node = session.run().config().servers[0];
-        session
-            .apply_action(faultscope_sim::Action::Crash { node, keep: 0 })
-            .expect("the action should be accepted");
+        session.apply_action(Action::Crash { node, keep: 0 }).expect("the action should be accepted");
         session.seek_step(session.len());
         let (acted, acted_step) = (session.world().fingerprint(), session.step());
         session.seek_step(end / 2);
@@ -154,7 +144,7 @@ fn acting_in_the_past_can_be_undone(lab: &'static Lab) {
 /// No command is answered twice, or after its node has crashed. Each client command is given to every server,
 /// and all servers then crash and restart.
 fn commands_get_no_duplicate_or_post_crash_reply(lab: &'static Lab) {
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         for command in variant.commands().iter().filter(|command| command.target.is_client()) {
             let arguments = command.arguments.iter().map(|argument| example_values(argument.kind)[0].clone());
             let tokens: Vec<String> = std::iter::once(command.name.to_owned()).chain(arguments).collect();

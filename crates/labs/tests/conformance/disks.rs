@@ -1,14 +1,10 @@
 //! Tests that monitors see as much when writes take no time. Such a run has no step that completes a forced write.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::schema::{SettingValue, engine};
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_sim::{PropertyKind, RunSpec};
-use faultscope_testing::by_tier;
+use faultscope_framework::lab::schema::engine;
+use faultscope_sim::PropertyKind;
 
-use super::harness::{Check, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] =
     &[per_lab!(instant_writes_hide_no_property), per_lab!(instant_writes_hide_no_violation)];
@@ -24,8 +20,7 @@ fn with_disk_us(mut trial: Trial, disk_us: u64) -> Trial {
 fn instant_writes_hide_no_property(lab: &'static Lab) {
     let mut problems = Vec::new();
     for variant in variants(lab) {
-        let usual =
-            Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, by_tier(2, 4, 20) * 1_000_000) };
+        let usual = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, by_tier(4, 20) * 1_000_000) };
         let instant = with_disk_us(usual.clone(), 0).evaluate();
         let is_correct = variant.info().correctness == Correctness::Correct;
         for (usual, result) in usual.evaluate().properties.iter().zip(&instant.properties) {
@@ -56,7 +51,7 @@ fn instant_writes_hide_no_violation(lab: &'static Lab) {
             let mixed = Trial { faults: FaultPlan::Mixed(seed), ..trial(lab, variant, seed, 10_000_000) };
             with_disk_us(mixed, 0).with_settling_time().evaluate().violations().next().is_some()
         };
-        if brief.is_empty() && instant.is_empty() && !(0..by_tier(20, 100, 400)).any(is_exposed) {
+        if brief.is_empty() && instant.is_empty() && !(0..by_tier(100, 400)).any(is_exposed) {
             problems.push(format!("{} is not exposed with disk_us=0-0", qualified_name(lab, variant)));
         }
     }

@@ -1,14 +1,11 @@
 //! Tests that every experiment runs, renders in every language and rejects invalid input.
 
 use faultscope_framework::analysis::experiment::{ExperimentError, chart};
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::experiment::TrialSample;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::SettingKind;
 use faultscope_labs::catalogue::{experiment, experiments, open_experiment};
 use faultscope_scene::{out_of_view, overlaps};
 
-use super::harness::{Check, once, per_lab};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     once!(experiments_have_unique_ids_and_translations),

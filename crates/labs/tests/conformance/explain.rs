@@ -6,14 +6,8 @@ use faultscope_framework::analysis::explain::{
 };
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::RunSpec;
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, sample, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(reported_causes_are_necessary_and_minimal),
@@ -88,7 +82,7 @@ fn suggested_variant_has_the_rule_and_tolerates_the_faults() {
 }
 
 fn reported_causes_are_necessary_and_minimal(lab: &'static Lab) {
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
         let mut runs = played_lessons(lab, variant);
         runs.push(play_spec(broken_by));

@@ -1,23 +1,14 @@
 //! Tests that parse each export as its consumer would, and that round-trip runs through files.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export::{AnimationOptions, SHIVIZ_EXPRESSION};
 use faultscope_framework::render::spacetime::{MessageOutcome, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::import;
-use faultscope_framework::run::session::Session;
 use faultscope_framework::run::step_range::StepRange;
-use faultscope_scene::{HitTarget, Layer, Shape, Theme, out_of_view, overlaps};
-use faultscope_sim::{RunSpec, StepKind};
-use faultscope_testing::by_tier;
-use serde_json::Value;
+use faultscope_scene::{HitTarget, Layer, Theme, out_of_view, overlaps};
 
-use super::harness::{Check, per_lab};
-use super::{is_reference, sample, trial, variants};
+use super::is_reference;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(shiviz_export_parses_and_validates),
@@ -42,7 +33,7 @@ fn play(spec: &RunSpec) -> Session {
 
 /// Returns one run of each variant under random faults.
 fn sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
-    sample(variants(lab)).map(move |variant| play(&trial(lab, variant, seed, UNTIL_US).spec()))
+    variants(lab).map(move |variant| play(&trial(lab, variant, seed, UNTIL_US).spec()))
 }
 
 fn capture_output(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result<()>) -> String {
@@ -205,7 +196,7 @@ fn diagram_frame(width: f64, lang: Lang) -> spacetime::SpacetimeOptions {
 }
 
 fn spacetime_diagrams_have_no_overlap_or_clipping(lab: &'static Lab) {
-    for seed in 3..=by_tier(3, 4, 4) {
+    for seed in 3..=4 {
         for session in sessions(lab, seed) {
             let run = session.spec_without_cursor();
             for window in windows(&session) {
@@ -355,7 +346,7 @@ fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
         let window = TimeWindow { from_us, until_us: from_us + 100_000 };
         let span = StepRange::from_times(&session, window.from_us, window.until_us);
         let pasts = causal_pasts(&session, span);
-        for (step, past) in pasts.iter().step_by(by_tier(10, 1, 1)) {
+        for (step, past) in &pasts {
             let cone = spacetime::cone(&session, *step, window);
             assert_eq!(
                 cone.past.iter().copied().collect::<BTreeSet<u64>>(),
@@ -374,10 +365,7 @@ fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
             past_steps += past.len();
         }
     }
-    assert!(
-        !is_reference(lab) || past_steps > by_tier(100, 1_000, 1_000),
-        "only {past_steps} steps in all causal pasts"
-    );
+    assert!(!is_reference(lab) || past_steps > 1_000, "only {past_steps} steps in all causal pasts");
 }
 
 // Animation.

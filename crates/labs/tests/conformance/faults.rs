@@ -1,15 +1,10 @@
 //! Tests that random faults expose every naive variant, keep to the assumptions and outlast timeouts.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_labs::LABS;
-use faultscope_sim::{Action, FaultKind, LinkSelector, MAX_TIME_US};
-use faultscope_testing::by_tier;
+use faultscope_sim::{FaultKind, LinkSelector, MAX_TIME_US};
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     once!(some_random_faults_outlast_every_timeout),
@@ -31,7 +26,7 @@ fn mixed_faults_expose_naive_variants(lab: &'static Lab) {
 /// Targeted faults are valid actions within the assumptions, and correct variants tolerate them.
 fn mixed_faults_keep_to_the_assumptions(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
-        for seed in 1..by_tier(4, 4, 40) {
+        for seed in 1..by_tier(4, 40) {
             let mixed = Trial { faults: FaultPlan::Mixed(seed), ..trial(lab, variant, seed, 4_000_000) };
             let mixed = mixed.with_settling_time();
             let outside = mixed.violated_assumptions().expect("the actions should be valid");

@@ -1,18 +1,12 @@
 //! Tests a crash of each node before its first write is durable. The node restarts with an empty disk, which it must
 //! not take for the start of a new cluster.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_sim::{Action, ActionTime, Run, ScheduledAction};
-use faultscope_testing::{Tier, by_tier};
+use faultscope_sim::{ActionTime, Run, ScheduledAction};
 
-use super::harness::{Check, per_lab};
-use super::{trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[per_lab!(crash_before_first_write_is_tolerated)];
 
@@ -26,7 +20,7 @@ fn crash_before_first_write_is_tolerated(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
         let fault_free = trial(lab, variant, 1, OBSERVED_US);
         for (node, crash_us) in last_moments_with_empty_disk(&fault_free) {
-            for downtime_us in &DOWNTIMES_US[..by_tier(1, 2, DOWNTIMES_US.len())] {
+            for downtime_us in &DOWNTIMES_US[..by_tier(2, DOWNTIMES_US.len())] {
                 let restart_us = crash_us + downtime_us;
                 let at =
                     |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
@@ -35,15 +29,12 @@ fn crash_before_first_write_is_tolerated(lab: &'static Lab) {
                     at(restart_us, Action::Restart(node)),
                 ];
                 let faults = FaultPlan::Scheduled(actions);
-                let mut crashed = Trial { faults, until_us: restart_us + OBSERVED_US, ..fault_free.clone() };
+                let crashed = Trial { faults, until_us: restart_us + OBSERVED_US, ..fault_free.clone() };
                 if !crashed.violated_assumptions().expect("the actions should be valid").is_empty() {
                     continue;
                 }
-                if Tier::current() != Tier::Quick {
-                    crashed = crashed.with_settling_time();
-                }
                 count += 1;
-                let result = crashed.evaluate();
+                let result = crashed.with_settling_time().evaluate();
                 problems
                     .extend(result.violations().map(|violated| format!("{}: {}", violated.id, result.run)));
             }

@@ -1,18 +1,15 @@
 //! Fuzz tests of the link, lesson and import parsers, and of the work needed to open a link.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::{import, link};
-use faultscope_sim::{KeyedRandom, RunSpec};
-use faultscope_testing::{by_tier, proptest_config};
+use faultscope_sim::KeyedRandom;
+use faultscope_testing::proptest_config;
 use proptest::collection::vec;
 use proptest::prelude::{Strategy, any};
 use proptest::sample::{Index, select};
 use proptest::{prop_oneof, proptest};
 
-use super::harness::{Check, once, per_lab};
-use super::{reference_lab, second_node, trial, variants, variants_before};
+use super::{lab_seed, reference_lab, second_node};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(mutated_inputs_neither_panic_nor_stall),
@@ -43,14 +40,13 @@ fn seed_corpus(lab: &'static Lab) -> Vec<String> {
     specs
 }
 
-/// Mutates run specs, lessons, packed links and run files. The labs share the total number of inputs.
+/// Mutates run specs, lessons, packed links and run files.
 fn mutated_inputs_neither_panic_nor_stall(lab: &'static Lab) {
-    let inputs = by_tier(2_000_u64, 20_000, 1_000_000).div_ceil(faultscope_labs::LABS.len() as u64);
+    let inputs = by_tier(1_000_u64, 50_000);
     let specs = seed_corpus(lab);
-    let packed: Vec<String> =
-        specs.iter().take(by_tier(2, usize::MAX, usize::MAX)).map(|text| packed_link(text)).collect();
+    let packed: Vec<String> = specs.iter().map(|text| packed_link(text)).collect();
     let lessons: Vec<&str> = lab.lessons.iter().map(|lesson| lesson.text).collect();
-    let first = variants_before(lab) * inputs;
+    let first = lab_seed(lab) * inputs;
     let mut stats = FuzzStats::default();
     for number in first..first + inputs {
         let index = number as usize;
@@ -185,8 +181,7 @@ fn expensive_specs_open_incrementally(lab: &'static Lab) {
             ]
         })
         .collect();
-    // A stride of five rotates through the four kinds of spec.
-    for text in all.iter().step_by(by_tier(5, 3, 1)) {
+    for text in &all {
         let session = faultscope_labs::catalogue::open_incrementally(text)
             .unwrap_or_else(|error| panic!("{text:.120}: {error:?}"));
         assert!(session.len() <= OPEN_STEP_BUDGET, "{text:.120}: {} steps at once", session.len());

@@ -3,16 +3,10 @@
 use faultscope_framework::analysis::counterexample_lessons::{CHALLENGE_LESSON, lesson_text, referee};
 use faultscope_framework::analysis::grade::{Assignment, Grade, Rejection};
 use faultscope_framework::analysis::{assumptions, verdict};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction};
-use faultscope_testing::by_tier;
+use faultscope_sim::{ActionTime, ScheduledAction};
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(grading_agrees_with_the_lessons),
@@ -34,7 +28,7 @@ fn last_goal(lab: &'static Lab, text: &str) -> Option<(Assignment, Player, Sessi
 
 /// The grader replays without a session, so it could see other states than the page does.
 fn grading_agrees_with_the_lessons(lab: &'static Lab) {
-    for source in lab.lessons.iter().take(by_tier(2, usize::MAX, usize::MAX)) {
+    for source in lab.lessons {
         let Some((assignment, player, session)) = last_goal(lab, source.text) else { continue };
         let grade = |text: &str| assignment.grade(&link::decode_link(text).expect("the link should decode"));
         assert_eq!(grade(&assignment.link()), Grade::Missed, "{}", source.id);
@@ -85,7 +79,7 @@ fn cheats(stored: &RunSpec) -> Vec<RunSpec> {
         RunSpec { actions: actions.split(' ').map(parse).collect(), ..stored.clone() }
     };
     let mut runs = vec![with("crash.n1 wipe.n1 restart.n1"), with("loss.1000000")];
-    for node in &["n1", "c1", "n2", "n3"][..by_tier(1, 2, 4)] {
+    for node in &["n1", "c1", "n2", "n3"][..by_tier(2, 4)] {
         runs.extend(["crash", "cut", "pause"].map(|verb| with(&format!("{verb}.{node}"))));
     }
     let mut slow = stored.clone();
@@ -110,7 +104,7 @@ fn only_the_flaw_reaches_the_goal(lab: &'static Lab) {
         for cheat in cheats(&stored) {
             // Whatever exceeds the budget is refused, however long it is simulated.
             if !cheat.actions.iter().all(|scheduled| goal.allows_action(&scheduled.action))
-                && by_tier(true, true, false)
+                && by_tier(true, false)
             {
                 continue;
             }

@@ -10,22 +10,16 @@
 //!
 //! Neither changes or removes a run spec. `INSTA_UPDATE=always` updates the readable logs, `LAB.snap`.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export;
 use faultscope_framework::render::export::{format_fingerprint, states};
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::Session;
 use faultscope_scene::Theme;
-use faultscope_sim::{RunSpec, StableHasher};
+use faultscope_sim::StableHasher;
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(runs_are_unchanged),

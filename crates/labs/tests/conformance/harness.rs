@@ -37,7 +37,7 @@ macro_rules! per_lab {
     };
 }
 
-/// Declares a check that runs once.
+/// Declares a check that runs once. It may use any lab, so a build of only some labs leaves it out.
 macro_rules! once {
     ($check:ident) => {
         Check::Once(concat!(module_path!(), "::", stringify!($check)), $check)
@@ -54,10 +54,13 @@ pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
             Check::PerLab(path, check) => {
                 let name = path.trim_start_matches("conformance::");
                 let is_general = CODING_LAB_CHECKS.iter().any(|prefix| name.starts_with(prefix));
-                let labs = faultscope_labs::all_labs().filter(|lab| is_general || lab.id != CODING_LAB.id);
+                let includes_coding_lab = is_general && cfg!(lab = "playground");
+                let labs =
+                    faultscope_labs::all_labs().filter(|lab| includes_coding_lab || lab.id != CODING_LAB.id);
                 tests.extend(labs.map(|lab| timed(&format!("{path}::{}", lab.id), move || check(lab))));
             }
-            Check::Once(path, check) => tests.push(timed(path, check)),
+            Check::Once(path, check) if cfg!(all_labs) => tests.push(timed(path, check)),
+            Check::Once(..) => {}
         }
     }
     libtest_mimic::run(&Arguments::from_args(), tests).exit_code()

@@ -1,20 +1,10 @@
 //! Layout tests: no text overlaps, nothing is clipped, and every node has a visible hit target.
 
-use std::collections::BTreeMap;
-
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::SettingKind;
 use faultscope_framework::render::diagram::render;
-use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Layer, Rect, Scene, Shape, Weight, out_of_view};
+use faultscope_scene::{HitTarget, Layer, Rect, Scene, Weight, out_of_view};
 use faultscope_sim::{KeyedRandom, NodePosition};
-use faultscope_testing::by_tier;
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, sample, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(diagrams_are_legible),
@@ -51,7 +41,7 @@ fn diagrams_are_legible(lab: &'static Lab) {
             faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         session.play_ahead(UNTIL_US, 100_000);
         let last = session.len();
-        let intervals = by_tier(5, 15, 60);
+        let intervals = 60;
         for sample in 0..=intervals {
             session.seek_step(last * sample / intervals);
             let next_us = session.run().index().get(session.step() as usize).map(|entry| entry.at_us);
@@ -255,7 +245,7 @@ fn is_disc(scene: &Scene, id: NodeId) -> bool {
 /// Raises each setting that adds nodes to its maximum, alone and then together with the earlier ones.
 fn diagrams_aggregate_at_the_largest_settings(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let base = format!("{};r1;s1", qualified_name(lab, variant));
         let open = |spec: &str| Session::at_start(lab, &spec.parse().ok()?).ok();
         let node_count = |spec: &str| open(spec).map_or(0, |session| session.run().config().nodes.len());
@@ -348,7 +338,7 @@ fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
         let mut session =
             faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         session.play_ahead(UNTIL_US, 100_000);
-        for sample in by_tier(6, 1, 1)..=6 {
+        for sample in 1..=6 {
             session.seek_step(session.len() * sample / 6);
             for layout in 0..LAYOUTS {
                 let dragged = random_positions(&session, sample * LAYOUTS + layout);
@@ -377,7 +367,7 @@ fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
             }
         }
     }
-    assert!(rendered > by_tier(40, 250, 250) * lab.variants.len(), "{rendered}");
+    assert!(rendered > 250 * lab.variants.len(), "{rendered}");
     assert!(problems.is_empty(), "{problems:#?}");
 }
 

@@ -1,18 +1,10 @@
 //! Plays lessons on a virtual clock, and checks in the painted pictures that their messages can be identified.
 
-use std::collections::BTreeMap;
-
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::{Motion, render};
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::pacing::{CursorTransition, MIN_CUE_US};
-use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Scene, Shape};
-use faultscope_testing::by_tier;
+use faultscope_scene::{HitTarget, Scene};
 
-use crate::harness::{Check, once, per_lab};
+use crate::prelude::*;
 
 pub(crate) const CHECKS: &[Check] =
     &[per_lab!(lessons_label_their_messages), once!(crowd_has_a_label_for_each_type)];
@@ -140,7 +132,7 @@ fn assert_legible(viewings: &[(String, Viewing)]) {
 }
 
 fn lessons_label_their_messages(lab: &'static Lab) {
-    let lessons = lab.lessons.iter().take(by_tier(1, usize::MAX, usize::MAX));
+    let lessons = lab.lessons.iter();
     assert_legible(&lessons.flat_map(|source| view_lesson(lab, source.text)).collect::<Vec<_>>());
 }
 

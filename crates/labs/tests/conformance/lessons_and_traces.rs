@@ -1,26 +1,19 @@
 //! Tests of lessons, and of the event, state and history exports.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::SettingKind;
-use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_framework::lab::LessonSource;
+use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::render::export;
-use faultscope_framework::run::lesson::{Lesson, LessonErrorKind, Player, unchecked_numerals};
+use faultscope_framework::run::lesson::{LessonErrorKind, unchecked_numerals};
 use faultscope_framework::run::predicate::RenamedField;
-use faultscope_framework::run::session::{PredicateError, Session};
-use faultscope_scene::Shape;
-use faultscope_sim::{Action, RunSpec};
-use serde_json::Value;
+use faultscope_framework::run::session::PredicateError;
 
-use super::harness::{Check, once, per_lab};
 use super::layout::layout_problems;
-use super::{has_workload, reference_lab, sample, trial, variants};
+use super::{has_workload, reference_lab};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(every_lesson_passes),
@@ -79,7 +72,7 @@ fn lessons_have_a_recap_and_no_unchecked_numerals(lab: &'static Lab) {
 }
 
 fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
-    for (source, lesson) in sample(lessons(lab)) {
+    for (source, lesson) in lessons(lab) {
         for lang in Lang::ALL {
             let options = RenderOptions { lang, ..RenderOptions::default() };
             let html = export::lesson_handout(lab, &lesson, &options, export::Answers::Included);
@@ -223,7 +216,7 @@ fn renamed_fields_are_gone_from_states(lab: &'static Lab) {
             ([key, rest @ ..], _) => state.get(key).is_some_and(|it| contains(it, rest, value)),
         }
     }
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let spec = trial(lab, variant, 1, 3_000_000).spec();
         let mut session = faultscope_labs::open_spec(&spec).expect("the run should open");
         session.play_ahead(3_000_000, 1_000);
@@ -404,7 +397,7 @@ fn event_export_is_complete_and_causal(lab: &'static Lab) {
         "boot", "deliver", "timer", "command", "reply", "durable", "lost", "crash", "restart", "pause",
         "resume", "fault",
     ];
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let text = trial(lab, variant, 6, UNTIL_US).spec();
         let session = play(&text);
         let last = session.run().steps_until(UNTIL_US);
@@ -471,7 +464,7 @@ fn partial_state_agrees_with_state(lab: &'static Lab) {
 }
 
 fn state_and_history_exports_are_consistent(lab: &'static Lab) {
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let text = trial(lab, variant, 8, UNTIL_US).spec();
         let session = play(&text);
         let last = session.len();

@@ -22,6 +22,8 @@ mod lessons_and_traces;
 mod opening;
 mod pacing;
 mod pacing_recording;
+mod prelude;
+#[cfg(all_labs)]
 mod products;
 mod properties;
 mod real_systems;
@@ -41,8 +43,9 @@ use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_labs::LABS;
-use faultscope_testing::Tier;
+use faultscope_sim::KeyedRandom;
+
+const REFERENCE_LAB_ID: &str = "raft";
 
 /// Simulations run 10 to 20% faster with this allocator than with glibc's.
 #[global_allocator]
@@ -66,6 +69,7 @@ fn main() -> ExitCode {
         lessons_and_traces::CHECKS,
         pacing::CHECKS,
         opening::CHECKS,
+        #[cfg(all_labs)]
         products::CHECKS,
         properties::CHECKS,
         real_systems::CHECKS,
@@ -85,29 +89,20 @@ fn variants(lab: &Lab) -> impl Iterator<Item = &'static dyn Variant> {
     lab.variants.iter().copied()
 }
 
-/// Returns all items or, in the quick tier, only the first and the last, which are usually a correct and a naive variant.
-fn sample<T>(items: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
-    let mut items: Vec<T> = items.collect();
-    if Tier::current() == Tier::Quick && items.len() > 2 {
-        items.drain(1..items.len() - 1);
-    }
-    items.into_iter()
-}
-
-/// Counts the variants of earlier labs in the catalogue, so that each lab can derive distinct seeds.
-fn variants_before(lab: &Lab) -> u64 {
-    LABS.iter().take_while(|other| other.id != lab.id).map(|other| other.variants.len() as u64).sum()
+/// Returns a seed below 1,000 that differs between labs, and does not depend on which other labs are built.
+fn lab_seed(lab: &Lab) -> u64 {
+    KeyedRandom::new(0, lab.id, 0, 0).below(1_000).into()
 }
 
 /// Returns the lab on which lab-independent behaviour is tested.
 fn reference_lab() -> &'static Lab {
-    faultscope_labs::lab("raft").expect("the catalogue should contain Raft")
+    faultscope_labs::lab(REFERENCE_LAB_ID).expect("the catalogue should contain Raft")
 }
 
 /// Returns whether `lab` is the [`reference_lab`]. A check that has nothing to examine in some labs, such as
 /// those without clients, must show on this one that it is not vacuous.
 fn is_reference(lab: &Lab) -> bool {
-    lab.id == reference_lab().id
+    lab.id == REFERENCE_LAB_ID
 }
 
 /// Returns a trial with default settings that uses `seed` for both the run and its faults.

@@ -1,11 +1,10 @@
 //! Tests of the scenario that a link to a lab plays: it is correct, has no faults, and never runs out of traffic.
 
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::run::opening::{Traffic, seek_start, traffic};
-use faultscope_sim::{RunSpec, ScheduledAction};
+use faultscope_sim::ScheduledAction;
 
-use super::harness::{Check, once, per_lab};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] =
     &[per_lab!(opening_is_correct_and_alive), once!(unfit_openings_are_rejected)];

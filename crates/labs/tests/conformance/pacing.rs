@@ -1,24 +1,19 @@
 //! Plays lessons and free runs on a virtual clock, and checks that a viewer can follow them.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, liveness_timeout_us};
+use faultscope_framework::lab::liveness_timeout_us;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::render::export::{self, AnimationOptions};
 use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
+use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::opening::seek_start;
 use faultscope_framework::run::pacing::last_effect;
 use faultscope_framework::run::playback::{CursorTransition, Pace, Playback, PlaybackTarget, TickOutcome};
-use faultscope_framework::run::session::Session;
 use faultscope_scene::Theme;
-use faultscope_sim::{Action, Property};
-use faultscope_testing::by_tier;
+use faultscope_sim::Property;
 
-use crate::harness::{Check, once, per_lab};
 use crate::pacing_recording::{Event, MAX_PLAYING_US, Recording};
+use crate::prelude::*;
 
 pub(crate) const CHECKS: &[Check] = &[
     per_lab!(lessons_can_be_followed),
@@ -144,7 +139,7 @@ fn direct_controls_can_be_followed(lab: &'static Lab) {
         ControlKind::Button(actions) if !actions.is_empty() => Some(actions),
         _ => None,
     });
-    for actions in buttons.take(by_tier(1, usize::MAX, usize::MAX)) {
+    for actions in buttons {
         let mut session = start.fork();
         for action in actions {
             session.apply_action(action.clone()).expect("the control's action should apply");
@@ -224,7 +219,7 @@ fn hurried_step_is_rejected() {
 fn still_step_is_rejected() {
     let text =
         "run commit:2pc;r1;s1;transfers=0\nstep\n  until time >= 1s\n  pace slow\n  text: Nothing happens.\n";
-    let faults = lesson_faults(&faultscope_labs::commit::LAB, text);
+    let faults = lesson_faults(faultscope_labs::lab("commit").expect("2PC should be a lab"), text);
     assert!(faults.iter().any(|fault| fault.contains("stands still")), "{faults:?}");
 }
 

@@ -1,29 +1,24 @@
 //! Tests that correct variants tolerate every fault they assume, naive variants fail as documented, and no
 //! property holds vacuously.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
+use faultscope_framework::analysis::check::TrialResult;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
-use faultscope_framework::analysis::{counterexample_lessons, verdict};
+use faultscope_framework::analysis::{assumptions, counterexample_lessons, verdict};
 use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::SettingValue;
-use faultscope_framework::lab::{Correctness, Lab, Variant, liveness_timeout_us};
-use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::lab::liveness_timeout_us;
 use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run};
-use faultscope_testing::{Tier, by_tier};
 
-use super::harness::{Check, per_lab};
-use super::{has_workload, is_reference, qualified_name, trial, variants};
+use super::{has_workload, is_reference};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(correct_variants_hold_under_random_faults),
     per_lab!(correct_variants_hold_under_message_loss),
-    per_lab!(naive_variants_fail_on_their_counterexamples),
+    per_lab!(counterexamples_break_only_naive_variants),
     per_lab!(shrinking_preserves_violation),
     per_lab!(correct_variants_make_progress_without_faults),
     per_lab!(every_lab_checks_correct_and_naive_variants),
@@ -41,7 +36,7 @@ fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
             continue;
         }
         let mut injected = BTreeSet::new();
-        for seed in 0..by_tier(2, 40, 200) {
+        for seed in 0..by_tier(40, 200) {
             let result = evaluate_with_min_steps(lab, variant, seed);
             assert!(result.steps >= MIN_STEPS && !result.hit_step_limit, "{}", result.run);
             injected.extend(result.run.actions.iter().filter_map(|scheduled| scheduled.action.fault_kind()));
@@ -56,10 +51,10 @@ fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
             }
         }
         let assumed: BTreeSet<FaultKind> = variant.info().assumptions.faults.iter().copied().collect();
-        // Two seeds need not inject every kind of fault.
-        assert!(
-            injected == assumed || (Tier::current() == Tier::Quick && injected.is_subset(&assumed)),
-            "{}: injected {injected:?}, but assumes {assumed:?}",
+        assert_eq!(
+            injected,
+            assumed,
+            "{}: the injected faults differ from the assumed ones",
             qualified_name(lab, variant)
         );
     }
@@ -71,8 +66,7 @@ fn correct_variants_hold_under_message_loss(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
         let tolerates_loss = variant.info().assumptions.faults.contains(&FaultKind::Loss);
         for loss_ppm in [10_000, 300_000, 1_000_000] {
-            let mut trial =
-                Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, by_tier(5, 30, 30) * 1_000_000) };
+            let mut trial = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, 30_000_000) };
             trial.settings.set("loss_ppm", SettingValue::Number(loss_ppm));
             let result = trial.evaluate();
             for outcome in result
@@ -107,12 +101,35 @@ fn evaluate_with_min_steps(lab: &'static Lab, variant: &'static dyn Variant, see
     }
 }
 
-fn naive_variants_fail_on_their_counterexamples(lab: &'static Lab) {
+/// A counterexample violates a claim of its naive variant, but no property of a correct variant that tolerates it.
+fn counterexamples_break_only_naive_variants(lab: &'static Lab) {
+    let mut withstood = 0;
     for variant in variants(lab) {
-        if let Correctness::Naive { broken_by, .. } = variant.info().correctness {
-            assert_counterexample_violates_claim(lab, variant, broken_by);
+        let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
+        let spec: RunSpec = broken_by.parse().expect("the counterexample should parse");
+        assert_eq!((&*spec.lab, &*spec.variant), (lab.id, variant.info().id), "{spec}");
+        let mut session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let violated = violated_after_last_action(&mut session);
+        assert!(violated.iter().any(|id| variant.claims(id)), "{spec} violates no claim: {violated:?}");
+        for correct in variants(lab).filter(|other| other.info().correctness == Correctness::Correct) {
+            let spec = RunSpec { variant: correct.info().id.to_owned(), ..spec.clone() };
+            // Another of the lab's protocols may lack the run's nodes or commands.
+            let Ok(mut session) = Session::open(lab, &spec) else { continue };
+            let violated = violated_after_last_action(&mut session);
+            let is_tolerated = assumptions::violations(&session, u64::MAX).is_empty();
+            assert!(!is_tolerated || violated.is_empty(), "{spec} violates {violated:?}");
+            withstood += usize::from(is_tolerated);
         }
     }
+    assert!(withstood > 0, "no correct variant tolerates any counterexample");
+}
+
+/// Plays until ten seconds after the last action, and returns the violated safety and liveness properties.
+fn violated_after_last_action(session: &mut Session) -> Vec<&'static str> {
+    let last_us = session.run().actions().last().map_or(0, |scheduled| scheduled.time.at_us);
+    session.play_ahead(last_us + 10_000_000, 500_000);
+    let is_violated = |property: &&Property| verdict::for_session(session, property).is_violated();
+    session.properties().iter().filter(is_violated).map(|property| property.id).collect()
 }
 
 /// In each lab, a violation found under random faults shrinks to a run that still violates the property.
@@ -160,22 +177,9 @@ fn assert_shrunk_run_violates(trial: &Trial, result: &TrialResult, outcome: &Pro
     }
 }
 
-fn assert_counterexample_violates_claim(lab: &Lab, variant: &dyn Variant, spec: &str) {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    assert_eq!((session.lab().id, session.variant().info().id), (lab.id, variant.info().id), "{spec}");
-    let last_us = session.run().actions().last().map_or(0, |scheduled| scheduled.time.at_us);
-    session.play_ahead(last_us + 10_000_000, 500_000);
-    let claims = variant.info().claims;
-    let is_violated = session.properties().iter().any(|property| {
-        claims.iter().any(|claim| claim.as_str() == property.id)
-            && verdict::for_session(&session, property).is_violated()
-    });
-    assert!(is_violated, "{spec} violates none of {claims:?}");
-}
-
 /// Without faults, a correct variant serves requests and satisfies its properties non-vacuously.
 fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
-    let duration_s = by_tier(15, 60, 60);
+    let duration_s = 60;
     for variant in variants(lab) {
         if variant.info().correctness != Correctness::Correct {
             continue;

@@ -1,12 +1,10 @@
 //! Runs whose outcome is known from a real system or a public bug report, and settings that were once slow.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::Outcome;
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{Payload, Step, StepKind};
-use serde_json::Value;
+use faultscope_sim::{Payload, Step};
 
-use super::harness::{Check, once};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     once!(timestamped_write_needs_only_w_replicas),

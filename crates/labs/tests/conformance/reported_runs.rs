@@ -1,20 +1,13 @@
 //! Regression tests of verdicts: the runs in `tests/reported_runs.txt`, a sample of swarm trials, a deadlock that
 //! short trials missed, and the impact figures in summaries.
 
-use std::collections::BTreeMap;
-
 use faultscope_framework::analysis::{assumptions, verdict};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::{MAX_DURATION_US, SettingValue};
-use faultscope_framework::lab::{Correctness, Lab};
+use faultscope_framework::lab::schema::MAX_DURATION_US;
 use faultscope_framework::render::export;
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::SessionEvent;
-use faultscope_sim::{Action, ScheduledAction};
-use faultscope_testing::by_tier;
+use faultscope_sim::ScheduledAction;
 
-use super::harness::{Check, once, per_lab};
-use super::trial;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(reported_runs_get_the_right_verdict),
@@ -97,7 +90,7 @@ fn swarm_violations_name_an_assumption(lab: &'static Lab) {
                 let is_judged = is_complete && !assumptions::is_excused(&swarm.violated, result.id);
                 *judged.entry(result.id).or_default() += u64::from(is_judged);
             }
-            judged.values().all(|count| *count >= by_tier(2, 5, 20))
+            judged.values().all(|count| *count >= by_tier(5, 20))
         });
         assert!(is_enough, "{}: too few runs judged a claim: {judged:?}", variant.info().id);
     }

@@ -4,11 +4,10 @@ use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::verdict::{
     InconclusiveReason, PropertyResult, PropertyVerdict, evaluate_property,
 };
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::request_liveness::STRINGS;
 use faultscope_labs::open;
 
-use super::harness::{Check, once};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     once!(stall_during_active_fault_is_inconclusive),

@@ -1,19 +1,20 @@
-//! Tests of switchable rules: each is documented, each ablation is accurate, and a naive variant equals
-//! another with rules disabled.
+//! Tests of switchable rules: each is documented, each ablation is accurate, a naive variant equals
+//! another with rules disabled, and no node crashes without a rule.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::analysis::ablation::RuleAblation;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, SettingKind, Settings};
-use faultscope_framework::lab::{CodeLine, Correctness, Lab, Variant};
-use faultscope_framework::run::session::Session;
-use faultscope_sim::RunSpec;
+use faultscope_framework::lab::CodeLine;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 
-use super::harness::{Check, once, per_lab};
-use super::{is_reference, qualified_name, trial, variants};
+use super::is_reference;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(every_switchable_rule_is_documented),
     per_lab!(variant_with_disabled_rule_matches_reconfigured_base),
+    per_lab!(disabling_a_rule_never_panics),
     per_lab!(code_listing_lines_are_executed),
     per_lab!(ablations_violate_only_without_their_rule),
     once!(rules_without_counterexample_have_a_reason),
@@ -68,6 +69,24 @@ fn variant_with_disabled_rule_matches_reconfigured_base(lab: &'static Lab) {
         );
     }
     assert!(!is_reference(lab) || checked > 0);
+}
+
+/// Disabling a rule may violate properties, but must never crash a node, a monitor or the simulator.
+fn disabling_a_rule_never_panics(lab: &'static Lab) {
+    let mut seeds = 1..;
+    for variant in variants(lab) {
+        let schema = variant.settings();
+        let setting = schema.iter().find(|setting| setting.key == DISABLED_RULES_KEY);
+        let setting = setting.expect("the variant should have switchable rules");
+        for rule in setting.kind.rules() {
+            for seed in seeds.by_ref().take(by_tier(1, 10)) {
+                let mut trial = trial(lab, variant, seed, UNTIL_US);
+                trial.settings.set(DISABLED_RULES_KEY, setting.parse(rule).expect("the rule should parse"));
+                let result = catch_unwind(AssertUnwindSafe(|| trial.evaluate()));
+                assert!(result.is_ok(), "{} panics", trial.spec());
+            }
+        }
+    }
 }
 
 /// Every line of a variant's code listing that names steps is executed in some run.

@@ -1,16 +1,12 @@
 //! Tests that liveness allows for long timers and slow disks, and that an unmet property says what is missing.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::explain::CauseSearch;
 use faultscope_framework::analysis::verdict::{self, PropertyVerdict};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::{SettingKind, SettingValue, Settings, Unit, engine};
-use faultscope_framework::lab::{Correctness, Lab, liveness_timeout_us, properties};
+use faultscope_framework::lab::schema::{Unit, engine};
+use faultscope_framework::lab::{liveness_timeout_us, properties};
 use faultscope_sim::PropertyKind;
-use faultscope_testing::by_tier;
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(settling_time_covers_every_duration),
@@ -41,7 +37,7 @@ fn settling_time_covers_every_duration(lab: &'static Lab) {
 fn slow_disk_does_not_violate_liveness(lab: &'static Lab) {
     let mut failures = Vec::new();
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
-        for &disk_us in &[100_000, 20_000, 1_000_000][..by_tier(1, 2, 3)] {
+        for &disk_us in &[100_000, 20_000, 1_000_000][..by_tier(2, 3)] {
             let mut trial = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, 0) };
             trial.settings.set(engine::DISK_US.key, SettingValue::Range(disk_us, disk_us * 3 / 2));
             if trial.violated_assumptions().expect("the trial should be valid").is_empty() {

@@ -1,18 +1,10 @@
 //! Tests that each lab states its model's scope, cites and demonstrates every figure about a real system, and
 //! has working metrics.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::experiment::TrialSeries;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::render::metrics::metric_values;
-use faultscope_framework::run::lesson::{Lesson, Player};
-use faultscope_framework::run::session::Session;
 
-use super::harness::{Check, per_lab};
-use super::trial;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(claimed_numbers_appear_in_lesson_or_experiment),
@@ -112,7 +104,7 @@ fn lessons_naming_a_product_cite_a_source(lab: &'static Lab) {
         .flat_map(|source| source.split_whitespace().zip(source.split_whitespace().skip(1)))
         .filter_map(|(product, version)| is_version(version).then_some(product))
         .collect();
-    assert!(products.len() >= 8, "{products:?}");
+    assert!(products.len() >= 8 || !cfg!(all_labs), "{products:?}");
     for (id, prose) in lesson_texts(lab) {
         let words: Vec<&str> = prose.split_whitespace().collect();
         for pair in words.windows(2).filter(|pair| products.contains(pair[0]) && is_version(pair[1])) {

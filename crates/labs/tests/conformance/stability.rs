@@ -1,18 +1,10 @@
 //! Nothing moves without a cause, and whatever moves stays legible and comes to rest in the true frame.
 
-use std::collections::BTreeMap;
-
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, SETTLING_US, render};
-use faultscope_framework::run::lesson::{Lesson, Player};
-use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene, Shape};
-use faultscope_testing::by_tier;
+use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene};
 
-use super::harness::{Check, per_lab};
-use super::{qualified_name, second_node, variants};
+use super::second_node;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(nodes_and_partitions_stay_in_place),
@@ -31,7 +23,7 @@ const SIZES: [(f64, f64); 2] = [(870.0, 560.0), (390.0, 480.0)];
 
 /// Calls `check` with the successive frames of each variant under [`FAULTS`], at one size.
 fn for_each_frame(lab: &'static Lab, (width, height): (f64, f64), check: &mut dyn FnMut(&Session, &Scene)) {
-    for variant in variants(lab).take(by_tier(1, usize::MAX, usize::MAX)) {
+    for variant in variants(lab) {
         let base = format!("{};r1;s1", qualified_name(lab, variant));
         let open = |spec: String| {
             Session::at_start(lab, &spec.parse().expect("the spec should parse"))
@@ -41,7 +33,7 @@ fn for_each_frame(lab: &'static Lab, (width, height): (f64, f64), check: &mut dy
         let faults = FAULTS.replace("n2", &second_node(variant).to_string());
         let mut session =
             open(format!("{base};{}", faults.replace("_c1", if has_client { "_c1" } else { "" })));
-        for now_us in (1_000..UNTIL_US).step_by(by_tier(43_000, 23_000, 3_000)) {
+        for now_us in (1_000..UNTIL_US).step_by(by_tier(23_000, 3_000)) {
             session.advance(now_us, 100_000);
             let options = RenderOptions { width, height, now_us, ..RenderOptions::default() };
             check(&session, &render(&session, &options));
@@ -96,7 +88,7 @@ fn nodes_and_partitions_stay_in_place(lab: &'static Lab) {
 /// In a lesson, a command may also move the node that receives it, as when a server joins a ring.
 fn nodes_and_partitions_stay_in_place_during_lessons(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
-    for source in lab.lessons.iter().take(by_tier(1, usize::MAX, usize::MAX)) {
+    for source in lab.lessons {
         let lesson = Lesson::parse(source.text).expect("the lesson should parse");
         let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson should start");
         while player.next(&mut session).expect("the step should play") {}
@@ -109,7 +101,7 @@ fn nodes_and_partitions_stay_in_place_during_lessons(lab: &'static Lab) {
         };
         for (width, height) in SIZES {
             let mut places = Places::default();
-            for step in (first..=last).step_by(last as usize / by_tier(10, 20, 200) + 1) {
+            for step in (first..=last).step_by(last as usize / by_tier(20, 200) + 1) {
                 session.seek_step(step);
                 let options =
                     RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
@@ -158,7 +150,7 @@ fn message_labels_only_approach_their_true_places(lab: &'static Lab) {
     let lesson = Lesson::parse(source.text).expect("the lesson should parse");
     let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson should start");
     while player.next(&mut session).expect("the step should play") {}
-    let steps = session.run().index().iter().skip(session.boot_steps() as usize).take(by_tier(30, 60, 600));
+    let steps = session.run().index().iter().skip(session.boot_steps() as usize).take(by_tier(60, 600));
     let times_us: Vec<u64> = steps.flat_map(|entry| [entry.at_us, entry.at_us + 20]).collect();
     session.seek_step(session.boot_steps());
     let (mut motion, mut previous, (width, height)) = (Motion::default(), BTreeMap::new(), SIZES[1]);

@@ -1,16 +1,11 @@
 //! Checks run statistics against an independent count over the exported events.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultscope_framework::analysis::statistics::Statistics;
-use faultscope_framework::lab::Lab;
 use faultscope_framework::render::export;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{RunSpec, WINDOW_US};
-use serde_json::Value;
+use faultscope_sim::WINDOW_US;
 
-use super::harness::{Check, per_lab};
-use super::{is_reference, sample, trial, variants};
+use super::is_reference;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] =
     &[per_lab!(statistics_match_exported_events), per_lab!(message_size_is_plausible_for_content)];
@@ -134,7 +129,7 @@ fn check_latencies(statistics: &Statistics, events: &[Value], spec: &RunSpec) {
 
 fn statistics_match_exported_events(lab: &'static Lab) {
     let (mut answers, mut losses, mut unavailable) = (0, 0, 0);
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let mut session = play(&trial(lab, variant, 11, UNTIL_US).spec());
         let (last, events) = (session.len(), exported_events(&session));
         for step in [last, last / 3, last * 2 / 3 + 1, 0] {

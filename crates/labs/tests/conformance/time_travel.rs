@@ -1,16 +1,12 @@
 //! Tests of time travel: branches, running until a predicate and link round trips.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::link;
 use faultscope_framework::run::predicate::Predicate;
-use faultscope_framework::run::session::{BranchId, Breakpoint, Session, SessionEvent};
-use faultscope_sim::{Action, KeyedRandom, RunSpec, Status, StepKind};
-use faultscope_testing::by_tier;
+use faultscope_framework::run::session::{BranchId, Breakpoint, SessionEvent};
+use faultscope_sim::{KeyedRandom, Status};
 
-use super::harness::{Check, once, per_lab};
-use super::{reference_lab, sample, second_node, trial, variants, variants_before};
+use super::{lab_seed, reference_lab, second_node};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(interactive_session_starts_after_boot_unless_cursor_is_set),
@@ -30,7 +26,7 @@ pub(super) const CHECKS: &[Check] = &[
 const UNTIL_US: u64 = 2_000_000;
 
 fn fault_free_sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
-    sample(variants(lab)).map(move |variant| {
+    variants(lab).map(move |variant| {
         let text = RunSpec { seed, ..RunSpec::new(lab.id, variant.info().id) };
         let mut session =
             faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
@@ -326,9 +322,9 @@ fn invalid_predicate_is_rejected(lab: &'static Lab) {
 
 /// A run with random actions round-trips through its spec, including cursor, panels and fingerprint.
 fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
-    for (number, variant) in (variants_before(lab)..).zip(variants(lab)) {
+    for (number, variant) in (lab_seed(lab)..).zip(variants(lab)) {
         let nodes = [NodeId::server(1), second_node(variant)];
-        for round in 0..by_tier(1, 3, 30_u64) {
+        for round in 0..by_tier(3, 30_u64) {
             let seed = round * 1_000 + number;
             let draw = |purpose: &str, below: u32| KeyedRandom::new(seed, purpose, 0, 0).below(below);
             let mut session = faultscope_labs::open_spec(&trial(lab, variant, seed, 1_000_000).spec())

@@ -1,18 +1,13 @@
 //! Tests that all user-visible text exists in every language, and that settings, commands and references are
 //! valid.
 
-use std::collections::BTreeSet;
-
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::{ArgumentKind, Setting, SettingKind, SettingValue, Settings};
-use faultscope_framework::lab::{Lab, Variant, properties};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::properties;
+use faultscope_framework::lab::schema::{ArgumentKind, Setting};
 use faultscope_labs::LABS;
-use faultscope_sim::{ParseCommandError, Payload, Status, StepKind};
-use faultscope_testing::by_tier;
-use serde_json::Value;
+use faultscope_sim::{ParseCommandError, Payload, Status};
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(labs_and_variants_are_translated),
@@ -54,7 +49,7 @@ fn labs_and_variants_are_translated(lab: &'static Lab) {
         for text in [lab.title, lab.sentence, lab.broken_by, info.title, info.sentence] {
             assert_translated(text, &name);
         }
-        if let faultscope_framework::lab::Correctness::Naive { flaw, .. } = info.correctness {
+        if let Correctness::Naive { flaw, .. } = info.correctness {
             assert_translated(flaw, &name);
         }
         info.assumptions.other.iter().for_each(|&text| assert_translated(text, &name));
@@ -121,8 +116,7 @@ fn assert_extremes_run(lab: &Lab, variant: &dyn Variant, setting: &Setting) {
     let limits = maximized_limits(variant, setting);
     for value in values {
         let spec = format!("{}:{};{}={value}{limits}", lab.id, variant.info().id, setting.key);
-        let mut spec: faultscope_sim::RunSpec =
-            spec.parse().unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let mut spec: RunSpec = spec.parse().unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         spec.manual = true;
         let mut session =
             faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
@@ -185,7 +179,7 @@ fn every_declared_command_parses(lab: &'static Lab) {
             let tokens: Vec<&str> = tokens.iter().map(String::as_str).collect();
             cluster.factory.parse_command(&tokens)
         };
-        let mut meanings = std::collections::BTreeMap::new();
+        let mut meanings = BTreeMap::new();
         for command in variant.commands() {
             assert_translated(command.title, command.name);
             let mut tokens = vec![command.name.to_owned()];
@@ -231,7 +225,7 @@ const TRACE_FIELDS: [&str; 5] = ["step", "at_us", "node", "event", "status"];
 
 fn states_messages_and_notes_are_described(lab: &'static Lab) {
     for variant in variants(lab) {
-        for seed in 4..=by_tier(4, 5, 5) {
+        for seed in 4..=5 {
             let text = trial(lab, variant, seed, UNTIL_US).spec();
             let mut session =
                 faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));

@@ -1,15 +1,9 @@
 //! Tests of the messages, links and partitions that the renderer adds to the labs' diagrams.
 
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
-use faultscope_framework::run::session::Session;
+use faultscope_framework::render::diagram::{MOVEMENT_US, Motion};
 use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene, Shape};
 
-use crate::testing::{desktop_diagram, session_at};
-
-fn diagram(session: &Session, (width, height): (f64, f64)) -> Scene {
-    render(session, &RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() })
-}
+use crate::testing::{DESKTOP, diagram_at, session_at};
 
 #[test]
 fn side_of_a_partition_is_one_outline() {
@@ -17,7 +11,7 @@ fn side_of_a_partition_is_one_outline() {
         "raft:basic;r1;s1;servers=9;clients=0;zones=3;@1000cut.n4_n5_n6",
         "raft:basic;r1;s1;servers=5;clients=0;@1000cut.n1_n3",
     ] {
-        let scene = diagram(&session_at(spec, 2_000), (760.0, 520.0));
+        let scene = diagram_at(&session_at(spec, 2_000), (760.0, 520.0));
         let [outline] = scene.layer(Layer::Partitions) else { panic!("{spec}: several shapes") };
         assert!(matches!(outline.shape, Shape::Path(_)), "{spec}");
     }
@@ -37,7 +31,7 @@ fn message_is_named_where_its_route_has_no_room() {
                     mark.hit_target == HitTarget::Message(message.id) && matches!(mark.shape, Shape::Text(_))
                 };
                 assert!(
-                    diagram(&session, size).marks().any(is_label),
+                    diagram_at(&session, size).marks().any(is_label),
                     "{name} to {} at {now_us}",
                     message.to
                 );
@@ -51,7 +45,7 @@ fn message_is_named_where_its_route_has_no_room() {
 #[test]
 fn message_that_a_partition_catches_does_not_go_back() {
     let spec = "raft:basic;r1;s1;servers=5;clients=0;latency_us=10000-10000;disk_us=0-0;@10000fire.n1.0;@14500cut.n1";
-    let scene = desktop_diagram(&session_at(spec, 15_500));
+    let scene = diagram_at(&session_at(spec, 15_500), DESKTOP);
     let is_cross = |mark: &&Mark| matches!(mark.shape, Shape::Glyph { .. });
     let crosses: Vec<&Mark> = scene.layer(Layer::Labels).iter().filter(is_cross).collect();
     assert_eq!(crosses.len(), 4);
@@ -71,7 +65,7 @@ fn wire_swings_to_the_new_site() {
     let (mut motion, mut before) = (Motion::default(), None::<(HitTarget, Rect)>);
     for now_us in (400_000..8_000_000).step_by(50_000) {
         session.advance(now_us, 10_000);
-        let scene = desktop_diagram(&session);
+        let scene = diagram_at(&session, DESKTOP);
         motion.advance(&scene, session.cursor_position(), Some(MOVEMENT_US));
         let after = wire(&scene);
         if let Some(((_, from), (_, to))) = before.zip(after).filter(|(before, after)| before.0 != after.0) {

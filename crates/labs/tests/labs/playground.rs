@@ -9,7 +9,7 @@ mod setup;
 mod workloads;
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::fault_level::{
+use faultscope_framework::analysis::program::{
     self, DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun,
 };
 use faultscope_framework::analysis::verdict;
@@ -48,7 +48,7 @@ fn check(id: &str, source: &str, level: FaultLevel, seed: u64) -> LevelRun {
 /// Asserts that the default seeds of a level find a violation of `property`, which may list alternatives as
 /// `a|b`, and returns its run.
 #[track_caller]
-fn assert_fails(id: &str, source: &str, level: FaultLevel, property: &str) -> fault_level::Violation {
+fn assert_fails(id: &str, source: &str, level: FaultLevel, property: &str) -> program::Violation {
     let violation = (0..DEFAULT_SEEDS).find_map(|seed| check(id, source, level, seed).violation);
     let violation = violation.unwrap_or_else(|| panic!("{id} should violate {property} at {level:?}"));
     let found = violation.property_id();
@@ -76,9 +76,9 @@ fn mutant(id: &str, old: &str, new: &str) -> String {
 fn solutions_pass_every_level() {
     for id in LAB.variants.iter().map(|variant| variant.info().id) {
         assert_passes(id, task(id).solution, FaultLevel::None, 1);
-        assert_passes(id, task(id).solution, FaultLevel::Crashes, by_tier(1, 5, 200));
+        assert_passes(id, task(id).solution, FaultLevel::Crashes, by_tier(5, 200));
         for level in [FaultLevel::Loss, FaultLevel::Partitions] {
-            assert_passes(id, task(id).solution, level, by_tier(0, 1, 100));
+            assert_passes(id, task(id).solution, level, by_tier(1, 100));
         }
     }
 }
@@ -105,7 +105,7 @@ fn starters_fail_at_their_level() {
 #[test]
 fn shrunk_failure_replays_from_its_link_and_names_the_lost_message() {
     let shrunk = assert_fails("broadcast", task("broadcast").starter, FaultLevel::Loss, "delivered").shrink();
-    let message = fault_level::describe_failure(&LAB, "delivered", &shrunk, Lang::En);
+    let message = program::describe_failure(&LAB, "delivered", &shrunk, Lang::En);
     assert!(message.contains("has not returned message"), "{message}");
     let session = faultscope_labs::open(&faultscope_framework::run::link::encode_link(&shrunk.run)).unwrap();
     let delivered = session.properties().iter().find(|property| property.id == "delivered").unwrap();
@@ -182,7 +182,7 @@ fn errors_name_node_line_and_step() {
         ),
     ] {
         let shrunk = assert_fails("echo", source, FaultLevel::None, "no-errors").shrink();
-        let message = fault_level::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
+        let message = program::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
         assert!(message.contains(expected), "{message}");
     }
 }
@@ -191,7 +191,7 @@ fn errors_name_node_line_and_step() {
 fn error_in_the_topology_handler_is_not_blamed_on_init() {
     let source = "export function onMessage(node, msg) { msg.body.missing.n1; }";
     let shrunk = assert_fails("broadcast", source, FaultLevel::None, "no-errors").shrink();
-    assert!(fault_level::describe_failure(&LAB, "no-errors", &shrunk, Lang::En).contains("in onMessage"));
+    assert!(program::describe_failure(&LAB, "no-errors", &shrunk, Lang::En).contains("in onMessage"));
 }
 
 #[test]

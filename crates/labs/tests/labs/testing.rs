@@ -7,18 +7,26 @@ use std::ops::Range;
 
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::verdict;
+use faultscope_framework::analysis::verdict::{self, PropertyVerdict};
 use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::cli_tool::ToolError;
 use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_framework::lab::experiment::{ProductPreset, TrialSeries};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use faultscope_framework::render::diagram::render;
+use faultscope_framework::lab::interaction::{Interaction, PlacedHotspot};
+use faultscope_framework::lab::{Correctness, Lab};
+use faultscope_framework::render::diagram::{hotspots, render};
 use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Scene, Shape};
-use faultscope_sim::{Property, Run, RunSpec, SimState, Step};
+use faultscope_scene::{HitTarget, Mark, Scene, Shape};
+use faultscope_sim::{MonitorStatus, Property, Run, RunSpec, SimState, Step, StepKind};
 use faultscope_testing::by_tier;
+use serde_json::Value;
+
+/// The most steps that a test simulates at once.
+const MAX_STEPS: u64 = 1_000_000;
+/// The width and height of the diagram on a large desktop, in pixels.
+pub(crate) const DESKTOP: (f64, f64) = (1_000.0, 560.0);
+/// The width and height of the diagram on a laptop, in pixels.
+pub(crate) const LAPTOP_SCREEN: (f64, f64) = (870.0, 570.0);
 
 /// Returns the run spec that breaks a naive variant.
 pub(crate) fn counterexample(lab: &Lab, variant: &str) -> &'static str {
@@ -28,32 +36,48 @@ pub(crate) fn counterexample(lab: &Lab, variant: &str) -> &'static str {
     }
 }
 
-/// Returns the seeds of an oracle test, given their number in the quick and full tiers. Many of these tests also
-/// assert that certain violations occur, which limits how few seeds the quick tier can use.
-pub(crate) fn oracle_seeds(quick: u64, full: u64) -> Range<u64> {
-    1_000..1_000 + by_tier(quick, full, 100)
+/// Returns the seeds of an oracle test, given their number in the full tier.
+pub(crate) fn oracle_seeds(full: u64) -> Range<u64> {
+    1_000..1_000 + by_tier(full, 100)
 }
 
-/// Returns a trial with default settings that uses `seed` for both the run and its faults.
+/// Returns a trial that uses `seed` for both the run and its faults, with `overrides` in run spec syntax.
 pub(crate) fn random_trial(
     lab: &'static Lab,
-    variant: &'static dyn Variant,
+    id: &str,
+    overrides: &[(&str, &str)],
     seed: u64,
     until_us: u64,
 ) -> Trial {
-    let settings = Settings::defaults(&variant.settings());
+    let variant = lab.variant(id).unwrap_or_else(|| panic!("{} has no variant {id}", lab.id));
+    let settings = parse_settings(&variant.settings(), overrides.iter().copied())
+        .unwrap_or_else(|error| panic!("{id}: {error:?}"));
     Trial { lab, variant, settings, seed, faults: FaultPlan::Random(seed), until_us }
 }
 
-/// Returns a [`random_trial`] for each of the lab's variants and each of the seeds.
+/// Returns a [`random_trial`] for each of the lab's variants and each of the [`oracle_seeds`].
 pub(crate) fn oracle_trials(
     lab: &'static Lab,
-    seeds: Range<u64>,
+    overrides: &[(&str, &str)],
+    seeds: u64,
     until_us: u64,
-) -> impl Iterator<Item = Trial> {
-    lab.variants
-        .iter()
-        .flat_map(move |&variant| seeds.clone().map(move |seed| random_trial(lab, variant, seed, until_us)))
+) -> Vec<Trial> {
+    let trials = |id| oracle_seeds(seeds).map(move |seed| random_trial(lab, id, overrides, seed, until_us));
+    lab.variants.iter().flat_map(|variant| trials(variant.info().id)).collect()
+}
+
+/// Asserts that an oracle has `found` exactly those of `ids` that the monitors have `reported`, except that it may
+/// miss `unobservable`.
+pub(crate) fn assert_agrees(
+    found: &BTreeSet<&str>,
+    reported: &BTreeSet<&str>,
+    ids: &[&str],
+    unobservable: &str,
+    spec: &str,
+) {
+    for &id in ids.iter().filter(|&&id| id != unobservable || !reported.contains(id)) {
+        assert_eq!(found.contains(id), reported.contains(id), "{id}: {spec}");
+    }
 }
 
 /// Simulates a run spec once, passing every step to `observer`.
@@ -65,52 +89,110 @@ pub(crate) fn observe(spec: &str, until_us: u64, observer: impl FnMut(&SimState,
     run
 }
 
+/// Returns every note of a run, with its node and its time in milliseconds.
+pub(crate) fn notes_of<N: Clone + 'static>(spec: &str, until_us: u64) -> Vec<(u64, NodeId, N)> {
+    let mut all = Vec::new();
+    observe(spec, until_us, |_, step| {
+        all.extend(
+            step_notes::<N>(step).filter_map(|note| Some((step.at_us / 1_000, step.node?, note.clone()))),
+        );
+    });
+    all
+}
+
+/// Returns the notes of type `N` that a step emitted.
+pub(crate) fn step_notes<N: 'static>(step: &Step) -> impl Iterator<Item = &N> {
+    step.notes.iter().filter_map(|note| note.get())
+}
+
+/// Returns the messages of type `M` that a step sent.
+pub(crate) fn sent_messages<M: 'static>(step: &Step) -> impl Iterator<Item = &M> {
+    step.sent.iter().filter_map(|sent| sent.body.get())
+}
+
+/// Returns the message, command or reply of a step of this kind.
+pub(crate) fn body_of<B: 'static>(step: &Step, kind: StepKind) -> Option<&B> {
+    step.body.as_ref().filter(|_| step.kind == kind)?.get()
+}
+
 /// Returns the safety properties that `run` has violated.
 pub(crate) fn violations_of(run: &Run) -> BTreeSet<&'static str> {
     let properties = run.head().properties.iter();
     properties.filter(|property| property.is_violated()).map(|property| property.id).collect()
 }
 
-fn play(spec: &str, seconds: u64) -> Session {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    session.play_ahead(seconds * 1_000_000, 500_000);
+/// Opens a run spec, which simulates its first seconds and at least one second after its last action.
+pub(crate) fn open(spec: &str) -> Session {
+    faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"))
+}
+
+/// Opens a run spec, simulates at least until `until_us`, and moves the cursor to the last step.
+pub(crate) fn play(spec: &str, until_us: u64) -> Session {
+    let mut session = open(spec);
+    session.play_ahead(until_us, MAX_STEPS);
+    session.seek_step(session.len());
     session
+}
+
+/// Returns the property with this id, as of the last simulated step.
+pub(crate) fn property_of<'a>(session: &'a Session, id: &str) -> &'a Property {
+    let found = session.properties().iter().find(|property| property.id == id);
+    found.unwrap_or_else(|| panic!("{} has no property {id}", session.link()))
+}
+
+/// Returns the verdict on a property at the last simulated step.
+pub(crate) fn verdict_on(session: &Session, id: &str) -> PropertyVerdict {
+    verdict::for_session(session, property_of(session, id))
+}
+
+/// Returns whether a safety property has been violated, or a reachability property witnessed.
+pub(crate) fn is_triggered(session: &Session, id: &str) -> bool {
+    matches!(property_of(session, id).status, MonitorStatus::Triggered { .. })
+}
+
+/// Returns whether the monitor of a liveness property has nothing left to wait for.
+pub(crate) fn is_satisfied(session: &Session, id: &str) -> bool {
+    matches!(property_of(session, id).status, MonitorStatus::Satisfied { .. })
+}
+
+/// Returns the properties for which [`is_triggered`] holds after [`play`].
+pub(crate) fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
+    let session = play(spec, until_us);
+    session.properties().iter().map(|property| property.id).filter(|id| is_triggered(&session, id)).collect()
+}
+
+/// Returns the safety and liveness properties that a session's run violates.
+pub(crate) fn violated_in(session: &Session) -> Vec<&'static str> {
+    let ids = session.properties().iter().map(|property| property.id);
+    ids.filter(|id| verdict_on(session, id).is_violated()).collect()
+}
+
+/// Returns a node's exported state at the cursor.
+pub(crate) fn state_of(session: &Session, id: NodeId) -> Value {
+    Value::Object(session.variant().state(session.world().node(id).expect("the node should exist")))
+}
+
+/// Returns a node's state machine at the cursor. Panics if the node is down.
+pub(crate) fn machine_of<M: 'static>(session: &Session, id: NodeId) -> &M {
+    session.world().node(id).and_then(|node| node.machine()).unwrap_or_else(|| panic!("{id} should be up"))
 }
 
 /// Returns the safety properties that a run violates within `seconds`.
 pub(crate) fn violated_invariants(spec: &str, seconds: u64) -> Vec<&'static str> {
-    let session = play(spec, seconds);
-    session
-        .properties()
-        .iter()
-        .filter(|property| property.is_violated())
-        .map(|property| property.id)
-        .collect()
+    let session = play(spec, seconds * 1_000_000);
+    session.properties().iter().filter(|it| it.is_violated()).map(|it| it.id).collect()
 }
 
 /// Returns the safety and liveness properties that a run violates within `seconds`.
 pub(crate) fn violated_properties(spec: &str, seconds: u64) -> Vec<&'static str> {
-    let session = play(spec, seconds);
-    let is_violated = |property: &&Property| verdict::for_session(&session, property).is_violated();
-    session.properties().iter().filter(is_violated).map(|property| property.id).collect()
-}
-
-/// Asserts for each `(run spec, flawed variant, property)` that the run violates the property within `seconds`,
-/// and violates nothing with the `correct` variant instead.
-pub(crate) fn assert_only_flawed_variants_fail(correct: &str, seconds: u64, runs: &[(&str, &str, &str)]) {
-    for (spec, flawed, property) in runs {
-        let violated = violated_properties(spec, seconds);
-        assert!(violated.contains(property), "{spec} violates {violated:?}, not {property}");
-        let fixed = spec.replace(flawed, correct);
-        assert_eq!(violated_properties(&fixed, seconds), [""; 0], "{fixed}");
-    }
+    violated_in(&play(spec, seconds * 1_000_000))
 }
 
 /// Opens a run spec and plays it until `at_us`.
 pub(crate) fn session_at(spec: &str, at_us: u64) -> Session {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    let mut session = open(spec);
     session.seek_step(0);
-    session.advance(at_us, 500_000);
+    session.advance(at_us, MAX_STEPS);
     session
 }
 
@@ -125,23 +207,52 @@ pub(crate) fn visit_forwards_and_backwards(spec: &str, until_us: u64, mut visit:
     }
 }
 
-/// Draws the diagram at the size of a desktop.
-pub(crate) fn desktop_diagram(session: &Session) -> Scene {
-    let now_us = session.now_us();
-    render(session, &RenderOptions { width: 1_000.0, height: 560.0, now_us, ..Default::default() })
+/// Visits `samples` evenly spaced steps of a variant's run under random faults, from the last one backwards.
+pub(crate) fn visit_random_run(
+    lab: &'static Lab,
+    id: &str,
+    until_us: u64,
+    samples: u64,
+    mut visit: impl FnMut(&Session),
+) {
+    let mut session = play(&random_trial(lab, id, &[], 3, until_us).spec().to_string(), until_us);
+    for sample in (0..=samples).rev() {
+        session.seek_step(session.len() * sample / samples);
+        visit(&session);
+    }
+}
+
+/// Returns the options that draw the session's current moment at a width and height, in pixels.
+pub(crate) fn render_options(session: &Session, (width, height): (f64, f64)) -> RenderOptions {
+    RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() }
+}
+
+/// Draws the diagram at a width and height, in pixels.
+pub(crate) fn diagram_at(session: &Session, size: (f64, f64)) -> Scene {
+    render(session, &render_options(session, size))
+}
+
+/// Returns the marks that belong to `owner`. With `None`, returns those of no node, link or message.
+pub(crate) fn marks_of(scene: &Scene, owner: impl Into<Option<NodeId>>) -> impl Iterator<Item = &Mark> {
+    let target = owner.into().map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
+    scene.marks().filter(move |mark| mark.hit_target == target)
+}
+
+/// Returns the texts among `marks`, in drawing order.
+pub(crate) fn texts_of<'a>(marks: impl Iterator<Item = &'a Mark>) -> Vec<String> {
+    let text =
+        |mark: &Mark| if let Shape::Text(text) = &mark.shape { Some(text.content.to_string()) } else { None };
+    marks.filter_map(text).collect()
+}
+
+/// Returns every text of [`diagram_at`].
+pub(crate) fn texts_at(session: &Session, size: (f64, f64)) -> Vec<String> {
+    texts_of(diagram_at(session, size).marks())
 }
 
 /// Returns the labels that a desktop-sized diagram draws for `owner`. With `None`, returns those of no node.
 pub(crate) fn node_labels(session: &Session, owner: impl Into<Option<NodeId>>) -> Vec<String> {
-    let target = owner.into().map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
-    let scene = desktop_diagram(session);
-    let marks = scene.marks().filter(|mark| mark.hit_target == target);
-    marks
-        .filter_map(|mark| match &mark.shape {
-            Shape::Text(text) => Some(text.content.to_string()),
-            _ => None,
-        })
-        .collect()
+    texts_of(marks_of(&diagram_at(session, DESKTOP), owner))
 }
 
 /// Returns whether any of `labels` contains `part`.
@@ -157,6 +268,72 @@ pub(crate) fn assert_shows(session: &Session, id: NodeId, label: &str) {
         "{id} lacks {label:?} in {}: {labels:?}",
         session.link()
     );
+}
+
+/// A session with the view state that the page keeps for it.
+pub(crate) struct Page {
+    pub(crate) session: Session,
+    pub(crate) options: RenderOptions,
+}
+
+impl Page {
+    /// Shows a run at `at_us`, in a diagram with this width and height.
+    pub(crate) fn open(spec: &str, at_us: u64, size: (f64, f64)) -> Self {
+        let session = session_at(spec, at_us);
+        Self { options: render_options(&session, size), session }
+    }
+
+    /// Moves the cursor forwards by `duration_us`.
+    pub(crate) fn play(&mut self, duration_us: u64) {
+        self.options.now_us += duration_us;
+        self.session.advance(self.options.now_us, MAX_STEPS);
+    }
+
+    pub(crate) fn scene(&self) -> Scene {
+        render(&self.session, &self.options)
+    }
+
+    pub(crate) fn texts(&self) -> Vec<String> {
+        texts_of(self.scene().marks())
+    }
+
+    /// Returns whether any text contains `part`.
+    pub(crate) fn shows(&self, part: &str) -> bool {
+        any_contains(&self.texts(), part)
+    }
+
+    pub(crate) fn hotspots(&self) -> Vec<PlacedHotspot> {
+        hotspots(&self.session, &self.options)
+    }
+
+    /// Returns the first hotspot whose label starts with `prefix`.
+    pub(crate) fn find(&self, prefix: &str) -> Option<PlacedHotspot> {
+        self.hotspots().into_iter().find(|it| it.hotspot.label.starts_with(prefix))
+    }
+
+    /// Taps the first hotspot whose label starts with `prefix`, and then plays for `duration_us`.
+    #[track_caller]
+    pub(crate) fn tap(&mut self, prefix: &str, duration_us: u64) {
+        self.tap_where(|label| label.starts_with(prefix), duration_us);
+    }
+
+    /// Taps the first hotspot whose label matches, and then plays for `duration_us`.
+    #[track_caller]
+    pub(crate) fn tap_where(&mut self, is_match: impl Fn(&str) -> bool, duration_us: u64) {
+        let all = Vec::from_iter(self.hotspots().into_iter().map(|placed| placed.hotspot));
+        let Some(hotspot) = all.iter().find(|it| is_match(&it.label)) else { panic!("no match in {all:#?}") };
+        if !hotspot.keeps_selection {
+            self.options.selection.clear();
+        }
+        let (session, label) = (&mut self.session, &hotspot.label);
+        match &hotspot.interaction {
+            Interaction::Act(actions) => session.apply_actions(actions).expect(label),
+            Interaction::Insert(added) => session.rewrite(session.actions_with(added)).expect(label),
+            Interaction::Select(selection) => self.options.selection.clone_from(selection),
+            other => panic!("{label}: {other:?}"),
+        }
+        self.play(duration_us);
+    }
 }
 
 /// Returns the series of one of the lab's experiments, with `overrides` in run spec syntax.

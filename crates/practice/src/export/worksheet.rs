@@ -2,7 +2,7 @@
 
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_scene::{SvgOptions, Theme, svg};
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 
 use super::{Entry, Quiz, distinct_mistakes, element, escape, list};
 use crate::{Answer, Picture, Question, strings, text};
@@ -39,7 +39,7 @@ impl Quiz {
     /// Returns four digits by which a teacher can match a worksheet with its key.
     fn code(&self) -> u64 {
         let links = String::from_iter(self.entries.iter().map(|entry| entry.link.to_string()));
-        1_000 + stable_hash(&links) % 9_000
+        1_000 + hash_text(&links) % 9_000
     }
 
     fn document(&self, title: LocalizedText, body: &str, lang: Lang) -> String {

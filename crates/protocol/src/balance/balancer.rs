@@ -2,7 +2,6 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::breaker::{Breaker, BreakerPosition};
 use super::message::{Message, Reply, Status, Timer};
@@ -16,7 +15,7 @@ const MIN_CONCURRENT_RETRIES: usize = 3;
 const REQUESTS_PER_RETRY: usize = 5;
 
 /// A request that was forwarded to a server and awaits its response.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingRequest {
     /// The client that sent the request.
     pub client: NodeId,
@@ -31,7 +30,7 @@ pub struct PendingRequest {
 }
 
 /// A load balancer, which routes client requests to servers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Balancer {
     /// Whether this balancer holds the virtual address.
     pub is_active: bool,

@@ -12,7 +12,7 @@ const WINDOW: u32 = 20;
 pub const BREAKER_THRESHOLD_PERCENT: u32 = 30;
 
 /// The position of a circuit breaker relative to retries, which determines what it counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum BreakerPosition {
     /// The breaker wraps the retries and counts each request once, by its final outcome.
@@ -22,7 +22,7 @@ pub enum BreakerPosition {
 }
 
 /// The state of a circuit breaker. The default is closed, with an empty window.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Breaker {
     /// Whether calls are rejected.
     pub is_open: bool,

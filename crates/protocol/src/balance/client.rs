@@ -12,7 +12,7 @@ use super::{Balance, NodeEffects, Stable, sample_duration_us, start_incarnation}
 const USER_BACKOFF_US: u64 = 100_000;
 
 /// The source of a client request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RequestOrigin {
     /// The command with this operation id.
@@ -24,7 +24,7 @@ pub enum RequestOrigin {
 }
 
 /// A load generator, with its outstanding requests and outcome counters.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The balancer believed to hold the virtual address.
     pub address: NodeId,

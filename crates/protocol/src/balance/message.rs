@@ -2,10 +2,9 @@
 
 use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 /// The HTTP-style status of a response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Status {
     /// 200: the request succeeded.
@@ -31,7 +30,7 @@ impl Status {
 }
 
 /// A message between clients, balancers, servers and the registry.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A request from a client to a balancer, or from a balancer to a server.
     Request {
@@ -41,6 +40,7 @@ pub enum Message {
         is_slow: bool,
     },
     /// The response to a request.
+    #[message(reply)]
     Response {
         /// The number of the request.
         number: u64,
@@ -53,6 +53,7 @@ pub enum Message {
         number: u64,
     },
     /// A server's response to a health check.
+    #[message(reply)]
     Healthy {
         /// The number of the check.
         number: u64,
@@ -67,6 +68,7 @@ pub enum Message {
         number: u64,
     },
     /// The registry's response to a fetch.
+    #[message(reply)]
     List {
         /// The number of the fetch.
         number: u64,
@@ -75,90 +77,65 @@ pub enum Message {
     },
     /// An acknowledgement that a server accepted the connection. Sent only if the balancer has a connect
     /// timeout or does not retry accepted requests.
+    #[message(reply)]
     Accepted {
         /// The number of the request.
         number: u64,
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Response { .. } | Self::Healthy { .. } | Self::List { .. } | Self::Accepted { .. }
-        )
-    }
-}
-
 /// A timer of a client, server, registry or balancer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The client's timeout for the request with this number.
+    #[timer(name = "client timeout")]
     Patience(u64),
     /// The next open-loop request is due.
+    #[timer(name = "next request")]
     Arrival,
     /// The back-off of closed-loop users ends after a rejected request.
+    #[timer(name = "try again")]
     Again,
     /// A server finishes a request, identified by its balancer and request number.
     Work(NodeId, u64),
     /// A server renews its lease.
+    #[timer(name = "renewal")]
     Renew,
     /// A server's lease expires.
     Lease(NodeId),
     /// The registry has been up for one lease period, so its list is complete.
+    #[timer(name = "registry warm-up")]
     Complete,
     /// A balancer's next health check of a server is due.
     Check(NodeId),
     /// A health check times out.
     CheckTimeout(NodeId),
     /// The balancer's timeout for the request with this number.
+    #[timer(name = "server timeout")]
     Server(u64),
     /// A server's ejection ends.
+    #[timer(name = "ejection")]
     Eject(NodeId),
     /// A server's slow start advances one step.
+    #[timer(name = "slow start")]
     Warm(NodeId),
     /// A balancer polls the registry.
     Fetch,
     /// The active balancer sends its next advertisement.
+    #[timer(name = "advertisement")]
     Advertise,
     /// The standby times out waiting for an advertisement.
     Takeover,
     /// The open circuit breaker closes.
+    #[timer(name = "circuit breaker")]
     Breaker,
     /// A server's scattered failures are forgotten.
+    #[timer(name = "failure count")]
     Failures(NodeId),
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Patience(_) => "client timeout",
-            Self::Arrival => "next request",
-            Self::Failures(_) => "failure count",
-            Self::Again => "try again",
-            Self::Work(..) => "work",
-            Self::Renew => "renewal",
-            Self::Lease(_) => "lease",
-            Self::Complete => "registry warm-up",
-            Self::Check(_) => "check",
-            Self::CheckTimeout(_) => "check timeout",
-            Self::Server(_) => "server timeout",
-            Self::Eject(_) => "ejection",
-            Self::Warm(_) => "slow start",
-            Self::Fetch => "fetch",
-            Self::Advertise => "advertisement",
-            Self::Takeover => "takeover",
-            Self::Breaker => "circuit breaker",
-        }
-    }
-}
-
 /// A command for a client or a server.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Makes a client send one request.
@@ -182,39 +159,31 @@ pub enum Command {
         errors: bool,
     },
     /// Makes a server hang: its host accepts connections, but the process does not respond.
+    #[command(name = "answer")]
     Hang,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Get { .. } => "get",
-            Self::Users { .. } => "users",
-            Self::Rate { .. } => "rate",
-            Self::Answer { .. } | Self::Hang => "answer",
-        }
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The request completed with this status.
+    #[reply(outcome = status_outcome(*_0))]
     Ended(Status),
     /// The setting was applied.
+    #[reply(ok)]
     Set,
     /// The command does not apply to this node's role.
+    #[reply(fail)]
     WrongRole,
 }
 
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Ended(Status::Ok) | Self::Set => Outcome::Ok,
-            // A server may still be processing the request.
-            Self::Ended(Status::Timeout) => Outcome::Info,
-            Self::Ended(Status::Error | Status::Unavailable) | Self::WrongRole => Outcome::Fail,
-        }
+/// Returns the outcome of a request that ended with this status.
+fn status_outcome(status: Status) -> Outcome {
+    match status {
+        Status::Ok => Outcome::Ok,
+        // A server may still be processing the request.
+        Status::Timeout => Outcome::Info,
+        Status::Error | Status::Unavailable => Outcome::Fail,
     }
 }

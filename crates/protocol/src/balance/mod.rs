@@ -25,7 +25,7 @@ mod server;
 pub use balancer::{Balancer, PendingRequest};
 pub use breaker::{BREAKER_THRESHOLD_PERCENT, Breaker, BreakerPosition};
 pub use client::{Client, RequestOrigin};
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Reply, Status, Timer};
 pub use note::Note;
 pub use registry::Registry;
@@ -69,7 +69,7 @@ rules! {
 }
 
 /// The algorithm that selects a server for each request.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Algorithm {
     /// A random server, in proportion to its weight.
@@ -84,7 +84,7 @@ pub enum Algorithm {
 }
 
 /// The health-checking strategy of a balancer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum HealthChecking {
     /// Probes each server periodically.
@@ -100,120 +100,73 @@ pub enum HealthChecking {
     None,
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The server selection algorithm.
-    pub algorithm: Algorithm,
-    /// The health-checking strategy.
-    pub checks: HealthChecking,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The number of balancers. They have the lowest node ids.
-    pub balancers: u16,
-    /// The number of servers. Their ids follow those of the balancers and the registry.
-    pub servers: u16,
-    /// The weight of the first server. All others have weight 1.
-    pub first_weight: u32,
-    /// The interval between the end of a health check and the start of the next.
-    pub check_us: u64,
-    /// The timeout of a health check.
-    pub check_timeout_us: u64,
-    /// Whether a health check only opens a connection, which the host accepts even while the server hangs.
-    pub connect_only_checks: bool,
-    /// The number of consecutive failed checks that marks a server down.
-    pub fall: u32,
-    /// The number of consecutive successful checks that marks a server up.
-    pub rise: u32,
-    /// The number of failed requests that ejects a server.
-    pub max_fails: u32,
-    /// The duration of an ejection.
-    pub eject_us: u64,
-    /// Whether error responses count towards ejection.
-    pub ejects_for_errors: bool,
-    /// The time over which a recovered server ramps up to its full weight.
-    pub slow_start_us: u64,
-    /// The balancer's timeout for a server's response.
-    pub server_timeout_us: u64,
-    /// The timeout for a server to accept a request. If 0, only `server_timeout_us` applies.
-    pub connect_us: u64,
-    /// The maximum number of retries per request.
-    pub retries: u32,
-    /// Whether requests that a server accepted are retried, in addition to connection failures.
-    pub retries_accepted: bool,
-    /// The position of the circuit breaker relative to retries, or `None` for no breaker.
-    pub breaker: Option<BreakerPosition>,
-    /// The time for which the circuit breaker stays open.
-    pub breaker_open_us: u64,
-    /// The client's timeout for the balancer's response.
-    pub client_timeout_us: u64,
-    /// The number of requests that a server processes concurrently.
-    pub workers: u32,
-    /// The capacity of a server's request queue.
-    pub queue: u32,
-    /// The service time of a normal request.
-    pub service_us: u64,
-    /// The service time of a slow request.
-    pub slow_us: u64,
-    /// Whether service and inter-arrival times are exponentially distributed around the configured means.
-    pub is_exponential: bool,
-    /// The interval between advertisements of the active balancer.
-    pub advertise_us: u64,
-    /// The duration of a server's lease in the registry.
-    pub lease_us: u64,
-    /// The interval at which a balancer polls the registry.
-    pub fetch_us: u64,
-    /// Whether failures add up despite successes, as in nginx, until none has occurred for `eject_us`.
-    pub counts_scattered_failures: bool,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The server selection algorithm.
+        algorithm: Algorithm = Algorithm::RoundRobin,
+        /// The health-checking strategy.
+        checks: HealthChecking = HealthChecking::Active,
+        /// The number of balancers. They have the lowest node ids.
+        balancers: u16 = 1,
+        /// The number of servers. Their ids follow those of the balancers and the registry.
+        servers: u16 = 3,
+        /// The weight of the first server. All others have weight 1.
+        first_weight: u32 = 1,
+        /// The interval between the end of a health check and the start of the next.
+        check_us: u64 = 150_000,
+        /// The timeout of a health check.
+        check_timeout_us: u64 = 20_000,
+        /// Whether a health check only opens a connection, which the host accepts even while the server hangs.
+        connect_only_checks: bool = false,
+        /// The number of consecutive failed checks that marks a server down.
+        fall: u32 = 3,
+        /// The number of consecutive successful checks that marks a server up.
+        rise: u32 = 2,
+        /// The number of failed requests that ejects a server.
+        max_fails: u32 = 3,
+        /// The duration of an ejection.
+        eject_us: u64 = 1_000_000,
+        /// Whether error responses count towards ejection.
+        ejects_for_errors: bool = true,
+        /// The time over which a recovered server ramps up to its full weight.
+        slow_start_us: u64 = 0,
+        /// The balancer's timeout for a server's response.
+        server_timeout_us: u64 = 200_000,
+        /// The timeout for a server to accept a request. If 0, only `server_timeout_us` applies.
+        connect_us: u64 = 0,
+        /// The maximum number of retries per request.
+        retries: u32 = 1,
+        /// Whether requests that a server accepted are retried, in addition to connection failures.
+        retries_accepted: bool = true,
+        /// The position of the circuit breaker relative to retries, or `None` for no breaker.
+        breaker: Option<BreakerPosition> = None,
+        /// The time for which the circuit breaker stays open.
+        breaker_open_us: u64 = 2_000_000,
+        /// The client's timeout for the balancer's response.
+        client_timeout_us: u64 = 1_000_000,
+        /// The number of requests that a server processes concurrently.
+        workers: u32 = 4,
+        /// The capacity of a server's request queue.
+        queue: u32 = 20,
+        /// The service time of a normal request.
+        service_us: u64 = 10_000,
+        /// The service time of a slow request.
+        slow_us: u64 = 3_000_000,
+        /// Whether service and inter-arrival times are exponentially distributed around the configured means.
+        is_exponential: bool = false,
+        /// The interval between advertisements of the active balancer.
+        advertise_us: u64 = 100_000,
+        /// The duration of a server's lease in the registry.
+        lease_us: u64 = 600_000,
+        /// The interval at which a balancer polls the registry.
+        fetch_us: u64 = 200_000,
+        /// Whether failures add up despite successes, as in nginx, until none has occurred for `eject_us`.
+        counts_scattered_failures: bool = false,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        algorithm: Algorithm::RoundRobin,
-        checks: HealthChecking::Active,
-        without: DisabledRules(0),
-        balancers: 1,
-        servers: 3,
-        first_weight: 1,
-        check_us: 150_000,
-        check_timeout_us: 20_000,
-        connect_only_checks: false,
-        fall: 3,
-        rise: 2,
-        max_fails: 3,
-        eject_us: 1_000_000,
-        ejects_for_errors: true,
-        slow_start_us: 0,
-        server_timeout_us: 200_000,
-        connect_us: 0,
-        retries: 1,
-        retries_accepted: true,
-        breaker: None,
-        breaker_open_us: 2_000_000,
-        client_timeout_us: 1_000_000,
-        workers: 4,
-        queue: 20,
-        service_us: 10_000,
-        slow_us: 3_000_000,
-        is_exponential: false,
-        advertise_us: 100_000,
-        lease_us: 600_000,
-        fetch_us: 200_000,
-        counts_scattered_failures: false,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns whether servers acknowledge requests on accepting them.
     const fn sends_accepted(&self) -> bool {
         !self.retries_accepted || self.connect_us > 0
@@ -232,7 +185,7 @@ impl Params {
 }
 
 /// Durable state: a boot counter that keeps request numbers unique across restarts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The number of times the node has booted.
     pub boot_count: u32,
@@ -250,8 +203,7 @@ fn start_incarnation(stable: Stable, fx: &mut NodeEffects<'_>) -> u64 {
 }
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Balance {
     /// Forwards requests to servers.
     Balancer(Balancer),

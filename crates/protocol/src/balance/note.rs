@@ -7,108 +7,71 @@ use super::message::Status;
 use super::{Algorithm, Rule};
 
 /// An event reported by a node. `number` is the client's request number, except in `TimedOut`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the lab's strings describe each field")]
 pub enum Note {
     /// A balancer forwarded a request to a server.
+    #[note(cites = selection_rules(*algorithm))]
     Picked { client: NodeId, number: u64, server: NodeId, algorithm: Algorithm },
     /// A balancer retried a request.
+    #[note(cites(Redispatch))]
     Retried { client: NodeId, number: u64, server: NodeId },
     /// A request was not retried because the retry budget is exhausted.
+    #[note(cites(RetryBudget))]
     OverBudget { client: NodeId, number: u64 },
     /// A request was rejected because no server is available.
+    #[note(cites(Unavailable))]
     TurnedAway { client: NodeId, number: u64 },
     /// A forwarded request timed out. `number` is the balancer's request number.
+    #[note(cites(Timeout, CountOut))]
     TimedOut { number: u64, server: NodeId },
     /// A server passed its first health check.
+    #[note(decision, cites(MarkUp))]
     Met { server: NodeId },
     /// A server failed too many checks or is missing from the registry.
+    #[note(decision, cites(MarkDown))]
     MarkedDown { server: NodeId },
     /// A server is considered healthy again.
+    #[note(decision, cites(MarkUp))]
     MarkedUp { server: NodeId },
     /// A server was ejected temporarily after too many failed requests.
+    #[note(decision, cites(Eject))]
     Ejected { server: NodeId },
     /// An ejection was skipped because another server is already ejected.
+    #[note(cites(EjectionLimit))]
     Spared { server: NodeId },
     /// The standby took over the virtual address.
+    #[note(decision, cites(Takeover))]
     TookOver,
     /// A server's lease expired.
+    #[note(cites(Lease, SelfPreservation))]
     LeaseOver { server: NodeId },
     /// A client's request completed.
+    #[note(cites(Ended))]
     Ended { number: u64, status: Status },
     /// A request was not retried because the server had accepted it.
+    #[note(cites(Taken))]
     Taken { client: NodeId, number: u64, server: NodeId },
     /// The circuit breaker opened after `failures` of its last `samples` outcomes were failures.
+    #[note(decision, cites(Breaker))]
     BreakerOpened { failures: u32, samples: u32 },
     /// The open circuit breaker rejected a request or a retry.
+    #[note(cites(Breaker))]
     BreakerRejected { client: NodeId, number: u64 },
     /// The circuit breaker closed.
+    #[note(decision, cites(Breaker))]
     BreakerClosed,
     /// An active balancer heard from a peer with a higher priority, and released the virtual address.
+    #[note(decision, cites(Takeover))]
     GaveBack { peer: NodeId },
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Picked { .. } => "picked",
-            Self::Retried { .. } => "retried",
-            Self::OverBudget { .. } => "over budget",
-            Self::TurnedAway { .. } => "turned away",
-            Self::TimedOut { .. } => "timed out",
-            Self::Met { .. } => "met",
-            Self::MarkedDown { .. } => "marked down",
-            Self::MarkedUp { .. } => "marked up",
-            Self::Ejected { .. } => "ejected",
-            Self::Spared { .. } => "spared",
-            Self::TookOver => "took over",
-            Self::LeaseOver { .. } => "lease over",
-            Self::Ended { .. } => "ended",
-            Self::Taken { .. } => "taken",
-            Self::BreakerOpened { .. } => "breaker opened",
-            Self::BreakerRejected { .. } => "breaker rejected",
-            Self::BreakerClosed => "breaker closed",
-            Self::GaveBack { .. } => "gave back",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Picked { algorithm: Algorithm::Random, .. } => cite![Rule::Random, Rule::SkipDown],
-            Self::Picked { algorithm: Algorithm::RoundRobin, .. } => cite![Rule::RoundRobin, Rule::SkipDown],
-            Self::Picked { algorithm: Algorithm::LeastConnections, .. } => {
-                cite![Rule::LeastConnections, Rule::SkipDown]
-            }
-            Self::Picked { algorithm: Algorithm::TwoChoices, .. } => cite![Rule::TwoChoices, Rule::SkipDown],
-            Self::Retried { .. } => cite![Rule::Redispatch],
-            Self::OverBudget { .. } => cite![Rule::RetryBudget],
-            Self::TurnedAway { .. } => cite![Rule::Unavailable],
-            Self::TimedOut { .. } => cite![Rule::Timeout, Rule::CountOut],
-            Self::MarkedDown { .. } => cite![Rule::MarkDown],
-            Self::Met { .. } | Self::MarkedUp { .. } => cite![Rule::MarkUp],
-            Self::Ejected { .. } => cite![Rule::Eject],
-            Self::Spared { .. } => cite![Rule::EjectionLimit],
-            Self::TookOver | Self::GaveBack { .. } => cite![Rule::Takeover],
-            Self::LeaseOver { .. } => cite![Rule::Lease, Rule::SelfPreservation],
-            Self::Ended { .. } => cite![Rule::Ended],
-            Self::Taken { .. } => cite![Rule::Taken],
-            Self::BreakerOpened { .. } | Self::BreakerRejected { .. } | Self::BreakerClosed => {
-                cite![Rule::Breaker]
-            }
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(
-            self,
-            Self::Met { .. }
-                | Self::MarkedDown { .. }
-                | Self::MarkedUp { .. }
-                | Self::Ejected { .. }
-                | Self::TookOver
-                | Self::GaveBack { .. }
-                | Self::BreakerOpened { .. }
-                | Self::BreakerClosed
-        )
+/// Returns the rules by which an algorithm picks a server.
+fn selection_rules(algorithm: Algorithm) -> CitedRules {
+    match algorithm {
+        Algorithm::Random => cite![Rule::Random, Rule::SkipDown],
+        Algorithm::RoundRobin => cite![Rule::RoundRobin, Rule::SkipDown],
+        Algorithm::LeastConnections => cite![Rule::LeastConnections, Rule::SkipDown],
+        Algorithm::TwoChoices => cite![Rule::TwoChoices, Rule::SkipDown],
     }
 }

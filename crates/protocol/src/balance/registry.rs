@@ -2,14 +2,13 @@
 
 use faultscope_core::collections::VecSet;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
 use super::{Balance, NodeEffects, Rule};
 
 /// The registry's state. It is volatile and is rebuilt from lease renewals after a restart.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Registry {
     /// The servers with an unexpired lease.
     pub servers: VecSet<NodeId>,

@@ -1,7 +1,6 @@
 //! Server selection algorithms, as functions of the backend table and a source of randomness.
 
 use faultscope_core::NodeId;
-use serde::Serialize;
 
 use super::Algorithm;
 
@@ -9,7 +8,7 @@ use super::Algorithm;
 pub const SLOW_START_DONE_TENTHS: u32 = 10;
 
 /// A balancer's view of one server.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Backend {
     /// The server's node id.
     pub id: NodeId,

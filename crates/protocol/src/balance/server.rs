@@ -3,7 +3,6 @@
 use std::collections::VecDeque;
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Status, Timer};
 use super::{Balance, NodeEffects, Params, sample_duration_us};
@@ -12,7 +11,7 @@ use super::{Balance, NodeEffects, Params, sample_duration_us};
 const ERROR_SERVICE_US: u64 = 1_000;
 
 /// A request that is queued or in progress at a server.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Job {
     /// The balancer that sent the request.
     pub from: NodeId,
@@ -23,7 +22,7 @@ pub struct Job {
 }
 
 /// A server's state. Requests are never cancelled, even after the balancer has timed out.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
     /// The requests in progress.
     pub working: Vec<Job>,

@@ -2,12 +2,11 @@
 
 use std::fmt;
 
-use faultscope_core::{NodeId, Outcome};
-use serde::{Serialize, Serializer};
-use strum::IntoStaticStr;
+use faultscope_core::NodeId;
+use serde::Serialize;
 
 /// The identity of a broadcast message. `B3` is the third message of `n2`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct BroadcastId {
     /// The process that broadcast the message.
     pub sender: NodeId,
@@ -26,12 +25,6 @@ impl fmt::Display for BroadcastId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let letter = ('A'..='Z').nth(usize::from(self.sender.number().saturating_sub(1)));
         write!(f, "{}{}", letter.unwrap_or('?'), self.sequence)
-    }
-}
-
-impl Serialize for BroadcastId {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 
@@ -61,16 +54,18 @@ pub enum Stamp {
 }
 
 /// A message between processes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Message {
     /// A broadcast message, from its sender, a relaying process or the sequencer.
     Data { id: BroadcastId, stamp: Stamp },
     /// A recipient proposes an ISIS priority to the sender.
+    #[message(reply)]
     Propose { id: BroadcastId, priority: Priority },
     /// The sender announces the highest proposed priority.
     Agreed { id: BroadcastId, priority: Priority },
     /// Stops retransmission. `is_final` tells whether the acknowledged message fixed a place in the total order.
+    #[message(reply)]
     Ack { id: BroadcastId, is_final: bool },
 }
 
@@ -91,63 +86,32 @@ impl Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Propose { .. } | Self::Ack { .. })
-    }
-}
-
 /// A timer of a process.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Broadcast the next automatic message.
+    #[timer(name = "next broadcast")]
     Broadcast,
     /// Resend a message to the processes that have not acknowledged it.
     Retry(BroadcastId),
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Broadcast => "next broadcast",
-            Self::Retry(_) => "retry",
-        }
-    }
-}
-
 /// A command from the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Broadcast the process's next message.
     Broadcast,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        "broadcast"
-    }
-}
-
 /// The result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The message was broadcast.
+    #[reply(ok)]
     Sent(BroadcastId),
     /// Nothing was broadcast, because too many earlier messages are outstanding.
+    #[reply(fail)]
     WindowFull,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Sent(_) => Outcome::Ok,
-            Self::WindowFull => Outcome::Fail,
-        }
-    }
 }

@@ -21,41 +21,28 @@ pub enum Dependency {
 }
 
 /// An observable protocol event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Note {
     /// The process broadcast a new message.
+    #[note(cites(Broadcast))]
     Broadcast { id: BroadcastId },
     /// A message entered the hold-back queue and cannot be delivered yet.
+    #[note(cites = hold_back_rules(waits_for))]
     HeldBack { id: BroadcastId, waits_for: Dependency },
     /// The process delivered a message to the application.
+    #[note(decision, cites(Deliver, Deduplicate))]
     Delivered { id: BroadcastId },
     /// The process resent an unacknowledged message.
+    #[note(cites(Retransmit))]
     Retransmitted { id: BroadcastId },
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Broadcast { .. } => "broadcast",
-            Self::HeldBack { .. } => "held back",
-            Self::Delivered { .. } => "delivered",
-            Self::Retransmitted { .. } => "retransmitted",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Broadcast { .. } => cite![Rule::Broadcast],
-            Self::HeldBack { waits_for: Dependency::Majority, .. } => cite![Rule::Majority],
-            Self::HeldBack { waits_for: Dependency::Number, .. } => cite![Rule::HoldBack, Rule::SenderWaits],
-            Self::HeldBack { .. } => cite![Rule::HoldBack],
-            Self::Delivered { .. } => cite![Rule::Deliver, Rule::Deduplicate],
-            Self::Retransmitted { .. } => cite![Rule::Retransmit],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Delivered { .. })
+/// Returns the rules that make a message wait for a dependency.
+fn hold_back_rules(waits_for: &Dependency) -> CitedRules {
+    match waits_for {
+        Dependency::Majority => cite![Rule::Majority],
+        Dependency::Number => cite![Rule::HoldBack, Rule::SenderWaits],
+        _ => cite![Rule::HoldBack],
     }
 }

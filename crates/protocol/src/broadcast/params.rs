@@ -1,7 +1,6 @@
 //! The guarantees, rules and parameters of broadcast.
 
-use faultscope_core::{DisabledRules, NodeId, rules};
-use serde::Serialize;
+use faultscope_core::{NodeId, params, rules};
 
 /// The process that numbers messages under [`Order::Sequencer`].
 pub const SEQUENCER: NodeId = NodeId::server(1);
@@ -26,7 +25,7 @@ rules! {
 }
 
 /// The order in which messages are delivered.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Order {
     /// The order of arrival.
     Unordered,
@@ -41,7 +40,7 @@ pub enum Order {
 }
 
 /// The guarantee if a sender crashes. [`Order::Isis`] ignores it, because it needs every process anyway.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Reliability {
     /// Only the sender transmits a message.
     BestEffort,
@@ -51,47 +50,22 @@ pub enum Reliability {
     Uniform,
 }
 
-/// Parameters shared by all processes. Durations are in microseconds on the local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The delivery order.
-    pub order: Order,
-    /// The guarantee if a sender crashes.
-    pub reliability: Reliability,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether processes broadcast without a command.
-    pub is_automatic: bool,
-    /// The half-open range of times between a process's automatic broadcasts.
-    pub interval_us: (u64, u64),
-    /// The time after which an unacknowledged message is first sent again.
-    pub retry_us: u64,
-    /// An estimate of the longest fault-free wait for an acknowledgement. A shorter retry interval doubles with each
-    /// retransmission until it reaches this, so that copies do not pile up behind a slow disk or link. Automatic
-    /// broadcasts pause for this long when the window is full.
-    pub max_ack_delay_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
-    }
-}
-
-impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        order: Order::Causal,
-        reliability: Reliability::BestEffort,
-        without: DisabledRules(0),
-        is_automatic: true,
-        interval_us: (100_000, 300_000),
-        retry_us: 1_000_000,
-        max_ack_delay_us: 0,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+params! {
+    /// Parameters shared by all processes. Durations are in microseconds on the local clock.
+    pub struct Params for Rule {
+        /// The delivery order.
+        order: Order = Order::Causal,
+        /// The guarantee if a sender crashes.
+        reliability: Reliability = Reliability::BestEffort,
+        /// Whether processes broadcast without a command.
+        is_automatic: bool = true,
+        /// The half-open range of times between a process's automatic broadcasts.
+        interval_us: (u64, u64) = (100_000, 300_000),
+        /// The time after which an unacknowledged message is first sent again.
+        retry_us: u64 = 1_000_000,
+        /// An estimate of the longest fault-free wait for an acknowledgement. A shorter retry interval doubles with each
+        /// retransmission until it reaches this, so that copies do not pile up behind a slow disk or link. Automatic
+        /// broadcasts pause for this long when the window is full.
+        max_ack_delay_us: u64 = 0,
     }
 }

@@ -2,7 +2,6 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Effects, Input, NodeId, Protocol};
-use serde::Serialize;
 
 use super::message::{BroadcastId, Command, Message, Priority, Reply, Stamp, Timer};
 use super::note::Note;
@@ -13,7 +12,7 @@ use super::queue::HoldBackQueue;
 const BYTES_PER_MESSAGE: usize = 128;
 
 /// A message that is resent until it is acknowledged.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Transmission {
     message: Message,
     /// The recipients that have yet to acknowledge the message.
@@ -23,7 +22,7 @@ pub struct Transmission {
 }
 
 /// The state machine of one process. All of its state is durable.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Process {
     /// The number of messages that this process has broadcast.
     pub sent: u32,

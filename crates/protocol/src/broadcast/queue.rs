@@ -2,7 +2,6 @@
 
 use faultscope_core::collections::VecSet;
 use faultscope_core::{NodeConfig, NodeId};
-use serde::Serialize;
 
 use super::message::{BroadcastId, Priority, Stamp};
 use super::note::Dependency;
@@ -12,7 +11,7 @@ use super::params::{Order, Params, Reliability, Rule, SEQUENCER, WINDOW};
 const LOG_LENGTH: usize = 8;
 
 /// A message that waits for its turn.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Entry {
     pub(super) id: BroadcastId,
     pub(super) stamp: Stamp,
@@ -23,7 +22,7 @@ pub(super) struct Entry {
 }
 
 /// The messages that a process has received, and which of them it has delivered.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HoldBackQueue {
     /// For each process in id order, the number of its messages delivered without a gap.
     pub delivered: Vec<u32>,

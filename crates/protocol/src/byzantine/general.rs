@@ -10,7 +10,7 @@ use super::note::Note;
 use super::params::{COMMANDER, Params, Rule};
 
 /// A general's timers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The last round ends.
     LastRound,
@@ -18,17 +18,8 @@ pub enum Timer {
     NextOrder,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::LastRound => "last round",
-            Self::NextOrder => "next order",
-        }
-    }
-}
-
 /// The state of a general.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct General {
     /// The latest instance that it knows of.
     pub instance: Instance,

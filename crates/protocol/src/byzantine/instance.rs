@@ -2,13 +2,12 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use serde::Serialize;
 
 use super::message::{InstanceId, Order, Report};
 use super::params::{COMMANDER, Params};
 
 /// One general's record of one execution of the algorithm.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Instance {
     /// The id, whose number is 0 until the general hears of an instance.
     pub id: InstanceId,

@@ -1,6 +1,6 @@
 //! The generals' messages, commands and replies.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 /// The value to agree on.
@@ -57,7 +57,7 @@ pub struct Report {
 }
 
 /// A message between generals.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// The commander's message to a lieutenant.
     Order(Report),
@@ -73,21 +73,8 @@ impl Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Order(_) => "Order",
-            Self::Relay(_) => "Relay",
-        }
-    }
-
-    fn is_reply(&self) -> bool {
-        false
-    }
-}
-
 /// What a traitor tells one lieutenant.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Tactic {
     /// The order that it was given.
@@ -116,7 +103,7 @@ impl Tactic {
 }
 
 /// An operation that the user submits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Makes the commander give this order, after any running instance. Automatic orders then stop.
     Order(Order),
@@ -126,31 +113,19 @@ pub enum Command {
     Randomize,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Order(_) => "order",
-            Self::Tell(..) => "tell",
-            Self::Randomize => "randomize",
-        }
-    }
-}
-
 /// The response to a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The command was accepted.
+    #[reply(ok)]
     Done,
     /// Only the commander gives orders.
+    #[reply(fail)]
     NotCommander,
     /// Only a traitor has tactics.
+    #[reply(fail)]
     NotTraitor,
     /// Messages go only to other lieutenants.
+    #[reply(fail)]
     NotRecipient,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        if *self == Self::Done { Outcome::Ok } else { Outcome::Fail }
-    }
 }

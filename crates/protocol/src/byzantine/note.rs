@@ -1,13 +1,13 @@
 //! The generals' trace events.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::{NodeId, cite};
 use serde::Serialize;
 
 use super::message::{InstanceId, Order};
 use super::params::Rule;
 
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The commander started an instance.
     Ordered {
@@ -17,6 +17,7 @@ pub enum Note {
         order: Option<Order>,
     },
     /// A loyal lieutenant passed this order on.
+    #[note(cites(Relay))]
     Relayed(Order),
     /// A traitor changed or withheld a message.
     Lied {
@@ -26,10 +27,13 @@ pub enum Note {
         order: Option<Order>,
     },
     /// A lieutenant ignored this sender's message, because a signature was invalid.
+    #[note(cites(VerifySignatures))]
     ForgeryRejected(NodeId),
     /// A lieutenant ignored this sender's message, because its round had ended.
+    #[note(cites(RoundDeadline))]
     TooLate(NodeId),
     /// A loyal lieutenant reached the end of the last round.
+    #[note(decision, cites = if *is_signed { cite![Rule::Choice] } else { cite![Rule::Majority] })]
     Decided {
         /// The instance.
         instance: InstanceId,
@@ -40,33 +44,4 @@ pub enum Note {
     },
     /// The commander reached the end of the last round.
     Ended(InstanceId),
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Ordered { .. } => "ordered",
-            Self::Relayed(_) => "relayed",
-            Self::Lied { .. } => "lied",
-            Self::ForgeryRejected(_) => "forgery rejected",
-            Self::TooLate(_) => "too late",
-            Self::Decided { .. } => "decided",
-            Self::Ended(_) => "ended",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Ordered { .. } | Self::Lied { .. } | Self::Ended(_) => CitedRules::NONE,
-            Self::Relayed(_) => cite![Rule::Relay],
-            Self::ForgeryRejected(_) => cite![Rule::VerifySignatures],
-            Self::TooLate(_) => cite![Rule::RoundDeadline],
-            Self::Decided { is_signed: false, .. } => cite![Rule::Majority],
-            Self::Decided { is_signed: true, .. } => cite![Rule::Choice],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Decided { .. })
-    }
 }

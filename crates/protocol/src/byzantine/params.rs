@@ -1,8 +1,7 @@
 //! The parameters and rules of OM(m) and SM(m).
 
 use faultscope_core::collections::VecSet;
-use faultscope_core::{DisabledRules, NodeId};
-use serde::Serialize;
+use faultscope_core::{NodeId, params};
 
 /// The general that gives the orders. All others are lieutenants.
 pub const COMMANDER: NodeId = NodeId::server(1);
@@ -19,25 +18,24 @@ faultscope_core::rules! {
     }
 }
 
-/// The parameters that all generals share.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether to run SM(m) instead of OM(m).
-    pub is_signed: bool,
-    /// The number of generals, including the commander.
-    pub generals: u16,
-    /// The paper's m: how often an order is relayed, and so how many traitors are tolerated.
-    pub depth: u16,
-    /// The traitors, which know each other and share their keys. A loyal general knows only that it is loyal.
-    pub traitors: VecSet<NodeId>,
-    /// Whether the commander keeps giving orders, and the traitors start with random tactics.
-    pub is_automatic: bool,
-    /// The length of a round, in microseconds.
-    pub round_us: u64,
-    /// The time from the end of an instance to the next automatic order, in microseconds.
-    pub interval_us: u64,
+params! {
+    /// The parameters that all generals share.
+    pub struct Params for Rule {
+        /// Whether to run SM(m) instead of OM(m).
+        is_signed: bool = false,
+        /// The number of generals, including the commander.
+        generals: u16 = 4,
+        /// The paper's m: how often an order is relayed, and so how many traitors are tolerated.
+        depth: u16 = 1,
+        /// The traitors, which know each other and share their keys. A loyal general knows only that it is loyal.
+        traitors: VecSet<NodeId> = VecSet::new(),
+        /// Whether the commander keeps giving orders, and the traitors start with random tactics.
+        is_automatic: bool = true,
+        /// The length of a round, in microseconds.
+        round_us: u64 = 11_000,
+        /// The time from the end of an instance to the next automatic order, in microseconds.
+        interval_us: u64 = 20_000,
+    }
 }
 
 impl Params {
@@ -59,9 +57,5 @@ impl Params {
     /// Returns the length of that many rounds, in microseconds.
     pub(super) fn duration_us(&self, rounds: usize) -> u64 {
         self.round_us.saturating_mul(rounds as u64)
-    }
-
-    pub(super) fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
     }
 }

@@ -5,7 +5,7 @@
 //!
 //! Independent rounds repeat for ever, on a schedule that both read from their clocks. Nothing is stored on disk.
 
-use faultscope_core::{CitedRules, DisabledRules, Effects, Input, NodeId, Protocol, Uninhabited, cite};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -19,22 +19,21 @@ pub const fn sender(index: u8) -> NodeId {
     NodeId::server(1 + index as u16 % 2)
 }
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The number of messages that follow the plan, below 255.
-    pub acknowledgements: u8,
-    /// The time that the schedule allows for each message.
-    pub slot_us: u64,
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// The number of messages that follow the plan, below 255.
+        acknowledgements: u8 = 3,
+        /// The time that the schedule allows for each message.
+        slot_us: u64 = 0,
+    }
 }
 
 /// The number of slots between an attack and the next plan.
 const IDLE_SLOTS: u64 = 2;
 
 /// A message between the generals.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Proposes to attack at the end of a round.
     Plan {
@@ -42,6 +41,7 @@ pub enum Message {
         round: u64,
     },
     /// Acknowledges the previous message.
+    #[message(reply)]
     Ack {
         /// The round, from 1.
         round: u64,
@@ -60,18 +60,8 @@ impl Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        if self.is_reply() { "Ack" } else { "Plan" }
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Ack { .. })
-    }
-}
-
 /// A general's timers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The first general sends the plan.
     Plan,
@@ -79,19 +69,11 @@ pub enum Timer {
     AttackTime,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Plan => "plan",
-            Self::AttackTime => "attack time",
-        }
-    }
-}
-
 /// A trace event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A general reached the time of the attack.
+    #[note(decision, cites(AwaitAll))]
     Decided {
         /// The round, from 1.
         round: u64,
@@ -100,22 +82,8 @@ pub enum Note {
     },
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        "decided"
-    }
-
-    fn rules(&self) -> CitedRules {
-        cite![Rule::AwaitAll]
-    }
-
-    fn is_decision(&self) -> bool {
-        true
-    }
-}
-
 /// The state of a general.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct General {
     /// The current round, from 1.
     pub round: u64,

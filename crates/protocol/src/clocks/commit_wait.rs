@@ -5,7 +5,7 @@
 //!
 //! A server runs one transaction at a time, and a crash aborts it. Data and replication are not modelled.
 
-use faultscope_core::{CitedRules, DisabledRules, Effects, Input, NodeId, Protocol, Uninhabited, cite};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -27,19 +27,18 @@ pub fn signed_us(time_us: u64) -> i64 {
     time_us.min(1 << 59) as i64
 }
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// ε, the bound that TrueTime assumes on a clock's error.
-    pub uncertainty_us: u64,
-    /// How far the clock of [`POST_SERVER`] is ahead, in addition to any clock fault.
-    pub ahead_us: u64,
-    /// How far the clock of [`COMMENT_SERVER`] is behind, in addition to any clock fault.
-    pub behind_us: u64,
-    /// The time between two posts.
-    pub post_interval_us: u64,
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// ε, the bound that TrueTime assumes on a clock's error.
+        uncertainty_us: u64 = 4_000,
+        /// How far the clock of [`POST_SERVER`] is ahead, in addition to any clock fault.
+        ahead_us: u64 = 4_000,
+        /// How far the clock of [`COMMENT_SERVER`] is behind, in addition to any clock fault.
+        behind_us: u64 = 4_000,
+        /// The time between two posts.
+        post_interval_us: u64 = 25_000,
+    }
 }
 
 impl Params {
@@ -53,7 +52,7 @@ impl Params {
 }
 
 /// A closed interval that contains the true time, provided that the clock is within ε of it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Interval {
     /// The clock's reading minus ε, which may be negative early in a run.
     pub earliest_us: i64,
@@ -69,7 +68,7 @@ impl Interval {
 }
 
 /// A message between the servers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A user has seen a post and comments on it.
     PostSeen {
@@ -78,18 +77,8 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        "PostSeen"
-    }
-
-    fn is_reply(&self) -> bool {
-        false
-    }
-}
-
 /// A server's timers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The next post is due.
     Post,
@@ -97,19 +86,11 @@ pub enum Timer {
     CommitWait,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Post => "post",
-            Self::CommitWait => "commit wait",
-        }
-    }
-}
-
 /// A trace event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A transaction started and got its timestamp.
+    #[note(cites(Start))]
     Started {
         /// The result of `TT.now()`.
         interval: Interval,
@@ -117,37 +98,18 @@ pub enum Note {
         timestamp_us: i64,
     },
     /// A transaction's write became visible.
+    #[note(decision, cites(CommitWait))]
     Committed {
         /// The commit timestamp.
         timestamp_us: i64,
     },
     /// A write was rejected, because the previous transaction is still waiting.
+    #[note(cites(CommitWait))]
     Rejected,
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Started { .. } => "started",
-            Self::Committed { .. } => "committed",
-            Self::Rejected => "rejected",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Started { .. } => cite![Rule::Start],
-            Self::Committed { .. } | Self::Rejected => cite![Rule::CommitWait],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Committed { .. })
-    }
-}
-
 /// The state of a server.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
     /// The timestamp of the latest transaction since the server started.
     pub timestamp_us: Option<i64>,

@@ -16,7 +16,7 @@ use super::{BeginRecipient, NodeEffects, coordinator_id, participant_ids};
 const SERIALS_PER_WRITE: u32 = 100;
 
 /// The state of a client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Client {
     /// Persistent state, including writes that are not yet durable.
     pub disk: ClientDisk,
@@ -27,7 +27,7 @@ pub struct Client {
 }
 
 /// A transfer whose outcome the client does not know yet.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct OpenTransfer {
     /// The command to reply to.
     pub op: u64,

@@ -1,20 +1,26 @@
 //! The coordinator, which collects votes, decides, and resends COMMIT until every participant acknowledges
 //! it.
 
+pub(super) mod paxos;
+
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{AccountChange, Decision, Message, Reply, Timer, TransactionId, TransferPart, Vote};
+use self::paxos::{AcceptorSlot, ProposerState};
+use super::message::{
+    AccountChange, Decision, Message, Reply, State, Timer, TransactionId, TransferPart, Vote,
+};
 use super::note::{DecisionReason, Note};
-use super::participant::{State, shares_participant_list};
-use super::paxos::{AcceptorSlot, ProposerState};
+use super::participant::shares_participant_list;
+use super::participant::termination::InquiryResponse;
 use super::stable_storage::{CoordinatorDisk, CoordinatorRecord, Record, Stable};
-use super::termination::{InquiryResponse, commit_message};
-use super::{BeginRecipient, COORDINATOR, NodeEffects, Rule, Variant, count_u32, participant_ids};
+use super::{
+    BeginRecipient, COORDINATOR, NodeEffects, Rule, Variant, commit_message, count_u32, participant_ids,
+};
 
 /// The state of the coordinator, or of any acceptor in Paxos Commit.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Coordinator {
     /// Persistent state, including writes that are not yet durable.
     pub disk: CoordinatorDisk,
@@ -27,7 +33,7 @@ pub struct Coordinator {
 }
 
 /// The phase of a transaction at the coordinator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// Undecided and waiting for votes.
@@ -47,7 +53,7 @@ pub enum Phase {
 }
 
 /// The coordinator's state for one transaction.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct CoordinatorTransaction {
     /// The current phase.
     pub phase: Phase,
@@ -130,7 +136,7 @@ impl Coordinator {
         disk.incarnation = disk.incarnation.saturating_add(1);
         let mut coordinator = Self {
             transactions: replay_log(&disk),
-            slots: super::paxos::recover_slots(&disk),
+            slots: paxos::recover_slots(&disk),
             open_from: VecMap::new(),
             disk,
         };

@@ -2,15 +2,12 @@
 
 use std::fmt;
 
+use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_core::{NodeId, Outcome};
-use serde::{Serialize, Serializer};
-use strum::IntoStaticStr;
-
-use super::participant::State;
+use serde::Serialize;
 
 /// A unique transaction ID. `c1.17` is serial number 17 of client `c1`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct TransactionId {
     /// The requesting client.
     pub client: NodeId,
@@ -21,12 +18,6 @@ pub struct TransactionId {
 impl fmt::Display for TransactionId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.client, self.serial)
-    }
-}
-
-impl Serialize for TransactionId {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 
@@ -48,6 +39,34 @@ pub enum Vote {
     Yes,
     /// The participant has aborted.
     No,
+}
+
+/// The state of a transaction at one node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum State {
+    /// Not yet voted; the node may still abort unilaterally.
+    Working,
+    /// Voted YES; uncertain until the decision arrives.
+    Prepared,
+    /// 3PC: all participants are known to have voted YES.
+    PreCommitted,
+    /// Decided COMMIT and applied the changes.
+    Committed,
+    /// Decided ABORT and discarded the changes.
+    Aborted,
+}
+
+impl State {
+    /// Returns whether the node has committed or aborted.
+    pub fn is_decided(self) -> bool {
+        matches!(self, Self::Committed | Self::Aborted)
+    }
+
+    /// Returns whether the node has voted YES but not decided.
+    pub fn is_uncertain(self) -> bool {
+        matches!(self, Self::Prepared | Self::PreCommitted)
+    }
 }
 
 /// A Paxos Commit ballot number.
@@ -117,7 +136,7 @@ pub struct TransferPart {
 }
 
 /// A message of any of the atomic commit protocols.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Client to coordinator: run this transaction.
     Begin {
@@ -142,11 +161,13 @@ pub enum Message {
         participants: VecSet<NodeId>,
     },
     /// Participant to coordinator: prepared. The sender may no longer decide unilaterally.
+    #[message(reply)]
     Yes {
         /// The transaction voted on.
         transaction: TransactionId,
     },
     /// Participant to coordinator: aborted.
+    #[message(reply)]
     No {
         /// The transaction voted on.
         transaction: TransactionId,
@@ -164,6 +185,7 @@ pub enum Message {
         transaction: TransactionId,
     },
     /// Participant to coordinator: COMMIT (in 3PC, PreCommit) is durable. Never sent for ABORT.
+    #[message(reply)]
     Ack {
         /// The acknowledged transaction.
         transaction: TransactionId,
@@ -177,6 +199,7 @@ pub enum Message {
         participants: VecSet<NodeId>,
     },
     /// An undecided node's response to an inquiry.
+    #[message(reply)]
     StateReport {
         /// The in-doubt transaction.
         transaction: TransactionId,
@@ -207,6 +230,7 @@ pub enum Message {
         transaction: TransactionId,
     },
     /// Three-phase commit, participant to coordinator: COMMIT is durable.
+    #[message(reply)]
     HaveCommitted {
         /// The committed transaction.
         transaction: TransactionId,
@@ -221,6 +245,7 @@ pub enum Message {
         participants: VecSet<NodeId>,
     },
     /// Paxos Commit, acceptor to leader: a promise.
+    #[message(reply)]
     Phase1b {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -243,6 +268,7 @@ pub enum Message {
         open_from: u32,
     },
     /// Paxos Commit, acceptor to leader: the accepted votes of all instances.
+    #[message(reply)]
     Phase2b {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -252,6 +278,7 @@ pub enum Message {
         values: VecMap<NodeId, Vote>,
     },
     /// Paxos Commit, acceptor to leader: rejected because of a higher promise.
+    #[message(reply)]
     Nack {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -259,6 +286,7 @@ pub enum Message {
         promised: Ballot,
     },
     /// Paxos Commit, participant to leader: ABORT is durable.
+    #[message(reply)]
     Aborted {
         /// The aborted transaction.
         transaction: TransactionId,
@@ -270,6 +298,7 @@ pub enum Message {
         transaction: TransactionId,
     },
     /// Coordinator to client: the response to BEGIN.
+    #[message(reply)]
     Outcome {
         /// The client's transaction.
         transaction: TransactionId,
@@ -280,6 +309,7 @@ pub enum Message {
     },
     /// Participant to coordinator, in place of an acknowledgement of COMMIT: the sender has already aborted on its
     /// own (`XA_HEURRB`).
+    #[message(reply)]
     HeuristicRollback {
         /// The transaction that was rolled back.
         transaction: TransactionId,
@@ -294,11 +324,13 @@ pub enum Message {
         changes: Vec<AccountChange>,
     },
     /// One-phase commit, participant to coordinator: the changes are made in memory. This promises nothing.
+    #[message(reply)]
     Executed {
         /// The open transaction.
         transaction: TransactionId,
     },
     /// One-phase commit, participant to coordinator: executing or committing failed, and the sender rolled back.
+    #[message(reply)]
     Failed {
         /// The transaction that was rolled back.
         transaction: TransactionId,
@@ -338,79 +370,26 @@ impl Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Yes { .. }
-                | Self::No { .. }
-                | Self::Ack { .. }
-                | Self::Outcome { .. }
-                | Self::StateReport { .. }
-                | Self::HaveCommitted { .. }
-                | Self::Phase1b { .. }
-                | Self::Phase2b { .. }
-                | Self::Nack { .. }
-                | Self::Aborted { .. }
-                | Self::HeuristicRollback { .. }
-                | Self::Executed { .. }
-                | Self::Failed { .. }
-        )
-    }
-}
-
-/// The cost of one transaction, excluding the client's BEGIN and the response to it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct TransactionCost {
-    /// Messages between servers, including retries and inquiries but not acknowledgements.
-    pub messages: u32,
-    /// Acknowledgements, which some cost models exclude.
-    pub acks: u32,
-    /// Forced writes by the coordinator and the participants.
-    pub forced_writes: u32,
-}
-
-impl TransactionCost {
-    /// Returns the cost of a failure-free commit with N participants and a separate coordinator: 3N messages,
-    /// N acknowledgements and 2N + 1 forced writes.
-    pub const fn for_commit(participants: u32) -> Self {
-        Self {
-            messages: participants.saturating_mul(3),
-            acks: participants,
-            forced_writes: participants.saturating_mul(2).saturating_add(1),
-        }
-    }
-
-    /// Counts a message that was sent.
-    pub fn add_message(&mut self, message: &Message) {
-        match message {
-            Message::Begin { .. } | Message::Outcome { .. } | Message::Forget { .. } => {}
-            Message::Ack { .. } | Message::HaveCommitted { .. } | Message::Aborted { .. } => {
-                self.acks = self.acks.saturating_add(1);
-            }
-            _ => self.messages = self.messages.saturating_add(1),
-        }
-    }
-}
-
 /// A per-transaction timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Coordinator: the deadline for votes, after which 2PC aborts.
+    #[timer(name = "vote timeout")]
     Votes(TransactionId),
     /// Coordinator: resend an unacknowledged decision.
+    #[timer(name = "resend COMMIT")]
     Resend(TransactionId),
     /// Participant: the simulated work before voting is complete.
+    #[timer(name = "work before the vote")]
     Work(TransactionId),
     /// Uncertain participant or recovering 3PC coordinator: inquire about the outcome.
+    #[timer(name = "inquiry")]
     Inquire(TransactionId),
     /// 3PC participant: the deadline for responses, after which a peer is assumed down.
+    #[timer(name = "collecting states")]
     Collect(TransactionId),
     /// Client: resend BEGIN.
+    #[timer(name = "repeat BEGIN")]
     Begin(TransactionId),
 }
 
@@ -428,22 +407,8 @@ impl Timer {
     }
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Votes(_) => "vote timeout",
-            Self::Resend(_) => "resend COMMIT",
-            Self::Work(_) => "work before the vote",
-            Self::Inquire(_) => "inquiry",
-            Self::Collect(_) => "collecting states",
-            Self::Begin(_) => "repeat BEGIN",
-        }
-    }
-}
-
 /// A command from the workload or the user.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
-#[strum(serialize_all = "kebab-case")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// To a client: apply these changes atomically. They must sum to 0 and name each account at most once.
     Transfer {
@@ -454,14 +419,8 @@ pub enum Command {
     RefuseNext,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The reason a client rejects a transfer without starting it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TransferRejectReason {
     /// The transfer has no changes.
@@ -477,37 +436,33 @@ pub enum TransferRejectReason {
 }
 
 /// The result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The transfer committed, though some participants may not have applied it yet.
+    #[reply(ok)]
     Committed {
         /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
     /// The transfer aborted and will never take effect.
+    #[reply(fail)]
     Aborted {
         /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
     /// The client ran out of attempts. The transfer may have committed or may still commit.
+    #[reply(info)]
     Unknown {
         /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
     /// The transfer was invalid and was not started.
+    #[reply(fail)]
     Malformed(TransferRejectReason),
     /// The participant's next vote will be NO.
+    #[reply(ok)]
     WillRefuse,
     /// The node's role does not support the command.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Committed { .. } | Self::WillRefuse => Outcome::Ok,
-            Self::Aborted { .. } | Self::Malformed(_) | Self::WrongRole => Outcome::Fail,
-            Self::Unknown { .. } => Outcome::Info,
-        }
-    }
 }

@@ -51,8 +51,8 @@
 //! # Cost
 //!
 //! With `N` participants, not counting the coordinator or the client, a failure-free commit costs 3N messages
-//! (PREPARE, YES, COMMIT), N ACKs and 2N + 1 forced writes; see [`TransactionCost::for_commit`]. This excludes the
-//! client's BEGIN, the response to it, and writes forced at boot.
+//! (PREPARE, YES, COMMIT), N ACKs and 2N + 1 forced writes. This excludes the client's BEGIN, the response to it,
+//! and writes forced at boot.
 
 mod client;
 mod coordinator;
@@ -60,26 +60,24 @@ mod message;
 mod note;
 mod one_phase;
 mod participant;
-mod paxos;
 mod stable_storage;
-mod termination;
 
 pub use client::{Client, OpenTransfer};
+pub use coordinator::paxos::{AcceptorSlot, ProposerState};
 pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};
-use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{
-    AcceptedVotes, AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, Timer,
-    TransactionCost, TransactionId, TransferPart, TransferRejectReason, Vote,
+    AcceptedVotes, AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, State, Timer,
+    TransactionId, TransferPart, TransferRejectReason, Vote,
 };
 pub use note::{DecisionReason, Note};
-pub use participant::{Participant, ParticipantTransaction, State};
-pub use paxos::{AcceptorSlot, ProposerState};
+pub use participant::termination::{InquiryResponse, Termination};
+pub use participant::{Participant, ParticipantTransaction};
 use serde::Serialize;
 pub use stable_storage::{
     ClientDisk, CoordinatorDisk, CoordinatorRecord, Log, ParticipantDisk, ParticipantRecord, Record, Stable,
     TransactionSet,
 };
-pub use termination::{InquiryResponse, Termination};
 
 /// The [`NodeConfig::role`] of the coordinator, which is always the first server.
 pub const COORDINATOR: u8 = 1;
@@ -132,7 +130,7 @@ rules! {
 }
 
 /// An atomic commit protocol.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
     /// Two-phase commit with presumed abort, as published.
@@ -152,7 +150,7 @@ pub enum Variant {
 }
 
 /// The node to which a client sends BEGIN.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum BeginRecipient {
     /// The coordinator, as in textbooks.
@@ -163,67 +161,37 @@ pub enum BeginRecipient {
     Participant,
 }
 
-/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The protocol to run.
-    pub variant: Variant,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Time the coordinator waits for votes before deciding ABORT.
-    pub vote_timeout_us: u64,
-    /// Interval at which the coordinator resends an unacknowledged COMMIT.
-    pub retry_us: u64,
-    /// Delay between a participant's YES vote and its first inquiry, and between inquiries.
-    pub inquiry_us: u64,
-    /// Time a participant works, holding its locks, before voting; 0 to vote immediately.
-    pub prepare_work_us: u64,
-    /// Number of accounts per participant. Accounts are numbered from 1.
-    pub accounts: u32,
-    /// Starting balance of every account; must not be negative.
-    pub initial_balance: i64,
-    /// Time a client waits for the outcome before resending BEGIN.
-    pub begin_retry_us: u64,
-    /// Total number of BEGINs a client sends before reporting an unknown outcome; at least 1.
-    pub begin_attempts: u32,
-    /// Number of acceptor failures F that Paxos Commit tolerates, using 2F + 1 acceptors; 0 in other
-    /// variants.
-    pub faults: u16,
-    /// The node to which clients send BEGIN.
-    pub begins_at: BeginRecipient,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
-    }
-}
-
-impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        variant: Variant::TwoPhase,
-        without: DisabledRules(0),
-        vote_timeout_us: 250_000,
-        retry_us: 150_000,
-        inquiry_us: 120_000,
-        prepare_work_us: 4_000,
-        accounts: 8,
-        initial_balance: 100,
-        begin_retry_us: 500_000,
-        begin_attempts: 10,
-        faults: 0,
-        begins_at: BeginRecipient::Coordinator,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+params! {
+    /// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// The protocol to run.
+        variant: Variant = Variant::TwoPhase,
+        /// Time the coordinator waits for votes before deciding ABORT.
+        vote_timeout_us: u64 = 250_000,
+        /// Interval at which the coordinator resends an unacknowledged COMMIT.
+        retry_us: u64 = 150_000,
+        /// Delay between a participant's YES vote and its first inquiry, and between inquiries.
+        inquiry_us: u64 = 120_000,
+        /// Time a participant works, holding its locks, before voting; 0 to vote immediately.
+        prepare_work_us: u64 = 4_000,
+        /// Number of accounts per participant. Accounts are numbered from 1.
+        accounts: u32 = 8,
+        /// Starting balance of every account; must not be negative.
+        initial_balance: i64 = 100,
+        /// Time a client waits for the outcome before resending BEGIN.
+        begin_retry_us: u64 = 500_000,
+        /// Total number of BEGINs a client sends before reporting an unknown outcome; at least 1.
+        begin_attempts: u32 = 10,
+        /// Number of acceptor failures F that Paxos Commit tolerates, using 2F + 1 acceptors; 0 in other
+        /// variants.
+        faults: u16 = 0,
+        /// The node to which clients send BEGIN.
+        begins_at: BeginRecipient = BeginRecipient::Coordinator,
     }
 }
 
 /// The state machine of one node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Commit {
     /// The coordinator, which collects the votes and decides, or another Paxos Commit acceptor.
@@ -335,6 +303,14 @@ pub fn acceptor_ids(node_config: &NodeConfig<Params>) -> impl Iterator<Item = No
 
 fn extra_acceptors_start(node_config: &NodeConfig<Params>) -> usize {
     node_config.servers.len().saturating_sub(2 * usize::from(node_config.params.faults))
+}
+
+/// Builds the variant's COMMIT message.
+fn commit_message(transaction: TransactionId, fx: &NodeEffects<'_>) -> Message {
+    match fx.params().variant {
+        Variant::ThreePhase => Message::DoCommit { transaction },
+        _ => Message::Commit { transaction },
+    }
 }
 
 /// Counts `items` as a platform-independent integer, saturating on overflow.

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::{Ballot, Decision, NoVoteReason, Rule, TransactionId};
 
 /// The reason for a decision.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DecisionReason {
     /// Coordinator: all voted YES.
@@ -41,25 +41,29 @@ pub enum DecisionReason {
 }
 
 /// An observable protocol event. Notes are deferred until earlier forced writes are durable.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The coordinator requested votes.
+    #[note(cites(Begin))]
     Began {
         /// The new transaction.
         transaction: TransactionId,
     },
     /// The coordinator declined a BEGIN addressed to an earlier incarnation.
+    #[note(name = "stale BEGIN", cites(BeginOnce))]
     StaleBegin {
         /// The transaction that was not started.
         transaction: TransactionId,
     },
     /// A participant durably prepared and voted YES, becoming uncertain. Emitted again for each duplicate
     /// PREPARE.
+    #[note(name = "voted YES", cites(VoteYes))]
     VotedYes {
         /// The transaction voted on.
         transaction: TransactionId,
     },
     /// A participant voted NO.
+    #[note(name = "voted NO", cites = no_vote_rules(*refusal))]
     VotedNo {
         /// The transaction voted on.
         transaction: TransactionId,
@@ -67,11 +71,14 @@ pub enum Note {
         refusal: NoVoteReason,
     },
     /// A participant ignored a PREPARE below the client's low-water mark.
+    #[note(name = "stale PREPARE", cites(StalePrepare))]
     StalePrepare {
         /// The closed transaction.
         transaction: TransactionId,
     },
     /// A node decided, durably if the protocol requires it. AC1 to AC3 are checked against these notes.
+    #[note(name = if *decision == Decision::Commit { "decided COMMIT" } else { "decided ABORT" })]
+    #[note(decision, cites = decision_rule(*decision, *cause))]
     Decided {
         /// The decided transaction.
         transaction: TransactionId,
@@ -81,6 +88,7 @@ pub enum Note {
         cause: DecisionReason,
     },
     /// A participant released a transaction's locks.
+    #[note(cites(KeepLocks))]
     ReleasedLocks {
         /// The former lock holder.
         transaction: TransactionId,
@@ -88,6 +96,7 @@ pub enum Note {
         accounts: Vec<u32>,
     },
     /// A participant timed out after voting YES. It cannot decide unilaterally, so it keeps inquiring.
+    #[note(cites(UncertainAsks))]
     Blocked {
         /// The in-doubt transaction.
         transaction: TransactionId,
@@ -95,6 +104,7 @@ pub enum Note {
         asked: u32,
     },
     /// The coordinator answered ABORT for a transaction it has no record of.
+    #[note(cites(PresumedAbort))]
     PresumedAbort {
         /// The unknown transaction.
         transaction: TransactionId,
@@ -102,6 +112,7 @@ pub enum Note {
         asker: NodeId,
     },
     /// The coordinator resent COMMIT.
+    #[note(name = "resent COMMIT", cites(ResendCommit))]
     ResentCommit {
         /// The committed transaction.
         transaction: TransactionId,
@@ -109,11 +120,13 @@ pub enum Note {
         missing: u32,
     },
     /// The coordinator received all acknowledgements.
+    #[note(cites(EndAfterAcks))]
     Ended {
         /// The finished transaction.
         transaction: TransactionId,
     },
     /// The coordinator restarted.
+    #[note(name = "recovered", cites(RecoverCoordinator))]
     CoordinatorRecovered {
         /// The new incarnation number.
         incarnation: u32,
@@ -121,21 +134,25 @@ pub enum Note {
         committing: u32,
     },
     /// A participant restarted with prepared but undecided transactions.
+    #[note(name = "recovered", cites(RecoverParticipant))]
     ParticipantRecovered {
         /// The in-doubt transactions, whose locks have been reacquired.
         uncertain: Vec<TransactionId>,
     },
     /// An uncertain participant timed out and queried its peers.
+    #[note(name = "asked the others", cites(AskPeers))]
     AskedPeers {
         /// The in-doubt transaction.
         transaction: TransactionId,
     },
     /// 3PC: the coordinator announced, or a participant learned, that all voted YES.
+    #[note(name = "pre-committed", cites(PreCommit))]
     PreCommitted {
         /// The pre-committed transaction.
         transaction: TransactionId,
     },
     /// 3PC: a participant with the lowest ID among the responders became the backup coordinator.
+    #[note(cites(ElectBackup))]
     BecameBackup {
         /// The transaction to terminate.
         transaction: TransactionId,
@@ -143,11 +160,13 @@ pub enum Note {
         answers: u32,
     },
     /// 3PC: the coordinator restarted without a decision and is querying the participants.
+    #[note(cites(RecoverUndecided))]
     Undecided {
         /// The transaction under recovery.
         transaction: TransactionId,
     },
     /// Paxos Commit: a node started a ballot above 0 to finish a transaction.
+    #[note(cites(TakeOver))]
     TookOver {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -155,6 +174,7 @@ pub enum Note {
         ballot: Ballot,
     },
     /// Paxos Commit: an acceptor promised.
+    #[note(cites(Phase1))]
     Promised {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -162,6 +182,7 @@ pub enum Note {
         ballot: Ballot,
     },
     /// Paxos Commit: an acceptor accepted votes.
+    #[note(cites(Phase2))]
     Accepted {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -171,6 +192,7 @@ pub enum Note {
         votes: u32,
     },
     /// A participant received COMMIT after aborting unilaterally, so atomicity is violated.
+    #[note(cites(HeuristicAbort))]
     HeuristicDamage {
         /// The partially committed transaction.
         transaction: TransactionId,
@@ -181,6 +203,7 @@ pub enum Note {
         transaction: TransactionId,
     },
     /// The coordinator learned that a participant aborted a committed transaction on its own.
+    #[note(cites(HeuristicReport))]
     HeuristicOutcome {
         /// The transaction that is not atomic.
         transaction: TransactionId,
@@ -188,11 +211,13 @@ pub enum Note {
         participant: NodeId,
     },
     /// One-phase commit: the coordinator sent the participants their changes.
+    #[note(cites(OnePhase))]
     Opened {
         /// The new transaction.
         transaction: TransactionId,
     },
     /// One-phase commit: the coordinator told the next participant to commit.
+    #[note(cites(OnePhase))]
     CommitsNext {
         /// The transaction being committed.
         transaction: TransactionId,
@@ -200,6 +225,7 @@ pub enum Note {
         participant: NodeId,
     },
     /// One-phase commit: a participant could not execute or commit.
+    #[note(cites(OnePhase))]
     Failed {
         /// The transaction that was rolled back.
         transaction: TransactionId,
@@ -219,70 +245,11 @@ impl Note {
     }
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Began { .. } => "began",
-            Self::StaleBegin { .. } => "stale BEGIN",
-            Self::VotedYes { .. } => "voted YES",
-            Self::VotedNo { .. } => "voted NO",
-            Self::StalePrepare { .. } => "stale PREPARE",
-            Self::Decided { decision: Decision::Commit, .. } => "decided COMMIT",
-            Self::Decided { decision: Decision::Abort, .. } => "decided ABORT",
-            Self::ReleasedLocks { .. } => "released locks",
-            Self::Blocked { .. } => "blocked",
-            Self::PresumedAbort { .. } => "presumed abort",
-            Self::ResentCommit { .. } => "resent COMMIT",
-            Self::Ended { .. } => "ended",
-            Self::CoordinatorRecovered { .. } | Self::ParticipantRecovered { .. } => "recovered",
-            Self::AskedPeers { .. } => "asked the others",
-            Self::PreCommitted { .. } => "pre-committed",
-            Self::BecameBackup { .. } => "became backup",
-            Self::Undecided { .. } => "undecided",
-            Self::TookOver { .. } => "took over",
-            Self::Promised { .. } => "promised",
-            Self::Accepted { .. } => "accepted",
-            Self::HeuristicDamage { .. } => "heuristic damage",
-            Self::GaveUp { .. } => "gave up",
-            Self::HeuristicOutcome { .. } => "heuristic outcome",
-            Self::Opened { .. } => "opened",
-            Self::CommitsNext { .. } => "commits next",
-            Self::Failed { .. } => "failed",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Began { .. } => cite![Rule::Begin],
-            Self::StaleBegin { .. } => cite![Rule::BeginOnce],
-            Self::VotedYes { .. } => cite![Rule::VoteYes],
-            Self::VotedNo { refusal: NoVoteReason::AskedByPeer, .. } => cite![Rule::AbortBeforeVote],
-            Self::VotedNo { .. } => cite![Rule::VoteNo],
-            Self::StalePrepare { .. } => cite![Rule::StalePrepare],
-            Self::Decided { decision, cause, .. } => decision_rule(*decision, *cause),
-            Self::ReleasedLocks { .. } => cite![Rule::KeepLocks],
-            Self::Blocked { .. } => cite![Rule::UncertainAsks],
-            Self::PresumedAbort { .. } => cite![Rule::PresumedAbort],
-            Self::ResentCommit { .. } => cite![Rule::ResendCommit],
-            Self::Ended { .. } => cite![Rule::EndAfterAcks],
-            Self::CoordinatorRecovered { .. } => cite![Rule::RecoverCoordinator],
-            Self::ParticipantRecovered { .. } => cite![Rule::RecoverParticipant],
-            Self::AskedPeers { .. } => cite![Rule::AskPeers],
-            Self::PreCommitted { .. } => cite![Rule::PreCommit],
-            Self::BecameBackup { .. } => cite![Rule::ElectBackup],
-            Self::Undecided { .. } => cite![Rule::RecoverUndecided],
-            Self::TookOver { .. } => cite![Rule::TakeOver],
-            Self::Promised { .. } => cite![Rule::Phase1],
-            Self::Accepted { .. } => cite![Rule::Phase2],
-            Self::HeuristicDamage { .. } => cite![Rule::HeuristicAbort],
-            Self::GaveUp { .. } => CitedRules::NONE,
-            Self::HeuristicOutcome { .. } => cite![Rule::HeuristicReport],
-            Self::Opened { .. } | Self::CommitsNext { .. } | Self::Failed { .. } => cite![Rule::OnePhase],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Decided { .. })
+/// Returns the rules behind a NO vote.
+fn no_vote_rules(refusal: NoVoteReason) -> CitedRules {
+    match refusal {
+        NoVoteReason::AskedByPeer => cite![Rule::AbortBeforeVote],
+        _ => cite![Rule::VoteNo],
     }
 }
 

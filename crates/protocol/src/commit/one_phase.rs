@@ -8,9 +8,9 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 
 use super::coordinator::{Coordinator, Phase};
-use super::message::{Decision, Message, NoVoteReason, Timer, TransactionId, Vote};
+use super::message::{Decision, Message, NoVoteReason, State, Timer, TransactionId, Vote};
 use super::note::{DecisionReason, Note};
-use super::participant::{Participant, ParticipantTransaction, State, acknowledge, note_decision};
+use super::participant::{Participant, ParticipantTransaction, acknowledge, note_decision};
 use super::{NodeEffects, participant_ids};
 
 impl Coordinator {

@@ -1,47 +1,21 @@
 //! The participant, which holds and locks accounts, votes, and applies the decision.
 
+pub(super) mod termination;
+
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
+use self::termination::Termination;
 use super::message::{
-    AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, Timer, TransactionId, Vote,
+    AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, State, Timer, TransactionId, Vote,
 };
 use super::note::{DecisionReason, Note};
 use super::stable_storage::{ParticipantDisk, ParticipantRecord, Stable};
-use super::termination::Termination;
 use super::{NodeEffects, Params, Rule, Variant, acceptor_ids, coordinator_id};
 
-/// The state of a transaction at one node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum State {
-    /// Not yet voted; the node may still abort unilaterally.
-    Working,
-    /// Voted YES; uncertain until the decision arrives.
-    Prepared,
-    /// 3PC: all participants are known to have voted YES.
-    PreCommitted,
-    /// Decided COMMIT and applied the changes.
-    Committed,
-    /// Decided ABORT and discarded the changes.
-    Aborted,
-}
-
-impl State {
-    /// Returns whether the node has committed or aborted.
-    pub fn is_decided(self) -> bool {
-        matches!(self, Self::Committed | Self::Aborted)
-    }
-
-    /// Returns whether the node has voted YES but not decided.
-    pub fn is_uncertain(self) -> bool {
-        matches!(self, Self::Prepared | Self::PreCommitted)
-    }
-}
-
 /// The state of a participant.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Participant {
     /// Persistent state, including writes that are not yet durable.
     pub disk: ParticipantDisk,
@@ -54,7 +28,7 @@ pub struct Participant {
 }
 
 /// A participant's state for one transaction.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct ParticipantTransaction {
     /// The in-memory state, which may be ahead of the disk.
     pub state: State,
@@ -89,17 +63,6 @@ impl Participant {
     pub fn balance(&self, account: u32, params: &Params) -> Option<i64> {
         let exists = (1..=params.accounts).contains(&account);
         exists.then(|| self.disk.balances.get(&account).copied().unwrap_or(params.initial_balance))
-    }
-
-    /// Returns the sum of all balances at this participant.
-    pub fn total_balance(&self, params: &Params) -> i128 {
-        let changed: i128 = self
-            .disk
-            .balances
-            .values()
-            .map(|&balance| i128::from(balance) - i128::from(params.initial_balance))
-            .sum();
-        i128::from(params.accounts) * i128::from(params.initial_balance) + changed
     }
 
     /// Returns the accounts locked by `transaction`.

@@ -10,7 +10,7 @@ use super::count_u32;
 use super::message::{AcceptedVotes, AccountChange, Ballot, Decision, TransactionId};
 
 /// The state that survives a crash, by role.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Stable {
     /// A new or wiped disk.
@@ -68,7 +68,7 @@ impl Stable {
 }
 
 /// The coordinator's persistent state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct CoordinatorDisk {
     /// Boot count, forced before any message is sent.
     pub incarnation: u32,
@@ -79,7 +79,7 @@ pub struct CoordinatorDisk {
 }
 
 /// A set of transaction IDs, stored per client as inclusive ranges of serial numbers.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct TransactionSet(VecMap<NodeId, VecMap<u32, u32>>);
 
 impl TransactionSet {
@@ -105,7 +105,7 @@ impl TransactionSet {
 }
 
 /// A participant's persistent state: its database and log.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ParticipantDisk {
     /// Balances of the accounts that have been written. All others hold the initial balance.
     pub balances: PersistentMap<u32, i64>,
@@ -116,7 +116,7 @@ pub struct ParticipantDisk {
 }
 
 /// A client's persistent state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ClientDisk {
     /// The highest serial number that may have been used.
     pub serials_reserved: u32,
@@ -135,7 +135,7 @@ pub trait Record: Clone {
 }
 
 /// A record in a coordinator's or acceptor's log.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum CoordinatorRecord {
     /// The decision is COMMIT; forced before the first COMMIT is sent.
     Commit {
@@ -222,7 +222,7 @@ impl Record for CoordinatorRecord {
 }
 
 /// A record in a participant's log.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum ParticipantRecord {
     /// The participant can commit even after a crash; forced before YES is sent.
     Prepared {
@@ -286,7 +286,7 @@ impl Record for ParticipantRecord {
 /// A write-ahead log with log sequence numbers (LSNs) starting at 1.
 ///
 /// Clones share their records. Finished transactions are removed, so LSNs may have gaps.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Log<R> {
     last_lsn: u64,
     records: PersistentMap<u64, R>,

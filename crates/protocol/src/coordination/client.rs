@@ -16,7 +16,7 @@ use super::tree::{ClientOperation, FiredWatch, OpResult, SessionId, Watch, Watch
 use super::{Coordination, NodeEffects, Rule, Stable};
 
 /// The client's view of its session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SessionState {
     /// A session has been requested.
@@ -36,7 +36,7 @@ pub enum SessionState {
 }
 
 /// A queued or in-flight request.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct PendingRequest {
     /// The request's serial number.
     pub serial: u64,
@@ -45,7 +45,7 @@ pub struct PendingRequest {
 }
 
 /// A notification from the client library to its host.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Event {
     /// A new session was opened.
     Opened(SessionId),
@@ -78,7 +78,7 @@ pub enum Event {
 }
 
 /// A client's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Client {
     /// The number of times this client has booted, which keeps session nonces unique across crashes.
     pub incarnation: u32,

@@ -1,13 +1,12 @@
 //! Messages and timers of the coordination service.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::tree::{ClientOperation, Entry, FiredWatch, OpResult, SessionId, State, Watch, Zxid};
 
 /// A message between servers, or between a client and a server.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A candidate requests votes.
     Elect {
@@ -17,11 +16,13 @@ pub enum Message {
         last: Zxid,
     },
     /// The sender votes for the receiver.
+    #[message(reply)]
     Vote {
         /// The epoch of the election.
         epoch: u32,
     },
     /// The sender has promised a higher epoch, or has a newer state.
+    #[message(reply)]
     Refuse {
         /// The sender's highest promised epoch.
         epoch: u32,
@@ -52,6 +53,7 @@ pub enum Message {
         committed: Zxid,
     },
     /// A follower's cumulative acknowledgement of persisted entries.
+    #[message(reply)]
     Ack {
         /// The leader's epoch.
         epoch: u32,
@@ -66,6 +68,7 @@ pub enum Message {
         nonce: u64,
     },
     /// The session is open.
+    #[message(reply)]
     SessionOpened {
         /// The nonce of the request.
         nonce: u64,
@@ -86,6 +89,7 @@ pub enum Message {
         watches: Vec<(u64, Watch)>,
     },
     /// The leader's response to a request.
+    #[message(reply)]
     Response {
         /// The requesting session.
         session: SessionId,
@@ -112,6 +116,7 @@ pub enum Message {
         watches: Vec<(u64, Watch)>,
     },
     /// The leader acknowledges a ping.
+    #[message(reply)]
     Pong {
         /// The renewed session.
         session: SessionId,
@@ -132,83 +137,46 @@ pub enum Message {
         fired: FiredWatch,
     },
     /// The client's session no longer exists.
+    #[message(reply)]
     SessionExpired {
         /// The expired session.
         session: SessionId,
     },
     /// The sender is not an established leader, or its state is older than the client has seen.
+    #[message(reply)]
     NotLeader {
         /// A hint at the current leader, if the sender has one.
         leader: Option<NodeId>,
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Vote { .. }
-                | Self::Refuse { .. }
-                | Self::Ack { .. }
-                | Self::SessionOpened { .. }
-                | Self::Response { .. }
-                | Self::Pong { .. }
-                | Self::SessionExpired { .. }
-                | Self::NotLeader { .. }
-        )
-    }
-}
-
 /// A server or client timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Server: no leader has been heard from, so start an election.
+    #[timer(name = "ensemble election timeout")]
     Election,
     /// Leader: send heartbeats.
+    #[timer(name = "ensemble heartbeat")]
     Heartbeat,
     /// Leader: expire this idle session.
+    #[timer(name = "session timeout")]
     Session(SessionId),
     /// Client: send a keep-alive ping.
+    #[timer(name = "session ping")]
     Ping,
     /// Client: retry an unanswered request at the next server.
+    #[timer(name = "request retry")]
     Retry,
     /// Client: the session may have expired.
+    #[timer(name = "session lease")]
     Lease,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Election => "ensemble election timeout",
-            Self::Heartbeat => "ensemble heartbeat",
-            Self::Session(_) => "session timeout",
-            Self::Ping => "session ping",
-            Self::Retry => "request retry",
-            Self::Lease => "session lease",
-        }
-    }
-}
-
 /// An uninhabited command type. The host protocol issues requests through [`super::Client::submit`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {}
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match *self {}
-    }
-}
-
 /// An uninhabited reply type, since there are no commands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match *self {}
-    }
-}

@@ -44,10 +44,9 @@ mod tree;
 use std::sync::Arc;
 
 pub use client::{Client, Event, PendingRequest, SessionState};
-use faultscope_core::{DisabledRules, Effect, Effects, Input, NodeConfig, NodeId, Protocol, rules};
+use faultscope_core::{Effect, Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-use serde::Serialize;
 pub use server::{Leader, PendingEntry, Role, Server};
 pub use tree::{
     ClientOperation, Entry, FiredWatch, OpError, OpResult, Precondition, Session, SessionId, Stat, State,
@@ -73,61 +72,34 @@ rules! {
     }
 }
 
-/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Node number of the ensemble's first server.
-    pub first: u16,
-    /// Number of servers in the ensemble.
-    pub count: u16,
-    /// Paths of the persistent znodes that exist initially, parents first.
-    pub roots: &'static [&'static str],
-    /// Half-open range from which election timeouts are drawn.
-    pub election_timeout_us: (u64, u64),
-    /// Interval between the leader's heartbeats.
-    pub heartbeat_us: u64,
-    /// Requested idle time after which the leader expires a session.
-    pub session_timeout_us: u64,
-    /// Lower bound on the session timeout, overriding shorter requests.
-    pub min_session_timeout_us: u64,
-    /// Expiry granularity: sessions expire only at multiples of this on the leader's clock. 0 disables
-    /// rounding.
-    pub session_tick_us: u64,
-    /// Interval between a client's keep-alive pings.
-    pub ping_us: u64,
-    /// Time a client waits for a response before trying the next server.
-    pub retry_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// Node number of the ensemble's first server.
+        first: u16 = 1,
+        /// Number of servers in the ensemble.
+        count: u16 = 3,
+        /// Paths of the persistent znodes that exist initially, parents first.
+        roots: &'static [&'static str] = &[],
+        /// Half-open range from which election timeouts are drawn.
+        election_timeout_us: (u64, u64) = (150_000, 300_000),
+        /// Interval between the leader's heartbeats.
+        heartbeat_us: u64 = 50_000,
+        /// Requested idle time after which the leader expires a session.
+        session_timeout_us: u64 = 600_000,
+        /// Lower bound on the session timeout, overriding shorter requests.
+        min_session_timeout_us: u64 = 0,
+        /// Expiry granularity: sessions expire only at multiples of this on the leader's clock. 0 disables
+        /// rounding.
+        session_tick_us: u64 = 0,
+        /// Interval between a client's keep-alive pings.
+        ping_us: u64 = 150_000,
+        /// Time a client waits for a response before trying the next server.
+        retry_us: u64 = 100_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        first: 1,
-        count: 3,
-        roots: &[],
-        election_timeout_us: (150_000, 300_000),
-        heartbeat_us: 50_000,
-        session_timeout_us: 600_000,
-        min_session_timeout_us: 0,
-        session_tick_us: 0,
-        ping_us: 150_000,
-        retry_us: 100_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the ensemble's servers in ascending order.
     pub fn ensemble(&self) -> impl Iterator<Item = NodeId> + use<> {
         let numbers = self.first..self.first.saturating_add(self.count);
@@ -152,7 +124,7 @@ impl Params {
 }
 
 /// The state that survives a crash. Servers and clients use different fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Server: the highest epoch voted in or accepted.
     pub promised: u32,
@@ -163,8 +135,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node. A client that is not embedded only keeps a session alive.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Coordination {
     /// A server of the ensemble.
     Server(Server),

@@ -1,20 +1,22 @@
 //! Notes emitted by the coordination service, and the rules each one cites.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::Rule;
 use super::tree::{SessionId, WatchedChange, Zxid};
 
 /// An observable protocol event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A server became a candidate.
+    #[note(cites(Stand))]
     Stood {
         /// The epoch of the election.
         epoch: u32,
     },
     /// A server voted.
+    #[note(cites(Vote))]
     Voted {
         /// The epoch of the election.
         epoch: u32,
@@ -22,26 +24,31 @@ pub enum Note {
         candidate: NodeId,
     },
     /// A candidate received a majority of votes.
+    #[note(cites(Won))]
     Won {
         /// The new leader's epoch.
         epoch: u32,
     },
     /// A majority persisted the leader's snapshot, and the leader began serving clients.
+    #[note(decision, cites(Established))]
     Established {
         /// The leader's epoch.
         epoch: u32,
     },
     /// A leader saw a higher epoch or lost contact with a majority.
+    #[note(cites(StepDown))]
     SteppedDown {
         /// The epoch it had led.
         epoch: u32,
     },
     /// A follower installed the leader's snapshot.
+    #[note(cites(Synchronized))]
     Synchronized {
         /// The snapshot's last zxid.
         zxid: Zxid,
     },
     /// A session was opened.
+    #[note(cites(SessionOpened))]
     SessionOpened {
         /// The new session's ID.
         session: SessionId,
@@ -49,6 +56,7 @@ pub enum Note {
         client: NodeId,
     },
     /// The leader timed out an idle session.
+    #[note(cites(SessionExpired))]
     SessionExpired {
         /// The expired session.
         session: SessionId,
@@ -56,11 +64,13 @@ pub enum Note {
         client: NodeId,
     },
     /// A client's session lease ran out.
+    #[note(cites(SessionDoubt))]
     InDoubt {
         /// The session that may have expired.
         session: SessionId,
     },
     /// A watch fired.
+    #[note(cites(WatchFired))]
     WatchFired {
         /// The client that set the watch.
         client: NodeId,
@@ -72,46 +82,9 @@ pub enum Note {
         zxid: Zxid,
     },
     /// A client timed out and retried at another server.
+    #[note(cites(RequestRetry))]
     Retried {
         /// The server it tried next.
         server: NodeId,
     },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Stood { .. } => "stood",
-            Self::Voted { .. } => "voted",
-            Self::Won { .. } => "won",
-            Self::Established { .. } => "established",
-            Self::SteppedDown { .. } => "stepped down",
-            Self::Synchronized { .. } => "synchronized",
-            Self::SessionOpened { .. } => "session opened",
-            Self::SessionExpired { .. } => "session expired",
-            Self::InDoubt { .. } => "in doubt",
-            Self::WatchFired { .. } => "watch fired",
-            Self::Retried { .. } => "retried",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Stood { .. } => cite![Rule::Stand],
-            Self::Voted { .. } => cite![Rule::Vote],
-            Self::Won { .. } => cite![Rule::Won],
-            Self::Established { .. } => cite![Rule::Established],
-            Self::SteppedDown { .. } => cite![Rule::StepDown],
-            Self::Synchronized { .. } => cite![Rule::Synchronized],
-            Self::SessionOpened { .. } => cite![Rule::SessionOpened],
-            Self::SessionExpired { .. } => cite![Rule::SessionExpired],
-            Self::InDoubt { .. } => cite![Rule::SessionDoubt],
-            Self::WatchFired { .. } => cite![Rule::WatchFired],
-            Self::Retried { .. } => cite![Rule::RequestRetry],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Established { .. })
-    }
 }

@@ -4,7 +4,6 @@ use std::collections::VecDeque;
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
@@ -12,8 +11,7 @@ use super::tree::{ClientOperation, Entry, FiredWatch, OpResult, Session, Session
 use super::{Coordination, NodeEffects, Rule, Stable};
 
 /// A server's role in the current epoch.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Role {
     /// Replicates the leader's entries.
     Follower,
@@ -24,7 +22,7 @@ pub enum Role {
 }
 
 /// A leader's volatile state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Leader {
     /// Whether a majority has persisted the epoch's initial snapshot. Clients are served only after that.
     pub is_established: bool,
@@ -45,7 +43,7 @@ pub struct Leader {
 }
 
 /// A proposed entry that is not yet committed.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingEntry {
     /// The proposed entry.
     pub entry: Entry,
@@ -56,7 +54,7 @@ pub struct PendingEntry {
 }
 
 /// A server's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     /// The highest epoch voted in or accepted.
     pub promised: u32,

@@ -5,10 +5,12 @@ use std::fmt;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// A log position, ordered by epoch and then by counter.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay,
+)]
 pub struct Zxid {
     /// The epoch of the proposing leader.
     pub epoch: u32,
@@ -34,17 +36,11 @@ impl fmt::Display for Zxid {
     }
 }
 
-impl Serialize for Zxid {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
 /// A session ID, which is the zxid of the entry that opened the session.
 pub type SessionId = Zxid;
 
 /// An operation that a client requests on the znode tree or its session.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ClientOperation {
     /// Creates a znode.
@@ -134,7 +130,7 @@ impl ClientOperation {
 }
 
 /// The precondition of a delete or update.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Precondition {
     /// Always satisfied.
@@ -146,7 +142,7 @@ pub enum Precondition {
 }
 
 /// The reason an operation failed. A failed operation changes no znode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, thiserror::Error)]
 #[serde(rename_all = "snake_case")]
 pub enum OpError {
     /// The znode, or the parent of one being created, does not exist.
@@ -173,7 +169,7 @@ pub enum OpError {
 }
 
 /// The znode metadata returned to clients.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Stat {
     /// The creation zxid, which the owner can use as a fencing token.
     pub created: Zxid,
@@ -184,7 +180,7 @@ pub struct Stat {
 }
 
 /// The result of a [`ClientOperation`].
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum OpResult {
     /// The znode was created.
@@ -217,7 +213,7 @@ pub enum OpResult {
 }
 
 /// The aspect of a znode that a watch observes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WatchKind {
     /// The znode's existence and contents.
@@ -227,7 +223,7 @@ pub enum WatchKind {
 }
 
 /// An active one-shot watch.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Watch {
     /// The watched path.
     pub path: String,
@@ -240,7 +236,7 @@ pub struct Watch {
 }
 
 /// A change that triggers a watch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WatchedChange {
     /// The znode was created.
@@ -254,7 +250,7 @@ pub enum WatchedChange {
 }
 
 /// The notification for a fired watch.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct FiredWatch {
     /// Serial number of the request that set the watch.
     pub watch: u64,
@@ -265,7 +261,7 @@ pub struct FiredWatch {
 }
 
 /// An entry in the replicated log.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Entry {
     /// Opens a session, unless one with the same client and nonce is open.
@@ -292,7 +288,7 @@ pub enum Entry {
 }
 
 /// A node in the replicated tree.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Znode {
     /// The data stored in the znode.
     pub data: String,
@@ -311,7 +307,7 @@ pub struct Znode {
 }
 
 /// The replicated state of a session.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Session {
     /// The session's owner.
     pub client: NodeId,
@@ -324,7 +320,7 @@ pub struct Session {
 }
 
 /// The replicated state. Clones share unchanged data.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct State {
     /// The zxid of the last applied entry.
     pub zxid: Zxid,

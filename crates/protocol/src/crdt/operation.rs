@@ -1,7 +1,6 @@
 //! The edits that a user can request, and the operations that they become.
 
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::params::Kind;
 use super::version::{Tag, Timestamp, VersionVector};
@@ -31,9 +30,8 @@ impl Item {
 }
 
 /// An edit, or a change of mode. Indices start at 0 and count visible characters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "lowercase")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Command {
     /// Add an item to the set, even if it is present.
@@ -69,14 +67,8 @@ impl Command {
     }
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The reason why an edit had no effect.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Refusal {
     /// The command belongs to another kind of data type.
@@ -90,7 +82,7 @@ pub enum Refusal {
 }
 
 /// An update: a command, and what its replica had observed.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Operation {
     /// The identity of the update.
     pub tag: Tag,

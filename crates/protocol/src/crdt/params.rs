@@ -1,7 +1,6 @@
 //! The data types, rules and parameters of a replica.
 
-use faultscope_core::{DisabledRules, rules};
-use serde::Serialize;
+use faultscope_core::{DisabledRules, params, rules};
 
 use super::version::Timestamp;
 
@@ -44,7 +43,7 @@ pub enum Kind {
 }
 
 /// A data type and its way of resolving conflicts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DataType {
     /// An observed-remove set: a remove turns the tags that it has seen into tombstones.
     OrSet,
@@ -103,48 +102,26 @@ impl DataType {
     }
 }
 
-/// Parameters shared by all replicas. Durations are in microseconds on the local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The replicated data type, after [`DataType::without`].
-    pub data_type: DataType,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether a timestamp is at least the wall-clock time in milliseconds. Otherwise it is a Lamport timestamp.
-    pub uses_wall_clock: bool,
-    /// Whether replicas edit without a command.
-    pub is_automatic: bool,
-    /// The half-open range of times between a replica's automatic edits.
-    pub interval_us: (u64, u64),
-    /// The time between a replica's rounds of anti-entropy.
-    pub sync_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all replicas. Durations are in microseconds on the local clock.
+    pub struct Params for Rule {
+        /// The replicated data type, after [`DataType::without`].
+        data_type: DataType = DataType::OrSet,
+        /// Whether a timestamp is at least the wall-clock time in milliseconds. Otherwise it is a Lamport timestamp.
+        uses_wall_clock: bool = false,
+        /// Whether replicas edit without a command.
+        is_automatic: bool = true,
+        /// The half-open range of times between a replica's automatic edits.
+        interval_us: (u64, u64) = (200_000, 600_000),
+        /// The time between a replica's rounds of anti-entropy.
+        sync_us: u64 = 150_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self::new(DataType::OrSet);
-
     /// Returns the default parameters for `data_type`.
     pub const fn new(data_type: DataType) -> Self {
-        Self {
-            data_type,
-            without: DisabledRules(0),
-            uses_wall_clock: matches!(data_type, DataType::NewestList),
-            is_automatic: true,
-            interval_us: (200_000, 600_000),
-            sync_us: 150_000,
-        }
-    }
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+        Self { data_type, uses_wall_clock: matches!(data_type, DataType::NewestList), ..Self::DEFAULT }
     }
 
     /// Returns whether `first` wins against `second`. Without the tie-break, neither of two equal times does.

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use faultscope_core::{Effects, Input, NodeId, Protocol};
-use serde::Serialize;
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
@@ -16,7 +15,7 @@ use super::version::{REPLICAS, Tag, VersionVector, index_of};
 const BYTES_PER_OPERATION: usize = 96;
 
 /// The state machine of one of the [`REPLICAS`]. All of its state is durable. State-based types use only `state`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
     /// The replica's copy of the data.
     pub state: State,

@@ -21,7 +21,7 @@ pub struct Element {
 ///
 /// Only a replica's latest add of an item is kept, which bounds the size. The earlier ones cannot matter, because any
 /// remove that observes the latest add also follows them.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct TaggedSet {
     /// The elements, ordered by item and replica.
     pub elements: Vec<Element>,

@@ -11,7 +11,7 @@ use super::text::Text;
 use super::version::{Tag, Timestamp, VersionVector};
 
 /// What a user reads from a replica.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// The items, in ascending order.
@@ -34,7 +34,7 @@ pub struct Write {
 }
 
 /// What a data type stores.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Data {
@@ -71,7 +71,7 @@ pub enum Data {
 /// assert_eq!(alice.value(), Value::Set(vec![Item::Milk]));
 /// # Ok::<(), Refusal>(())
 /// ```
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct State {
     /// The updates that have been applied, together with all that happened before them.
     pub version: VersionVector,

@@ -10,7 +10,7 @@ use super::version::{Tag, Timestamp, VersionVector};
 pub const POSITION_SCALE: u32 = 1 << 31;
 
 /// An inserted character.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Character {
     /// The character itself.
     pub value: char,
@@ -23,7 +23,7 @@ pub struct Character {
 }
 
 /// A sequence of characters.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Text {
     /// The characters and tombstones, in reading order.
     pub characters: Vec<Character>,

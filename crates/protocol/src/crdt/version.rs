@@ -3,7 +3,7 @@
 use std::{array, fmt};
 
 use faultscope_core::NodeId;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// The replicas, in the order of a version vector's entries.
 pub const REPLICAS: [NodeId; 3] = [NodeId::server(1), NodeId::server(2), NodeId::server(3)];
@@ -14,7 +14,7 @@ pub(super) fn index_of(replica: NodeId) -> usize {
 }
 
 /// The unique identity of an update. `B3` is the third update of `n2`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct Tag {
     /// The replica that made the update.
     pub replica: NodeId,
@@ -25,12 +25,6 @@ pub struct Tag {
 impl fmt::Display for Tag {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}", ('A'..='Z').nth(index_of(self.replica)).unwrap_or('?'), self.sequence)
-    }
-}
-
-impl Serialize for Tag {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 
@@ -46,7 +40,7 @@ pub struct Timestamp {
 /// A set of updates: the first so many of each of the [`REPLICAS`].
 ///
 /// `Ord` is lexicographic. Use [`VersionVector::covers`] for the causal order.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct VersionVector(pub [u32; REPLICAS.len()]);
 
 impl VersionVector {

@@ -1,11 +1,10 @@
 //! Messages, timers, commands and replies of the failure detectors.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 /// The status of a peer according to one member.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PeerStatus {
     /// Believed to be alive.
@@ -18,7 +17,7 @@ pub enum PeerStatus {
 }
 
 /// A SWIM membership update, piggybacked on other messages.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct MembershipUpdate {
     /// The member that the update describes.
     pub member: NodeId,
@@ -33,7 +32,7 @@ pub struct MembershipUpdate {
 }
 
 /// A message between members.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(
     missing_docs,
     reason = "`life` is the sender's generation, and `number` matches a response to its request"
@@ -44,66 +43,49 @@ pub enum Message {
     /// A direct probe.
     Ping { number: u64, life: u32, updates: Vec<MembershipUpdate> },
     /// An acknowledgement from `about`: the sender, or the target of an indirect probe.
+    #[message(reply)]
     Ack { number: u64, about: NodeId, life: u32, updates: Vec<MembershipUpdate> },
     /// A request to probe `target` on the sender's behalf.
     PingReq { number: u64, target: NodeId, updates: Vec<MembershipUpdate> },
     /// A report that an indirect probe timed out.
+    #[message(reply)]
     Nack { number: u64 },
     /// A connection request.
     Syn { number: u64 },
     /// The kernel's acceptance of a connection.
+    #[message(reply)]
     SynAck { number: u64 },
     /// SWIM: updates sent independently of probes.
     Gossip { updates: Vec<MembershipUpdate> },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Ack { .. } | Self::Nack { .. } | Self::SynAck { .. })
-    }
-}
-
 /// A timer of a member.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The next heartbeats or pings are due.
+    #[timer(name = "next round")]
     Round,
     /// A peer's heartbeat timeout.
     Silence(NodeId),
     /// Phi is re-evaluated.
+    #[timer(name = "phi")]
     Look,
     /// The acknowledgement timeout of the current round.
+    #[timer(name = "ack timeout")]
     Ack,
     /// The timeout of a probe made on another member's behalf.
+    #[timer(name = "relay timeout")]
     Relay(u64),
     /// A peer's suspicion timeout for the given number of confirmations.
     Suspicion(NodeId, u8),
     /// The next gossip round is due.
+    #[timer(name = "next gossip")]
     Gossip,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Round => "next round",
-            Self::Silence(_) => "silence",
-            Self::Look => "phi",
-            Self::Ack => "ack timeout",
-            Self::Relay(_) => "relay timeout",
-            Self::Suspicion(..) => "suspicion",
-            Self::Gossip => "next gossip",
-        }
-    }
-}
-
 /// A command that injects or clears a host-level fault.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Hangs the process. The kernel keeps running.
     Hang,
@@ -115,22 +97,11 @@ pub enum Command {
     Plug,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The command was applied.
+    #[reply(ok)]
     Done,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        Outcome::Ok
-    }
 }

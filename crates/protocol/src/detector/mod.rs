@@ -22,7 +22,7 @@ mod phi;
 mod swim;
 
 use faultscope_core::collections::VecMap;
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, MembershipUpdate, Message, PeerStatus, Reply, Timer};
 pub use note::Note;
 pub use phi::{ArrivalWindow, margin_us, phi};
@@ -57,7 +57,7 @@ rules! {
 }
 
 /// The failure detection algorithm.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum DetectionMethod {
     /// Suspects a member after a period without heartbeats.
@@ -71,79 +71,47 @@ pub enum DetectionMethod {
     Swim,
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The failure detection algorithm.
-    pub method: DetectionMethod,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The interval between rounds of heartbeats or pings.
-    pub interval_us: u64,
-    /// Heartbeat: the period of silence after which a member is suspected.
-    pub timeout_us: u64,
-    /// Ping and SWIM: the acknowledgement timeout.
-    pub ack_us: u64,
-    /// Ping: the number of consecutive missed acknowledgements that causes suspicion.
-    pub misses: u32,
-    /// Phi: the suspicion threshold, in tenths.
-    pub threshold: u32,
-    /// Phi: the evaluation interval. Silence is counted in these ticks, so no clock is read.
-    pub tick_us: u64,
-    /// Phi: the minimum standard deviation of heartbeat intervals.
-    pub deviation_us: u64,
-    /// Phi: the acceptable heartbeat pause.
-    pub pause_us: u64,
-    /// SWIM: the number of members asked to probe indirectly.
-    pub indirect_probes: u32,
-    /// SWIM: the suspicion timeout once enough members have confirmed it.
-    pub suspicion_us: u64,
-    /// SWIM: the suspicion timeout without confirmations.
-    pub max_suspicion_us: u64,
-    /// SWIM: the interval of gossip sent in addition to pings, or 0 to disable it.
-    pub gossip_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
-    }
-}
-
-impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        method: DetectionMethod::Heartbeat,
-        without: DisabledRules(0),
-        interval_us: 200_000,
-        timeout_us: 600_000,
-        ack_us: 80_000,
-        misses: 3,
-        threshold: 80,
-        tick_us: 40_000,
-        deviation_us: 20_000,
-        pause_us: 200_000,
-        indirect_probes: 3,
-        suspicion_us: 800_000,
-        max_suspicion_us: 4_800_000,
-        gossip_us: 0,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The failure detection algorithm.
+        method: DetectionMethod = DetectionMethod::Heartbeat,
+        /// The interval between rounds of heartbeats or pings.
+        interval_us: u64 = 200_000,
+        /// Heartbeat: the period of silence after which a member is suspected.
+        timeout_us: u64 = 600_000,
+        /// Ping and SWIM: the acknowledgement timeout.
+        ack_us: u64 = 80_000,
+        /// Ping: the number of consecutive missed acknowledgements that causes suspicion.
+        misses: u32 = 3,
+        /// Phi: the suspicion threshold, in tenths.
+        threshold: u32 = 80,
+        /// Phi: the evaluation interval. Silence is counted in these ticks, so no clock is read.
+        tick_us: u64 = 40_000,
+        /// Phi: the minimum standard deviation of heartbeat intervals.
+        deviation_us: u64 = 20_000,
+        /// Phi: the acceptable heartbeat pause.
+        pause_us: u64 = 200_000,
+        /// SWIM: the number of members asked to probe indirectly.
+        indirect_probes: u32 = 3,
+        /// SWIM: the suspicion timeout once enough members have confirmed it.
+        suspicion_us: u64 = 800_000,
+        /// SWIM: the suspicion timeout without confirmations.
+        max_suspicion_us: u64 = 4_800_000,
+        /// SWIM: the interval of gossip sent in addition to pings, or 0 to disable it.
+        gossip_us: u64 = 0,
     }
 }
 
 /// Durable state: a boot counter.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The number of times the member has booted.
     pub boot_count: u32,
 }
 
 /// A member's view of one peer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Peer {
     /// The peer's status according to this member.
     pub status: PeerStatus,
@@ -168,8 +136,7 @@ pub struct Peer {
 }
 
 /// An input that the kernel buffers for a hung process.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum BufferedInput {
     /// A message and its sender.
     Message(NodeId, Message),
@@ -181,7 +148,7 @@ pub enum BufferedInput {
 const SOCKET_BUFFER_LEN: usize = 32;
 
 /// A member process together with its host.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Member {
     /// The number of times this member has booted.
     pub generation: u32,

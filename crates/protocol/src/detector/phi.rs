@@ -1,7 +1,5 @@
 //! The phi accrual suspicion level, computed in integers from a table of the normal distribution.
 
-use serde::Serialize;
-
 use super::Params;
 
 /// The number of heartbeat intervals kept.
@@ -40,7 +38,7 @@ pub fn margin_us(threshold: u32, deviation_us: u64) -> u64 {
 }
 
 /// A peer's heartbeat arrival history, measured in ticks.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ArrivalWindow {
     /// The most recent intervals, oldest first.
     pub intervals: Vec<u32>,

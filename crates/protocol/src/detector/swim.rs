@@ -2,7 +2,6 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort_by_key};
-use serde::Serialize;
 
 use super::message::{MembershipUpdate, Message, PeerStatus, Timer};
 use super::note::Note;
@@ -21,7 +20,7 @@ const GOSSIP_FANOUT: usize = 3;
 const MAX_PIGGYBACKED_UPDATES: usize = 6;
 
 /// The outstanding probe of the current SWIM protocol period.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Probe {
     /// The member being probed.
     pub target: NodeId,
@@ -32,7 +31,7 @@ pub struct Probe {
 }
 
 /// SWIM state that is not specific to one peer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Swim {
     /// The member's own incarnation number.
     pub incarnation: u32,

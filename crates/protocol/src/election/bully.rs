@@ -8,7 +8,7 @@ use super::note::Note;
 use super::{Election, NodeEffects, Rule, Stable, StartMode};
 
 /// The phase of a bully node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// No election or leader is known.
@@ -26,7 +26,7 @@ pub enum Phase {
 }
 
 /// A participant in the bully algorithm.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Bully {
     /// The current phase.
     pub phase: Phase,

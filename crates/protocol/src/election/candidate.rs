@@ -9,7 +9,7 @@ use super::{MASTER_PATH, NodeEffects, PARENT_PATH, Rule, Variant, with_service};
 use crate::coordination::{Client, ClientOperation, Coordination, Event, OpError, OpResult, Stable, Zxid};
 
 /// The phase of a candidate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CandidatePhase {
     /// The candidate has no session or no znode yet.
@@ -25,7 +25,7 @@ pub enum CandidatePhase {
 }
 
 /// A participant that elects through the coordination service.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Candidate {
     /// The embedded client, which owns the session.
     pub client: Client,

@@ -1,23 +1,22 @@
 //! Messages, timers, commands and replies of the election protocols.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use crate::coordination;
 
 /// A message of any of the election algorithms.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum Message {
     /// Announces the sender's random number.
-    #[strum(serialize = "NUMBER")]
+    #[message(name = "NUMBER")]
     Number {
         /// The number, starting at 1.
         value: u32,
     },
     /// Bully: starts an election by probing a higher node. Ring: carries a candidate id around the ring.
-    #[strum(serialize = "ELECTION")]
+    #[message(name = "ELECTION")]
     Election {
         /// The epoch of the election.
         epoch: u32,
@@ -25,19 +24,19 @@ pub enum Message {
         id: u32,
     },
     /// Bully: a live higher node takes the election over.
-    #[strum(serialize = "OK")]
+    #[message(name = "OK", reply)]
     Ok {
         /// The epoch of the request.
         epoch: u32,
     },
     /// Bully: announces the sender as leader.
-    #[strum(serialize = "COORDINATOR")]
+    #[message(name = "COORDINATOR")]
     Coordinator {
         /// The epoch that the sender won.
         epoch: u32,
     },
     /// Bully: exchanges epochs between a restarted node and its peers.
-    #[strum(serialize = "HELLO")]
+    #[message(name = "HELLO", reply = *is_reply)]
     Hello {
         /// The latest epoch known to the sender.
         epoch: u32,
@@ -45,7 +44,7 @@ pub enum Message {
         is_reply: bool,
     },
     /// Ring: announces the result, travelling once around the ring.
-    #[strum(serialize = "ELECTED")]
+    #[message(name = "ELECTED")]
     Elected {
         /// The epoch of the election.
         epoch: u32,
@@ -55,7 +54,7 @@ pub enum Message {
         leader: NodeId,
     },
     /// Signals that the leader is alive.
-    #[strum(serialize = "HEARTBEAT")]
+    #[message(name = "HEARTBEAT")]
     Heartbeat {
         /// The epoch that the leader won.
         epoch: u32,
@@ -64,25 +63,8 @@ pub enum Message {
     },
     /// A message of the coordination service.
     #[serde(untagged)]
+    #[message(name = _0.name(), reply = _0.is_reply())]
     Service(coordination::Message),
-}
-
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Service(message) => message.name(),
-            _ => self.into(),
-        }
-    }
-
-    fn is_reply(&self) -> bool {
-        match self {
-            Self::Ok { .. } => true,
-            Self::Hello { is_reply, .. } => *is_reply,
-            Self::Service(message) => message.is_reply(),
-            _ => false,
-        }
-    }
 }
 
 impl From<coordination::Message> for Message {
@@ -92,33 +74,25 @@ impl From<coordination::Message> for Message {
 }
 
 /// A timer of any of the election algorithms.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The deadline for receiving the peers' numbers.
+    #[timer(name = "collect timeout")]
     Collect,
     /// The leader's next heartbeat.
     Heartbeat,
     /// The timeout after which the leader is considered failed.
+    #[timer(name = "leader timeout")]
     Detect,
     /// Bully: the deadline for an `OK` from a higher node.
+    #[timer(name = "answer timeout")]
     Answer,
     /// Bully: the deadline for a `COORDINATOR` after an `OK`.
+    #[timer(name = "coordinator timeout")]
     Coordinator,
     /// A timer of the coordination service.
+    #[timer(name = _0.name())]
     Service(coordination::Timer),
-}
-
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Collect => "collect timeout",
-            Self::Heartbeat => "heartbeat",
-            Self::Detect => "leader timeout",
-            Self::Answer => "answer timeout",
-            Self::Coordinator => "coordinator timeout",
-            Self::Service(timer) => timer.name(),
-        }
-    }
 }
 
 impl From<coordination::Timer> for Timer {
@@ -128,36 +102,21 @@ impl From<coordination::Timer> for Timer {
 }
 
 /// A command for a bully or ring participant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Starts an election as if the leader had timed out.
     Elect,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Elect => "elect",
-        }
-    }
-}
-
 /// The response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The election has started.
+    #[reply(ok)]
     Started,
     /// This node cannot start elections.
+    #[reply(fail)]
     WrongNode,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Started => Outcome::Ok,
-            Self::WrongNode => Outcome::Fail,
-        }
-    }
 }

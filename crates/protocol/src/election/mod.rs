@@ -26,7 +26,7 @@ use std::sync::Arc;
 
 pub use bully::{Bully, Phase};
 pub use candidate::{Candidate, CandidatePhase};
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, concat_rule_ids, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, concat_rule_ids, params, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
 pub use random_max::RandomMaxNode;
@@ -75,7 +75,7 @@ pub const SWITCHABLE_WITH_SERVICE: &[&str] = &concat_rule_ids::<
 >(Rule::SWITCHABLE, coordination::Rule::SWITCHABLE);
 
 /// An election algorithm.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
     /// Deliberately flawed: each node broadcasts a random number and the highest wins, without a quorum.
@@ -100,7 +100,7 @@ impl Variant {
 }
 
 /// The initial condition of a run.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StartMode {
     /// Every node starts an election immediately.
@@ -114,7 +114,7 @@ pub enum StartMode {
 }
 
 /// The order of ids around the Chang–Roberts ring, in the direction of travel.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RingOrder {
     /// Each node picks a random id.
@@ -126,80 +126,38 @@ pub enum RingOrder {
     Descending,
 }
 
-/// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The algorithm to run.
-    pub variant: Variant,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The number of participants, which have the lowest server ids.
-    pub participants: u16,
-    /// The inclusive upper bound of the random numbers, which are uniform and start at 1.
-    pub numbers: u32,
-    /// The time a node waits for its peers' numbers.
-    pub collect_us: u64,
-    /// The initial condition of the run.
-    pub start: StartMode,
-    /// The order of ids around the ring.
-    pub order: RingOrder,
-    /// The interval between leader heartbeats.
-    pub heartbeat_us: u64,
-    /// The time without a heartbeat after which the leader is considered failed.
-    pub detect_us: u64,
-    /// Bully: the time to wait for an `OK`.
-    pub answer_us: u64,
-    /// Bully: the time to wait for a `COORDINATOR` after an `OK`.
-    pub coordinator_us: u64,
-    /// The parameters of the coordination service.
-    #[serde(skip)]
-    pub service: Arc<coordination::Params>,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self {
-            variant: Variant::RandomMax,
-            without: DisabledRules(0),
-            participants: Self::DEFAULT_PARTICIPANTS,
-            numbers: Self::DEFAULT_NUMBERS,
-            collect_us: Self::DEFAULT_COLLECT_US,
-            start: Self::DEFAULT_START,
-            order: Self::DEFAULT_ORDER,
-            heartbeat_us: Self::DEFAULT_HEARTBEAT_US,
-            detect_us: Self::DEFAULT_DETECT_US,
-            answer_us: Self::DEFAULT_ANSWER_US,
-            coordinator_us: Self::DEFAULT_COORDINATOR_US,
-            service: Arc::new(coordination::Params { first: 6, roots: &[PARENT_PATH], ..Default::default() }),
-        }
+params! {
+    /// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// The algorithm to run.
+        variant: Variant = Variant::RandomMax,
+        /// The number of participants, which have the lowest server ids.
+        participants: u16 = 5,
+        /// The inclusive upper bound of the random numbers, which are uniform and start at 1.
+        numbers: u32 = 10,
+        /// The time a node waits for its peers' numbers.
+        collect_us: u64 = 100_000,
+        /// The initial condition of the run.
+        start: StartMode = StartMode::Elect,
+        /// The order of ids around the ring.
+        order: RingOrder = RingOrder::Random,
+        /// The interval between leader heartbeats.
+        heartbeat_us: u64 = 100_000,
+        /// The time without a heartbeat after which the leader is considered failed.
+        detect_us: u64 = 350_000,
+        /// Bully: the time to wait for an `OK`.
+        answer_us: u64 = 60_000,
+        /// Bully: the time to wait for a `COORDINATOR` after an `OK`.
+        coordinator_us: u64 = 200_000,
+    }
+    non_const {
+        /// The parameters of the coordination service.
+        service: Arc<coordination::Params> =
+            Arc::new(coordination::Params { first: 6, roots: &[PARENT_PATH], ..Default::default() }),
     }
 }
 
 impl Params {
-    /// The default of [`Params::participants`].
-    pub const DEFAULT_PARTICIPANTS: u16 = 5;
-    /// The default of [`Params::numbers`].
-    pub const DEFAULT_NUMBERS: u32 = 10;
-    /// The default of [`Params::collect_us`].
-    pub const DEFAULT_COLLECT_US: u64 = 100_000;
-    /// The default of [`Params::start`].
-    pub const DEFAULT_START: StartMode = StartMode::Elect;
-    /// The default of [`Params::order`].
-    pub const DEFAULT_ORDER: RingOrder = RingOrder::Random;
-    /// The default of [`Params::heartbeat_us`].
-    pub const DEFAULT_HEARTBEAT_US: u64 = 100_000;
-    /// The default of [`Params::detect_us`].
-    pub const DEFAULT_DETECT_US: u64 = 350_000;
-    /// The default of [`Params::answer_us`].
-    pub const DEFAULT_ANSWER_US: u64 = 60_000;
-    /// The default of [`Params::coordinator_us`].
-    pub const DEFAULT_COORDINATOR_US: u64 = 200_000;
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the participants in id order.
     pub fn participants(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=self.participants).filter_map(NodeId::from_code).filter(|id| !id.is_client())
@@ -212,7 +170,7 @@ impl Params {
 }
 
 /// The durable state. Each algorithm uses only its own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Bully and ring: the latest known epoch, or `None` until the first write is durable.
     pub epoch: Option<u32>,
@@ -223,8 +181,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Election {
     /// A participant in the highest-random-number algorithm.
     RandomMax(RandomMaxNode),

@@ -3,14 +3,13 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
 use super::{Election, NodeEffects, Rule};
 
 /// A participant in the highest-random-number algorithm. Nothing is persisted.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RandomMaxNode {
     /// This node's random number.
     pub number: u32,

@@ -2,7 +2,6 @@
 //! own, and the node whose id returns becomes leader.
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
@@ -14,7 +13,7 @@ const RANDOM_ID_BOUND: u64 = 10_000;
 const NODE_NUMBER_RADIX: u32 = 1_000;
 
 /// A participant in the ring algorithm.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Ring {
     /// The id that the node competes with. The largest id on the ring wins.
     pub id: u32,

@@ -3,7 +3,6 @@
 use std::collections::VecDeque;
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
@@ -11,7 +10,7 @@ use super::{Failover, NodeEffects, Rule, Stable, WITNESS_ID};
 use crate::replication::Write;
 
 /// A write that awaits acknowledgement.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PendingWrite {
     /// The operation id of the command.
     pub op: u64,
@@ -20,7 +19,7 @@ pub struct PendingWrite {
 }
 
 /// A client's cached address of the active site, and its pending writes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The serial of the latest write.
     pub serial: u32,

@@ -1,18 +1,18 @@
 //! Messages, timers, commands and replies of the failover protocol.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::View;
 use crate::replication::{Position, Record, Write};
 
 /// A message between clients, sites and the witness.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A query for the active site.
     Lookup,
     /// The name server's response to a client's lookup.
+    #[message(reply)]
     Address {
         /// The active site.
         site: NodeId,
@@ -23,11 +23,13 @@ pub enum Message {
         write: Write,
     },
     /// The active site's acknowledgement of a write.
+    #[message(reply)]
     Written {
         /// The acknowledged write.
         write: Write,
     },
     /// The standby's rejection of a write.
+    #[message(reply)]
     NotActive,
     /// Log records from the active site. Without records it serves as a heartbeat.
     Replicate {
@@ -42,6 +44,7 @@ pub enum Message {
         records: Vec<Record>,
     },
     /// The standby's acknowledgement of replicated records.
+    #[message(reply)]
     Ack {
         /// The sender's epoch.
         epoch: u32,
@@ -49,6 +52,7 @@ pub enum Message {
         flushed: u64,
     },
     /// The standby's rejection of records that do not follow on from its log.
+    #[message(reply)]
     Missing {
         /// The sender's epoch.
         epoch: u32,
@@ -75,67 +79,42 @@ pub enum Message {
         epoch: u32,
     },
     /// An announcement of the latest view.
+    #[message(reply)]
     Active {
         /// The sender's view.
         view: View,
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Address { .. }
-                | Self::Written { .. }
-                | Self::NotActive
-                | Self::Ack { .. }
-                | Self::Missing { .. }
-                | Self::Active { .. }
-        )
-    }
-}
-
 /// A timer of a site, the witness or a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The active site's next heartbeat is due.
+    #[timer(name = "heartbeat")]
     Beat,
     /// A site times out waiting to hear from its peer.
+    #[timer(name = "detection timeout")]
     Detect,
     /// A site retries its request to the witness.
+    #[timer(name = "claim again")]
     Claim,
     /// The witness times out waiting for the active site.
+    #[timer(name = "decision")]
     Decide,
     /// The service finishes starting.
+    #[timer(name = "start of the service")]
     Start,
     /// A client's cached address expires.
+    #[timer(name = "TTL")]
     Ttl,
     /// A client retries its write.
+    #[timer(name = "client retry")]
     Retry,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Beat => "heartbeat",
-            Self::Detect => "detection timeout",
-            Self::Claim => "claim again",
-            Self::Decide => "decision",
-            Self::Start => "start of the service",
-            Self::Ttl => "TTL",
-            Self::Retry => "client retry",
-        }
-    }
-}
-
 /// A command for a client or a site.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Makes a client issue a write, identified by the client and its next serial.
     Write,
@@ -143,32 +122,20 @@ pub enum Command {
     Activate,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The write was acknowledged.
+    #[reply(ok)]
     Written {
         /// The acknowledged write.
         write: Write,
     },
     /// The activation was initiated.
+    #[reply(ok)]
     Begun,
     /// The command does not apply to this node's role.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Written { .. } | Self::Begun => Outcome::Ok,
-            Self::WrongRole => Outcome::Fail,
-        }
-    }
 }

@@ -20,11 +20,11 @@ mod site;
 mod witness;
 
 pub use client::{Client, PendingWrite};
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
 use serde::Serialize;
-pub use site::{ActiveState, FailoverMilestones, Site};
+pub use site::{ActiveState, FailoverMilestones, Site, peer_of};
 pub use witness::Witness;
 
 use crate::replication::Log;
@@ -60,7 +60,7 @@ rules! {
 }
 
 /// The trigger for a site to continue without its peer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum FailoverTrigger {
     /// Automatic: a site asks the witness when its peer times out.
@@ -70,49 +70,23 @@ pub enum FailoverTrigger {
     Person,
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether failover is automatic or manual.
-    pub decider: FailoverTrigger,
-    /// The heartbeat interval of the active site.
-    pub heartbeat_us: u64,
-    /// The period of silence after which a site suspects its peer.
-    pub detect_us: u64,
-    /// The time the witness waits for the active site to respond before granting a takeover.
-    pub decide_us: u64,
-    /// The time a site needs to start the service.
-    pub start_us: u64,
-    /// The time for which clients cache an address.
-    pub ttl_us: u64,
-    /// The client's retry timeout.
-    pub client_retry_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
-    }
-}
-
-impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        decider: FailoverTrigger::Machine,
-        heartbeat_us: 100_000,
-        detect_us: 500_000,
-        decide_us: 200_000,
-        start_us: 300_000,
-        ttl_us: 1_000_000,
-        client_retry_us: 200_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// Whether failover is automatic or manual.
+        decider: FailoverTrigger = FailoverTrigger::Machine,
+        /// The heartbeat interval of the active site.
+        heartbeat_us: u64 = 100_000,
+        /// The period of silence after which a site suspects its peer.
+        detect_us: u64 = 500_000,
+        /// The time the witness waits for the active site to respond before granting a takeover.
+        decide_us: u64 = 200_000,
+        /// The time a site needs to start the service.
+        start_us: u64 = 300_000,
+        /// The time for which clients cache an address.
+        ttl_us: u64 = 1_000_000,
+        /// The client's retry timeout.
+        client_retry_us: u64 = 200_000,
     }
 }
 
@@ -141,7 +115,7 @@ impl View {
 }
 
 /// Durable state. Each role uses only its own fields.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The latest known view.
     pub view: View,
@@ -160,8 +134,7 @@ impl Default for Stable {
 }
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Failover {
     /// A site that stores data.
     Site(Site),

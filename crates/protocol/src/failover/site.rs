@@ -2,7 +2,6 @@
 //! failure.
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
@@ -15,7 +14,7 @@ const MAX_BATCH_LEN: usize = 32;
 const MAX_REJOIN_LAG: u64 = 4;
 
 /// Volatile state of the active site.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ActiveState {
     /// Whether the service has started.
     pub is_started: bool,
@@ -33,7 +32,7 @@ pub struct ActiveState {
 }
 
 /// The milestones of a failover on the surviving site's clock, in microseconds. 0 means not reached yet.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct FailoverMilestones {
     /// The time of the last message from the peer.
     pub heard_us: u64,
@@ -48,7 +47,7 @@ pub struct FailoverMilestones {
 }
 
 /// A data site, which is either active or the standby.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Site {
     /// The latest known view (persistent).
     pub view: View,
@@ -68,7 +67,8 @@ pub struct Site {
     pub outage: FailoverMilestones,
 }
 
-fn peer_of(site: NodeId) -> NodeId {
+/// Returns the other site.
+pub fn peer_of(site: NodeId) -> NodeId {
     if site == SITES[0] { SITES[1] } else { SITES[0] }
 }
 

@@ -1,14 +1,13 @@
 //! The witness, which gives clients the address of the active site and arbitrates failover.
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
 use super::{Failover, NodeEffects, Rule, SITES, Stable, View};
 
 /// The witness, which issues views and acts as the name server.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Witness {
     /// The latest view (persistent).
     pub view: View,

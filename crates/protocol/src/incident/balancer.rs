@@ -2,7 +2,6 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{ConsoleEvent, Message, Reply, Service, Timer};
 use super::note::Note;
@@ -13,7 +12,7 @@ use crate::detector::monitor::{SpanStatus, Trace};
 const MAX_TRACES: usize = 8;
 
 /// The current attempt at a customer's request.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Attempt {
     /// The customer that sent the request.
     pub customer: NodeId,
@@ -26,7 +25,7 @@ pub struct Attempt {
 }
 
 /// The load balancer's routing table, outstanding attempts and traffic counters.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Balancer {
     /// The last attempt number assigned.
     pub last_number: u64,

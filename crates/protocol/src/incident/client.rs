@@ -9,7 +9,7 @@ use super::note::Note;
 use super::{BALANCER_ID, IncidentNode, MONITOR_ID, NodeEffects};
 
 /// A client that sends purchases to the balancer and counts their outcomes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Customer {
     /// The number of the most recent request.
     pub last_number: u64,
@@ -58,7 +58,7 @@ impl Customer {
 const MAX_ENTRIES: usize = 12;
 
 /// An alert or log entry received by the console.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct ConsoleEntry {
     /// The time of creation on the sender's clock, in microseconds.
     pub written_us: u64,
@@ -71,7 +71,7 @@ pub struct ConsoleEntry {
 }
 
 /// The console's state: received telemetry and pending operator actions.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Console {
     /// The sequence number of the latest action.
     pub last_number: u64,
@@ -86,7 +86,6 @@ pub struct Console {
     /// Whether the last alert was dismissed as a false alarm.
     pub is_dismissed: bool,
     /// The most recent operator actions, oldest first, each with the time at which it was entered.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub entered: Vec<(u64, OperatorAction)>,
 }
 

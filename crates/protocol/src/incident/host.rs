@@ -2,7 +2,6 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{
     Command, ConsoleEvent, HostFault, Message, Replica, ReplicaPhase, Reply, Service, ServiceVersion, Timer,
@@ -15,7 +14,7 @@ use crate::detector::monitor::SpanStatus;
 const MAX_BACKOFF_FACTOR: u64 = 30;
 
 /// A request in progress at a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PendingRequest {
     /// The caller.
     pub from: NodeId,
@@ -24,7 +23,7 @@ pub struct PendingRequest {
 }
 
 /// The state of a host and of the replica that it runs.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Host {
     /// The number of times the host has booted.
     pub boot_count: u32,
@@ -35,7 +34,6 @@ pub struct Host {
     /// The requests in progress, keyed by number.
     pub open: VecMap<u64, PendingRequest>,
     /// The injected fault that lasts until the host reboots, if any.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub fault: Option<HostFault>,
 }
 

@@ -1,8 +1,7 @@
 //! Messages, timers, commands and replies of the incident response protocol.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use crate::detector::monitor::Trace;
 
@@ -26,7 +25,7 @@ pub struct ServiceVersion {
 }
 
 /// The lifecycle phase of a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ReplicaPhase {
     /// Starting up.
@@ -38,7 +37,7 @@ pub enum ReplicaPhase {
 }
 
 /// A replica's status as reported by its host. A hung replica is still reported as ready.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Replica {
     /// The service and version that the replica runs.
     pub job: ServiceVersion,
@@ -78,7 +77,7 @@ pub enum OperatorAction {
 /// A fault that an on-call scenario injects into a host.
 ///
 /// Unlike the simulator's faults, it is not readable in the run's link, which would reveal the diagnosis.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum HostFault {
     /// The replica hangs until it is restarted.
@@ -90,7 +89,7 @@ pub enum HostFault {
 }
 
 /// An alert or log event for the on-call console.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum ConsoleEvent {
     /// Alert: customer requests are failing.
     Errors,
@@ -116,7 +115,7 @@ impl ConsoleEvent {
 }
 
 /// The results of one health check, as sent to the console.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct HealthReport {
     /// The time of creation on the monitor's clock, in microseconds.
     pub written_us: u64,
@@ -129,26 +128,31 @@ pub struct HealthReport {
 }
 
 /// A message between clients, the balancer, hosts and the monitor.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "`number` matches a response to its request")]
 pub enum Message {
     /// A customer's purchase request.
     Buy { number: u64 },
     /// The balancer's response to a purchase.
+    #[message(reply)]
     Bought { number: u64, is_ok: bool },
     /// The balancer's request to a shop replica, naming the stock replica to call.
     Serve { number: u64, stock: NodeId },
     /// The shop's response, with a trace that shows which call failed, if any.
+    #[message(reply)]
     Served { number: u64, trace: Trace },
     /// The shop's request to reserve an item.
     Reserve { number: u64 },
     /// The stock service's response. `is_ok` is false if no ready stock replica runs on the host.
+    #[message(reply)]
     Reserved { number: u64, is_ok: bool },
     /// A health check from the monitor.
     Probe { number: u64 },
     /// A host's response to a probe.
+    #[message(reply)]
     Status { number: u64, replica: Option<Replica> },
     /// The balancer's response to a probe: request counts and the traces of failed attempts.
+    #[message(reply)]
     Traffic { number: u64, ok: u32, failed: u32, traces: Vec<Trace> },
     /// The controller's routing table for the balancer.
     Routes { shops: Vec<NodeId>, stocks: Vec<NodeId> },
@@ -159,6 +163,7 @@ pub enum Message {
     /// An operator action from the console.
     Order { number: u64, order: OperatorAction },
     /// The controller's acknowledgement of an operator action.
+    #[message(reply)]
     Obeyed { number: u64 },
     /// Health check results for the console.
     Report { report: HealthReport },
@@ -170,32 +175,16 @@ pub enum Message {
     Inject { fault: HostFault },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Bought { .. }
-                | Self::Served { .. }
-                | Self::Reserved { .. }
-                | Self::Status { .. }
-                | Self::Traffic { .. }
-                | Self::Obeyed { .. }
-        )
-    }
-}
-
 /// A timer of a client, the balancer, a host or the monitor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The customer's timeout for this request.
     Patience(u64),
     /// The balancer's timeout for this attempt.
+    #[timer(name = "try timeout")]
     Try(u64),
     /// The shop's timeout for this call to the stock service.
+    #[timer(name = "call timeout")]
     Call(u64),
     /// A replica finishes processing this request.
     Work(u64),
@@ -204,34 +193,20 @@ pub enum Timer {
     /// The bug in version 2 crashes the replica.
     Bug,
     /// A crashed replica's back-off ends.
+    #[timer(name = "back-off")]
     Backoff,
     /// The next health check is due.
+    #[timer(name = "next check")]
     Check,
     /// The current health check times out.
     CheckTimeout,
     /// The console retransmits an operator action.
+    #[timer(name = "order again")]
     Order,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Patience(_) => "patience",
-            Self::Try(_) => "try timeout",
-            Self::Call(_) => "call timeout",
-            Self::Work(_) => "work",
-            Self::Start => "start",
-            Self::Bug => "bug",
-            Self::Backoff => "back-off",
-            Self::Check => "next check",
-            Self::CheckTimeout => "check timeout",
-            Self::Order => "order again",
-        }
-    }
-}
-
 /// A command for a customer, the console, a host or the monitor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Makes a customer send a purchase.
@@ -243,50 +218,41 @@ pub enum Command {
     /// Upgrades one more shop replica to version 2.
     Deploy,
     /// Submits an operator action at the console.
+    #[command(name = action_name(_0))]
     Order(OperatorAction),
     /// Makes the monitor inject a fault into a host, which starts an on-call scenario.
+    #[command(name = "scenario")]
     Inject(NodeId, HostFault),
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Buy => "buy",
-            Self::Watch => "watch",
-            Self::Hang => "hang",
-            Self::Deploy => "deploy",
-            Self::Order(OperatorAction::Restart(_)) => "restart",
-            Self::Order(OperatorAction::Drain(_)) => "drain",
-            Self::Order(OperatorAction::Rollback) => "rollback",
-            Self::Order(OperatorAction::Add(_)) => "add",
-            Self::Order(OperatorAction::Dismiss) => "dismiss",
-            Self::Inject(..) => "scenario",
-        }
+/// Returns the name of the command for an operator's action.
+fn action_name(action: &OperatorAction) -> &'static str {
+    match action {
+        OperatorAction::Restart(_) => "restart",
+        OperatorAction::Drain(_) => "drain",
+        OperatorAction::Rollback => "rollback",
+        OperatorAction::Add(_) => "add",
+        OperatorAction::Dismiss => "dismiss",
     }
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The purchase succeeded.
+    #[reply(ok)]
     Bought,
     /// The purchase failed with an error response.
+    #[reply(fail)]
     Failed,
     /// The purchase timed out, and may have succeeded.
+    #[reply(info)]
     Unanswered,
     /// The command was applied.
+    #[reply(ok)]
     Done,
     /// The command does not apply to this node's role.
+    #[reply(fail)]
     Refused,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Bought | Self::Done => Outcome::Ok,
-            Self::Failed | Self::Refused => Outcome::Fail,
-            Self::Unanswered => Outcome::Info,
-        }
-    }
 }

@@ -25,7 +25,7 @@ mod note;
 pub use balancer::{Attempt, Balancer};
 pub use client::{Console, ConsoleEntry, Customer};
 use faultscope_core::collections::VecMap;
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use host::{Host, PendingRequest};
 pub use message::{
     Command, ConsoleEvent, HealthReport, HostFault, Message, OperatorAction, Replica, ReplicaPhase, Reply,
@@ -33,7 +33,6 @@ pub use message::{
 };
 pub use monitor::{HostStatus, IncidentMilestones, Monitor};
 pub use note::Note;
-use serde::Serialize;
 
 /// The role of the balancer in [`faultscope_core::NodeConfig::role`].
 pub const BALANCER: u8 = 1;
@@ -83,57 +82,31 @@ rules! {
     }
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The on-call engineer's console, or `None` if the controller remediates automatically.
-    pub console: Option<NodeId>,
-    /// The number of shop replicas.
-    pub shops: u32,
-    /// The number of stock replicas.
-    pub stocks: u32,
-    /// The interval between health checks.
-    pub check_us: u64,
-    /// The timeout of a health check.
-    pub check_timeout_us: u64,
-    /// The number of consecutive checks that must find a fault to open an incident.
-    pub hold: u32,
-    /// The start-up time of a replica.
-    pub start_us: u64,
-    /// The initial restart back-off of a crashed replica.
-    pub backoff_us: u64,
-    /// The shop's timeout for the stock service. The balancer's timeout for the shop is twice as long.
-    pub call_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The on-call engineer's console, or `None` if the controller remediates automatically.
+        console: Option<NodeId> = None,
+        /// The number of shop replicas.
+        shops: u32 = 2,
+        /// The number of stock replicas.
+        stocks: u32 = 2,
+        /// The interval between health checks.
+        check_us: u64 = 200_000,
+        /// The timeout of a health check.
+        check_timeout_us: u64 = 60_000,
+        /// The number of consecutive checks that must find a fault to open an incident.
+        hold: u32 = 3,
+        /// The start-up time of a replica.
+        start_us: u64 = 400_000,
+        /// The initial restart back-off of a crashed replica.
+        backoff_us: u64 = 100_000,
+        /// The shop's timeout for the stock service. The balancer's timeout for the shop is twice as long.
+        call_us: u64 = 40_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        console: None,
-        shops: 2,
-        stocks: 2,
-        check_us: 200_000,
-        check_timeout_us: 60_000,
-        hold: 3,
-        start_us: 400_000,
-        backoff_us: 100_000,
-        call_us: 40_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the maximum number of attempts per request: one, plus one for each redundant replica.
     pub const fn max_attempts(&self) -> u32 {
         if self.is_enabled(Rule::Retry) { self.shops + self.stocks - 1 } else { 1 }
@@ -184,7 +157,7 @@ fn colocated_replicas(host: NodeId, service: Service, placed: &VecMap<NodeId, Se
 }
 
 /// State that survives a crash.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The number of times the node has booted.
     pub boot_count: u32,
@@ -196,8 +169,7 @@ pub struct Stable {
 const REQUEST_NUMBERS_PER_BOOT: u64 = 1_000_000;
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum IncidentNode {
     /// Routes and retries requests.
     Balancer(Balancer),

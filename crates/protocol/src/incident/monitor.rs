@@ -21,7 +21,7 @@ const CRASH_LOOP_THRESHOLD: u32 = 2;
 const MAX_RECORDED_ACTIONS: usize = 8;
 
 /// The monitor's view of a host.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct HostStatus {
     /// Whether the host has responded, or missed enough checks to count as down, since the monitor booted.
     pub is_known: bool,
@@ -49,7 +49,7 @@ impl HostStatus {
 }
 
 /// The milestones of an incident on the monitor's clock, in microseconds. 0 means not reached yet.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct IncidentMilestones {
     /// The time of the last healthy check.
     pub last_healthy_us: u64,
@@ -75,7 +75,7 @@ impl IncidentMilestones {
 }
 
 /// The monitor's state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Monitor {
     /// The number of the latest health check.
     pub number: u64,

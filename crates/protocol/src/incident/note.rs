@@ -1,69 +1,55 @@
 //! Trace notes of the incident response protocol and the rules that they cite.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::Rule;
 use super::message::{ConsoleEvent, OperatorAction, ServiceVersion};
 
 /// An event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the lab's strings describe each field")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Note {
     /// A customer's purchase succeeded.
+    #[note(decision, cites(InTurn))]
     Sold { number: u64 },
     /// A customer's purchase failed or timed out.
+    #[note(decision)]
     Failed { number: u64 },
     /// The balancer retried a request that this host had failed.
+    #[note(cites(Retry))]
     Retried { host: NodeId },
     /// A replica finished starting.
+    #[note(cites(Restart))]
     Ready { job: ServiceVersion },
     /// A replica crashed and is backing off.
+    #[note(decision, cites(Backoff))]
     Crashed { crashes: u32, wait_us: u64 },
     /// The monitor opened an incident after consecutive checks found a fault.
+    #[note(decision, cites(Hold))]
     Alerted { event: ConsoleEvent },
     /// The monitor identified the root cause.
+    #[note(decision, cites(Locate, FollowTraces))]
     Located { host: NodeId },
     /// The controller restarted a replica.
+    #[note(decision, cites(Restart))]
     Restarted { host: NodeId },
     /// The controller placed a replica.
+    #[note(decision, cites(Desired, Replace, Spread))]
     Placed { job: ServiceVersion, host: NodeId },
     /// The controller stopped a surplus replica.
+    #[note(decision, cites(Desired))]
     Stopped { host: NodeId },
     /// Requests stopped failing.
+    #[note(decision, cites(Measure))]
     Recovered,
     /// Full redundancy was restored.
+    #[note(decision, cites(Measure))]
     Whole,
     /// The incident cleared without intervention.
+    #[note(cites(Hold))]
     Passed,
     /// The controller applied an operator action.
+    #[note(decision, cites(Obey))]
     Obeyed { order: OperatorAction },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Sold { .. } => cite![Rule::InTurn],
-            Self::Failed { .. } => CitedRules::NONE,
-            Self::Retried { .. } => cite![Rule::Retry],
-            Self::Ready { .. } | Self::Restarted { .. } => cite![Rule::Restart],
-            Self::Crashed { .. } => cite![Rule::Backoff],
-            Self::Alerted { .. } | Self::Passed => cite![Rule::Hold],
-            Self::Located { .. } => cite![Rule::Locate, Rule::FollowTraces],
-            Self::Placed { .. } => cite![Rule::Desired, Rule::Replace, Rule::Spread],
-            Self::Stopped { .. } => cite![Rule::Desired],
-            Self::Recovered | Self::Whole => cite![Rule::Measure],
-            Self::Obeyed { .. } => cite![Rule::Obey],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        !matches!(self, Self::Retried { .. } | Self::Ready { .. } | Self::Passed)
-    }
 }

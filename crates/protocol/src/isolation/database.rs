@@ -2,7 +2,6 @@
 
 use faultscope_core::Input;
 use faultscope_core::collections::VecMap;
-use serde::Serialize;
 
 use super::engine::Engine;
 use super::message::{Command, Message, Reply, Timer};
@@ -17,7 +16,7 @@ use super::{Isolation, NodeEffects};
 const MAX_IDLE_COMMITS: u64 = 32;
 
 /// The latest query of a session.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Connection {
     txn: TxnId,
     index: u16,
@@ -30,7 +29,7 @@ struct Connection {
 }
 
 /// The database server. It doubles as the durable state, and recovery aborts the transactions that are open in it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Database {
     /// The table and its concurrency control.
     pub engine: Engine,

@@ -1,13 +1,11 @@
 //! Messages, timers, commands and replies.
 
-use faultscope_core::Outcome;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::statement::{Response, Statement, TxnId};
 
 /// A message between a session and the database.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Runs a statement. It is sent until it has a result, and executed once.
     Query {
@@ -19,6 +17,7 @@ pub enum Message {
         statement: Statement,
     },
     /// Responds to a query.
+    #[message(reply)]
     Result {
         /// The transaction.
         txn: TxnId,
@@ -28,6 +27,7 @@ pub enum Message {
         response: Response,
     },
     /// Rejects a superseded query: a late duplicate, or one from a session that restarted and reuses an id.
+    #[message(reply)]
     Stale {
         /// The rejected id.
         txn: TxnId,
@@ -43,41 +43,22 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Result { .. } | Self::Stale { .. })
-    }
-}
-
 /// A timer of a session or the database.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The next automatic statement is due.
+    #[timer(name = "next statement")]
     Next,
     /// The session's query has no result yet.
     Retry,
     /// The transaction has sent no statement for too long.
+    #[timer(name = "idle timeout")]
     Idle(TxnId),
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Next => "next statement",
-            Self::Retry => "retry",
-            Self::Idle(_) => "idle timeout",
-        }
-    }
-}
-
 /// A command from the user. While a statement is outstanding, `Next` and `Abort` wait for its result.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "lowercase")]
 pub enum Command {
     /// Runs the transaction's next statement.
     Next,
@@ -94,27 +75,14 @@ pub enum Command {
     Reset,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The immediate result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The command was applied or queued.
+    #[reply(ok)]
     Accepted,
     /// The node has no such statement to run.
+    #[reply(fail)]
     Ignored,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Accepted => Outcome::Ok,
-            Self::Ignored => Outcome::Fail,
-        }
-    }
 }

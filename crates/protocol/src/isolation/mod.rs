@@ -25,13 +25,11 @@ pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
 pub use params::{DeadlockPolicy, Level, Params, Rule, Scenario};
 pub use schedule::{Expected, Operation, Schedule, ScheduleError};
-use serde::Serialize;
 pub use session::{Session, Step};
 pub use statement::{AbortReason, DATABASE, Key, Response, Statement, TxnId, Version};
 
 /// The state machine of one node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Isolation {
     /// The database server.
     Database(Database),

@@ -7,7 +7,7 @@ use super::params::Rule;
 use super::statement::{AbortReason, Response, Statement, TxnId, Version};
 
 /// A trace event. All but [`Note::Acknowledged`] come from the database, in execution order.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The first statement of a transaction arrived.
     Began {
@@ -15,6 +15,7 @@ pub enum Note {
         txn: TxnId,
     },
     /// A transaction took its snapshot.
+    #[note(cites(Snapshot))]
     Snapshot {
         /// The transaction.
         txn: TxnId,
@@ -22,6 +23,7 @@ pub enum Note {
         snapshot_ts: u64,
     },
     /// A read completed.
+    #[note(cites(ReadCommitted))]
     Read {
         /// The reader.
         txn: TxnId,
@@ -29,6 +31,7 @@ pub enum Note {
         versions: Vec<Version>,
     },
     /// An update completed.
+    #[note(cites(Lock))]
     Wrote {
         /// The writer.
         txn: TxnId,
@@ -36,6 +39,7 @@ pub enum Note {
         version: Version,
     },
     /// A statement started to wait for a lock.
+    #[note(cites(Lock))]
     Waiting {
         /// The waiting transaction.
         txn: TxnId,
@@ -45,6 +49,7 @@ pub enum Note {
         blocker: TxnId,
     },
     /// SSI recorded a read-write dependency.
+    #[note(cites(DangerousStructure))]
     Conflict {
         /// The transaction that read a version.
         reader: TxnId,
@@ -52,6 +57,7 @@ pub enum Note {
         writer: TxnId,
     },
     /// SSI found the dependencies `reader` → `pivot` → `writer`, of which `writer` committed first.
+    #[note(cites(DangerousStructure))]
     Doomed {
         /// The victim, which can no longer commit: `pivot`, or `reader` if `pivot` has committed.
         txn: TxnId,
@@ -63,11 +69,13 @@ pub enum Note {
         writer: TxnId,
     },
     /// The wait-for graph has a cycle.
+    #[note(cites(ResolveDeadlocks))]
     Deadlock {
         /// Each transaction waits for the next, and the last for the first, which closed the cycle.
         cycle: Vec<TxnId>,
     },
     /// A transaction committed.
+    #[note(decision, cites(ForceCommit))]
     Committed {
         /// The transaction.
         txn: TxnId,
@@ -75,6 +83,7 @@ pub enum Note {
         commit_ts: u64,
     },
     /// A transaction aborted.
+    #[note(decision, cites = abort_rules(*reason))]
     Aborted {
         /// The transaction.
         txn: TxnId,
@@ -84,6 +93,7 @@ pub enum Note {
         statement: Option<Statement>,
     },
     /// The database restarted.
+    #[note(cites(ForceCommit))]
     Recovered {
         /// The timestamp of the last durable commit.
         commit_ts: u64,
@@ -116,47 +126,14 @@ impl Note {
     }
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Began { .. } => "began",
-            Self::Snapshot { .. } => "snapshot",
-            Self::Read { .. } => "read",
-            Self::Wrote { .. } => "wrote",
-            Self::Waiting { .. } => "waiting",
-            Self::Conflict { .. } => "conflict",
-            Self::Doomed { .. } => "doomed",
-            Self::Deadlock { .. } => "deadlock",
-            Self::Committed { .. } => "committed",
-            Self::Aborted { .. } => "aborted",
-            Self::Recovered { .. } => "recovered",
-            Self::Acknowledged { .. } => "acknowledged",
+/// Returns the rules behind an abort.
+fn abort_rules(reason: AbortReason) -> CitedRules {
+    match reason {
+        AbortReason::ConcurrentUpdate => cite![Rule::FirstUpdaterWins],
+        AbortReason::Dependencies => cite![Rule::DangerousStructure],
+        AbortReason::Deadlock | AbortReason::WaitDie | AbortReason::WoundWait => {
+            cite![Rule::ResolveDeadlocks]
         }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Began { .. } | Self::Acknowledged { .. } => CitedRules::NONE,
-            Self::Snapshot { .. } => cite![Rule::Snapshot],
-            Self::Read { .. } => cite![Rule::ReadCommitted],
-            Self::Wrote { .. } | Self::Waiting { .. } => cite![Rule::Lock],
-            Self::Conflict { .. } | Self::Doomed { .. } => cite![Rule::DangerousStructure],
-            Self::Deadlock { .. } => cite![Rule::ResolveDeadlocks],
-            Self::Committed { .. } | Self::Recovered { .. } => cite![Rule::ForceCommit],
-            Self::Aborted { reason, .. } => match reason {
-                AbortReason::ConcurrentUpdate => cite![Rule::FirstUpdaterWins],
-                AbortReason::Dependencies => cite![Rule::DangerousStructure],
-                AbortReason::Deadlock | AbortReason::WaitDie | AbortReason::WoundWait => {
-                    cite![Rule::ResolveDeadlocks]
-                }
-                AbortReason::Rollback | AbortReason::Disconnected | AbortReason::Crash => {
-                    cite![Rule::Rollback]
-                }
-            },
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Committed { .. } | Self::Aborted { .. })
+        AbortReason::Rollback | AbortReason::Disconnected | AbortReason::Crash => cite![Rule::Rollback],
     }
 }

@@ -1,6 +1,6 @@
 //! Isolation levels, scenarios and the other parameters of a run.
 
-use faultscope_core::{DisabledRules, rules};
+use faultscope_core::{params, rules};
 use serde::Serialize;
 
 use super::schedule::Schedule;
@@ -24,7 +24,7 @@ rules! {
 }
 
 /// The concurrency control of all transactions. At every level, a writer locks its row until it ends.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Level {
     /// A read returns the latest version, even if it is uncommitted.
@@ -42,7 +42,7 @@ pub enum Level {
 }
 
 /// How deadlocks are handled. A transaction that retries a failed one inherits its age.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DeadlockPolicy {
     /// A cycle in the wait-for graph aborts one of its transactions.
@@ -54,7 +54,7 @@ pub enum DeadlockPolicy {
 }
 
 /// The table and the programs that the sessions run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Scenario {
     /// Rows x and y are 1 while the doctors T1 and T2 are on call. Each reads both rows, leaves if both are on
@@ -92,54 +92,29 @@ impl Scenario {
     }
 }
 
-/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The isolation level.
-    pub level: Level,
-    /// How deadlocks are handled.
-    pub deadlocks: DeadlockPolicy,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// What the sessions run.
-    pub scenario: Scenario,
-    /// The operations of [`Scenario::Schedule`].
-    pub schedule: Schedule,
-    /// Whether statements run without commands. A schedule then plays once, and other scenarios repeat for ever.
-    pub is_automatic: bool,
-    /// The mean pause before an automatic statement.
-    pub think_us: u64,
-    /// The time after which an unanswered message is sent again.
-    pub retry_us: u64,
-    /// The time after which an idle transaction is aborted, unless the user or a schedule sets the pace.
-    pub idle_timeout_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// The isolation level.
+        level: Level = Level::RepeatableRead,
+        /// How deadlocks are handled.
+        deadlocks: DeadlockPolicy = DeadlockPolicy::Detect,
+        /// What the sessions run.
+        scenario: Scenario = Scenario::Doctors,
+        /// The operations of [`Scenario::Schedule`].
+        schedule: Schedule = Schedule::EMPTY,
+        /// Whether statements run without commands. A schedule then plays once, and other scenarios repeat for ever.
+        is_automatic: bool = true,
+        /// The mean pause before an automatic statement.
+        think_us: u64 = 20_000,
+        /// The time after which an unanswered message is sent again.
+        retry_us: u64 = 100_000,
+        /// The time after which an idle transaction is aborted, unless the user or a schedule sets the pace.
+        idle_timeout_us: u64 = 500_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        level: Level::RepeatableRead,
-        deadlocks: DeadlockPolicy::Detect,
-        without: DisabledRules(0),
-        scenario: Scenario::Doctors,
-        schedule: Schedule::EMPTY,
-        is_automatic: true,
-        think_us: 20_000,
-        retry_us: 100_000,
-        idle_timeout_us: 500_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns whether a schedule plays by itself. Nodes then ignore commands, so that it runs exactly as written.
     pub fn has_fixed_order(&self) -> bool {
         self.is_automatic && self.scenario == Scenario::Schedule

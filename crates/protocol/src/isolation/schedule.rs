@@ -3,12 +3,10 @@
 use std::fmt;
 use std::str::FromStr;
 
-use serde::Serialize;
-
 use super::statement::{Key, Statement};
 
 /// One statement of a schedule.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Operation {
     /// The number of the transaction, from 1 to 9.
     pub session: u16,
@@ -23,7 +21,7 @@ pub struct Operation {
 /// The next operation played is always the earliest unplayed one whose transaction is not waiting. Parsing ignores
 /// case and white space, and allows `,`, `;` or `_` between operations. It reads square brackets as parentheses, and
 /// accepts the full-width punctuation of Chinese keyboards.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Schedule {
     /// The operations, as written.
     pub operations: Vec<Operation>,

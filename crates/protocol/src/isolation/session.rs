@@ -1,7 +1,6 @@
 //! A client's session, and the programs that it runs.
 
 use faultscope_core::Input;
-use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
@@ -18,7 +17,7 @@ const MAX_QUEUED_COMMANDS: usize = 64;
 const TRANSFER_AMOUNT: i32 = 100;
 
 /// A statement that a session has sent.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Step {
     /// The statement.
     pub statement: Statement,
@@ -29,7 +28,7 @@ pub struct Step {
 }
 
 /// A client that runs one transaction at a time, and one statement at a time.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Session {
     /// The current transaction.
     pub txn: TxnId,

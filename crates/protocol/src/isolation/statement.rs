@@ -3,16 +3,14 @@
 use std::fmt;
 
 use faultscope_core::NodeId;
-use serde::{Serialize, Serializer};
-use strum::IntoStaticStr;
+use serde::Serialize;
 
 /// The node that runs the database. Session `k` runs on client `k`.
 pub const DATABASE: NodeId = NodeId::server(1);
 
 /// The primary key of a row. `key as usize` is the row's index in the table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "lowercase")]
 pub enum Key {
     /// The first row.
     X,
@@ -25,16 +23,25 @@ pub enum Key {
 impl Key {
     /// All keys, in table order.
     pub const ALL: [Self; 3] = [Self::X, Self::Y, Self::Z];
+
+    /// Returns the key's name in schedules and on the page.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::X => "x",
+            Self::Y => "y",
+            Self::Z => "z",
+        }
+    }
 }
 
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.into())
+        f.write_str(self.name())
     }
 }
 
 /// Identifies a transaction. The transactions of session 2 are written `T2`, `T2.2`, `T2.3` and so on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct TxnId {
     /// The session that runs the transaction, starting at 1, or 0 for the database itself.
     pub session: u16,
@@ -63,14 +70,8 @@ impl fmt::Display for TxnId {
     }
 }
 
-impl Serialize for TxnId {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
 /// An SQL statement. A transaction begins with its first statement.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Statement {
     /// `SELECT`: reads the given rows.
@@ -97,7 +98,7 @@ impl Statement {
     pub fn notation(&self, session: u16) -> String {
         match self {
             Self::Read(keys) => {
-                let names: Vec<&str> = keys.iter().map(Into::into).collect();
+                let names: Vec<&str> = keys.iter().map(|key| key.name()).collect();
                 format!("r{session}({})", names.join(","))
             }
             Self::Write(key, value) => format!("w{session}({key}={value})"),
@@ -108,7 +109,7 @@ impl Statement {
 }
 
 /// The reason why a transaction was aborted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum AbortReason {
     /// The session requested it.
@@ -130,7 +131,7 @@ pub enum AbortReason {
 }
 
 /// The database's response to a statement.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Response {
     /// The statement is waiting for a lock. Another response follows.
@@ -153,7 +154,7 @@ impl Response {
 }
 
 /// A version of a row.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Version {
     /// The row.
     pub key: Key,

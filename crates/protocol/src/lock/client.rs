@@ -7,20 +7,22 @@
 //! expired or while its session is in doubt. It does not check before *writing*: a pause could equally fall
 //! between the check and the write, so only the resource can detect a stale holder (Kleppmann).
 
+pub(super) mod session;
+
 use std::collections::VecDeque;
 
 use faultscope_core::collections::VecSet;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
+use self::session::LockSession;
 use super::message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
 use super::note::Note;
-use super::session::LockSession;
 use super::{Lock, NodeEffects, Rule, Variant};
 use crate::coordination;
 
 /// The phase of an increment.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Phase {
     /// Backing off before the next attempt.
@@ -44,7 +46,7 @@ pub enum Phase {
 }
 
 /// An increment in progress.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingIncrement {
     /// The ID of the command to reply to.
     pub op: u64,
@@ -65,7 +67,7 @@ pub struct PendingIncrement {
 }
 
 /// A client's state. Lock ownership is not persisted, so it is forgotten in a crash.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The increment in progress, if any.
     pub job: Option<PendingIncrement>,

@@ -3,14 +3,13 @@
 use std::collections::VecDeque;
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{LockAttemptId, Message, Reply};
 use super::note::Note;
 use super::{Lock, NodeEffects};
 
 /// The volatile state of a mutex.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LocalMutex {
     /// The current holder, if any.
     pub holder: Option<LockAttemptId>,

@@ -2,11 +2,9 @@
 
 use std::fmt;
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
-use super::store::LockKey;
 use crate::coordination;
 
 /// The ID of one attempt to acquire the lock. It is a readable substitute for the random value used with
@@ -36,6 +34,17 @@ impl fmt::Display for LockAttemptId {
     }
 }
 
+/// The lock key and its metadata.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct LockKey {
+    /// The key's value, which identifies the holder.
+    pub owner: LockAttemptId,
+    /// The grant's fencing token, in variants that issue them.
+    pub token: Option<u64>,
+    /// Expiry time on the wall clock of the store that set the key.
+    pub expires_us: Option<u64>,
+}
+
 /// The store command that a response refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -49,7 +58,7 @@ pub enum StoreCommand {
 }
 
 /// A message between a client and a store, a mutex or the resource, or between the lock service's servers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Set the key if it does not exist: `SETNX`, or `SET NX PX` with an expiry.
     SetNx {
@@ -76,6 +85,7 @@ pub enum Message {
         owner: LockAttemptId,
     },
     /// A store's response to a command.
+    #[message(reply)]
     Answer {
         /// The requester.
         owner: LockAttemptId,
@@ -111,6 +121,7 @@ pub enum Message {
         owner: LockAttemptId,
     },
     /// The mutex was granted.
+    #[message(reply)]
     Locked {
         /// The new holder.
         owner: LockAttemptId,
@@ -121,6 +132,7 @@ pub enum Message {
         owner: LockAttemptId,
     },
     /// The release is acknowledged.
+    #[message(reply)]
     Unlocked {
         /// The requester.
         owner: LockAttemptId,
@@ -133,6 +145,7 @@ pub enum Message {
         token: Option<u64>,
     },
     /// The response to a read.
+    #[message(reply)]
     Value {
         /// The reader.
         owner: LockAttemptId,
@@ -149,6 +162,7 @@ pub enum Message {
         value: u64,
     },
     /// The write is acknowledged.
+    #[message(reply)]
     Written {
         /// The writer.
         owner: LockAttemptId,
@@ -156,6 +170,7 @@ pub enum Message {
         value: u64,
     },
     /// The resource rejected a request with a stale fencing token.
+    #[message(reply)]
     Refused {
         /// The requester.
         owner: LockAttemptId,
@@ -164,6 +179,7 @@ pub enum Message {
     },
     /// A message of the coordination service.
     #[serde(untagged)]
+    #[message(name = _0.name(), reply = _0.is_reply())]
     Service(coordination::Message),
 }
 
@@ -173,34 +189,11 @@ impl From<coordination::Message> for Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Service(message) => message.name(),
-            _ => self.into(),
-        }
-    }
-
-    fn is_reply(&self) -> bool {
-        if let Self::Service(message) = self {
-            return message.is_reply();
-        }
-        matches!(
-            self,
-            Self::Answer { .. }
-                | Self::Locked { .. }
-                | Self::Unlocked { .. }
-                | Self::Value { .. }
-                | Self::Written { .. }
-                | Self::Refused { .. }
-        )
-    }
-}
-
 /// A client, store or coordination timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Client: a request timed out.
+    #[timer(name = "client retry")]
     Retry,
     /// Client: start the next attempt to acquire the lock.
     Backoff,
@@ -209,10 +202,13 @@ pub enum Timer {
     /// Client: the lease, or Chubby's grace period, expired on the local clock.
     Lease,
     /// Store: the lock key's time to live has elapsed.
+    #[timer(name = "key expiry")]
     Expiry,
     /// Client: the lock-delay after a failed holder has elapsed.
+    #[timer(name = "lock-delay")]
     LockDelay,
     /// A timer of the coordination service.
+    #[timer(name = _0.name())]
     Service(coordination::Timer),
 }
 
@@ -222,24 +218,9 @@ impl From<coordination::Timer> for Timer {
     }
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Retry => "client retry",
-            Self::Backoff => "backoff",
-            Self::Work => "work",
-            Self::Lease => "lease",
-            Self::Expiry => "key expiry",
-            Self::LockDelay => "lock-delay",
-            Self::Service(timer) => timer.name(),
-        }
-    }
-}
-
 /// A command from the workload or the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// To a client: increment the counter under the lock.
     Increment,
@@ -249,43 +230,32 @@ pub enum Command {
     Release,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The resource has acknowledged the write.
+    #[reply(ok)]
     Incremented {
         /// The value written.
         value: u64,
     },
     /// The store has become the primary.
+    #[reply(ok)]
     Promoted {
         /// The store's failover epoch.
         epoch: u32,
     },
     /// The lock is free.
+    #[reply(ok)]
     Released {
         /// Whether the lock was held beforehand.
         was_held: bool,
     },
     /// The session expired before the response arrived.
+    #[reply(info)]
     Unknown,
     /// The node does not support the command.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Incremented { .. } | Self::Promoted { .. } | Self::Released { .. } => Outcome::Ok,
-            Self::Unknown => Outcome::Info,
-            Self::WrongRole => Outcome::Fail,
-        }
-    }
 }

@@ -19,22 +19,19 @@ mod local_mutex;
 mod message;
 mod note;
 mod resource;
-mod session;
-mod stable_storage;
 mod store;
 
 use std::sync::Arc;
 
+pub use client::session::{HOLDER_PATH, LOCK_ROOT, LockSession, RecipeStep};
 pub use client::{Client, PendingIncrement, Phase};
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, concat_rule_ids, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, concat_rule_ids, params, rules};
 pub use local_mutex::LocalMutex;
-pub use message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
+pub use message::{Command, LockAttemptId, LockKey, Message, Reply, StoreCommand, Timer};
 pub use note::Note;
 pub use resource::Resource;
 use serde::Serialize;
-pub use session::{HOLDER_PATH, LOCK_ROOT, LockSession, RecipeStep};
-pub use stable_storage::Stable;
-pub use store::{LockKey, Store};
+pub use store::Store;
 
 use crate::coordination::{self, Coordination, Server};
 
@@ -77,7 +74,7 @@ pub const SWITCHABLE_WITH_SERVICE: &[&str] = &concat_rule_ids::<
 >(Rule::SWITCHABLE, coordination::Rule::SWITCHABLE);
 
 /// A lock implementation.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
     /// No lock at all.
@@ -107,7 +104,7 @@ impl Variant {
 }
 
 /// A store's durability policy.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Fsync {
     /// Changes are durable before the response is sent.
@@ -117,64 +114,42 @@ pub enum Fsync {
     EverySecond,
 }
 
-/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The lock implementation to run.
-    pub variant: Variant,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Number of stores, starting at `n2`: either a primary and its replicas, or independent masters.
-    pub stores: u16,
-    /// Number of machines with a local mutex, starting at `n2`.
-    pub machines: u16,
-    /// Time to live of the lock key.
-    pub ttl_us: u64,
-    /// Assumed relative clock drift in parts per million, which Redlock subtracts from the lease.
-    pub drift_ppm: u64,
-    /// Time a Redlock client waits for the masters.
-    pub node_timeout_us: u64,
-    /// Time a client waits for a response before retrying.
-    pub retry_us: u64,
-    /// Half-open range of the random delay between attempts to acquire the lock.
-    pub backoff_us: (u64, u64),
-    /// Time a client works between its read and its write.
-    pub work_us: u64,
-    /// Whether reads carry the fencing token as well as writes.
-    pub fences_reads: bool,
-    /// The stores' durability policy.
-    pub fsync: Fsync,
-    /// Whether each waiter watches the whole child list instead of only its predecessor.
-    pub watches_all: bool,
-    /// Chubby: time a client in jeopardy waits for a master.
-    pub grace_us: u64,
-    /// Chubby: time the lock is withheld after its holder fails.
-    pub lock_delay_us: u64,
-    /// Parameters of the embedded coordination service.
-    #[serde(skip)]
-    pub service: Arc<coordination::Params>,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self {
-            variant: Variant::Store,
-            without: DisabledRules(0),
-            stores: 1,
-            machines: 0,
-            ttl_us: Self::DEFAULT_TTL_US,
-            drift_ppm: Self::DEFAULT_DRIFT_PPM,
-            node_timeout_us: Self::DEFAULT_NODE_TIMEOUT_US,
-            retry_us: Self::DEFAULT_RETRY_US,
-            backoff_us: Self::DEFAULT_BACKOFF_US,
-            work_us: Self::DEFAULT_WORK_US,
-            fences_reads: Self::DEFAULT_FENCES_READS,
-            fsync: Self::DEFAULT_FSYNC,
-            watches_all: Self::DEFAULT_WATCHES_ALL,
-            grace_us: Self::DEFAULT_GRACE_US,
-            lock_delay_us: Self::DEFAULT_LOCK_DELAY_US,
-            service: Arc::new(coordination::Params { first: 2, roots: &[LOCK_ROOT], ..Default::default() }),
-        }
+params! {
+    /// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// The lock implementation to run.
+        variant: Variant = Variant::Store,
+        /// Number of stores, starting at `n2`: either a primary and its replicas, or independent masters.
+        stores: u16 = 1,
+        /// Number of machines with a local mutex, starting at `n2`.
+        machines: u16 = 0,
+        /// Time to live of the lock key.
+        ttl_us: u64 = 300_000,
+        /// Assumed relative clock drift in parts per million, which Redlock subtracts from the lease.
+        drift_ppm: u64 = 10_000,
+        /// Time a Redlock client waits for the masters.
+        node_timeout_us: u64 = 50_000,
+        /// Time a client waits for a response before retrying.
+        retry_us: u64 = 100_000,
+        /// Half-open range of the random delay between attempts to acquire the lock.
+        backoff_us: (u64, u64) = (5_000, 25_000),
+        /// Time a client works between its read and its write.
+        work_us: u64 = 5_000,
+        /// Whether reads carry the fencing token as well as writes.
+        fences_reads: bool = true,
+        /// The stores' durability policy.
+        fsync: Fsync = Fsync::Always,
+        /// Whether each waiter watches the whole child list instead of only its predecessor.
+        watches_all: bool = false,
+        /// Chubby: time a client in jeopardy waits for a master.
+        grace_us: u64 = 2_000_000,
+        /// Chubby: time the lock is withheld after its holder fails.
+        lock_delay_us: u64 = 300_000,
+    }
+    non_const {
+        /// Parameters of the embedded coordination service.
+        service: Arc<coordination::Params> =
+            Arc::new(coordination::Params { first: 2, roots: &[LOCK_ROOT], ..Default::default() }),
     }
 }
 
@@ -182,34 +157,6 @@ impl Default for Params {
 const DRIFT_MARGIN_US: u64 = 2_000;
 
 impl Params {
-    /// The default of [`Params::ttl_us`].
-    pub const DEFAULT_TTL_US: u64 = 300_000;
-    /// The default of [`Params::drift_ppm`].
-    pub const DEFAULT_DRIFT_PPM: u64 = 10_000;
-    /// The default of [`Params::node_timeout_us`].
-    pub const DEFAULT_NODE_TIMEOUT_US: u64 = 50_000;
-    /// The default of [`Params::retry_us`].
-    pub const DEFAULT_RETRY_US: u64 = 100_000;
-    /// The default of [`Params::backoff_us`].
-    pub const DEFAULT_BACKOFF_US: (u64, u64) = (5_000, 25_000);
-    /// The default of [`Params::work_us`].
-    pub const DEFAULT_WORK_US: u64 = 5_000;
-    /// The default of [`Params::fences_reads`].
-    pub const DEFAULT_FENCES_READS: bool = true;
-    /// The default of [`Params::fsync`].
-    pub const DEFAULT_FSYNC: Fsync = Fsync::Always;
-    /// The default of [`Params::watches_all`].
-    pub const DEFAULT_WATCHES_ALL: bool = false;
-    /// The default of [`Params::grace_us`].
-    pub const DEFAULT_GRACE_US: u64 = 2_000_000;
-    /// The default of [`Params::lock_delay_us`].
-    pub const DEFAULT_LOCK_DELAY_US: u64 = 300_000;
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the node that stores the counter.
     pub const fn resource(&self) -> NodeId {
         NodeId::server(1)
@@ -261,9 +208,38 @@ fn server_range(offset: u16, count: u16) -> impl Iterator<Item = NodeId> {
     numbers.filter_map(NodeId::from_code).filter(|id| !id.is_client())
 }
 
+/// The state that survives a crash, by role. Mutexes persist nothing, and clients at most their incarnation.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Stable {
+    /// A new or wiped disk.
+    #[default]
+    Blank,
+    /// The durable state of the resource that the lock protects.
+    Resource(Resource),
+    /// A store's last persisted lock key, token counter and replication state.
+    Store(Store),
+    /// The durable state of a coordination server, or a client's boot count.
+    Service(coordination::Stable),
+}
+
+impl Stable {
+    // Nodes never change role. Should a disk belong to another role anyway, treat it as blank.
+
+    fn into_resource(self) -> Resource {
+        if let Self::Resource(resource) = self { resource } else { Resource::default() }
+    }
+
+    fn into_store(self) -> Option<Store> {
+        if let Self::Store(store) = self { Some(store) } else { None }
+    }
+
+    fn into_service(self) -> coordination::Stable {
+        if let Self::Service(service) = self { service } else { coordination::Stable::default() }
+    }
+}
+
 /// The state machine of one node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Lock {
     /// The resource that stores the shared counter.
     Resource(Resource),

@@ -1,6 +1,6 @@
 //! Notes emitted by the lock protocols, and the rules each one cites.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::{NodeId, cite};
 use serde::Serialize;
 
 use super::Rule;
@@ -8,9 +8,10 @@ use super::message::LockAttemptId;
 use crate::coordination;
 
 /// An observable protocol event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The lock was granted. In Redlock only the client can determine this.
+    #[note(cites(Grant))]
     Granted {
         /// The new holder.
         owner: LockAttemptId,
@@ -18,11 +19,13 @@ pub enum Note {
         token: Option<u64>,
     },
     /// A Redlock master set its key.
+    #[note(cites(MasterVotes))]
     MasterGranted {
         /// The requester.
         owner: LockAttemptId,
     },
     /// A store denied the lock because the key exists.
+    #[note(cites(Deny))]
     Denied {
         /// The requester.
         owner: LockAttemptId,
@@ -30,16 +33,20 @@ pub enum Note {
         holder: LockAttemptId,
     },
     /// A store set the key unconditionally.
+    #[note(cites(SetExOverwrites))]
     Overwrote {
         /// The key's new owner.
         owner: LockAttemptId,
     },
     /// Too few masters granted in time.
+    #[note(cites(NoMajority))]
     NoMajority {
         /// The failed attempt.
         owner: LockAttemptId,
     },
     /// The service freed the lock.
+    #[note(name = if owner == whose { "released" } else { "deleted another's lock" })]
+    #[note(cites = if owner == whose { cite![Rule::Release] } else { cite![Rule::PlainDel] })]
     Released {
         /// The requester of the release.
         owner: LockAttemptId,
@@ -47,11 +54,13 @@ pub enum Note {
         whose: LockAttemptId,
     },
     /// A store removed the key after its TTL elapsed.
+    #[note(cites(Expiry))]
     Expired {
         /// The former holder.
         owner: LockAttemptId,
     },
     /// A client began acting as the lock holder.
+    #[note(decision)]
     Acquired {
         /// The successful attempt.
         owner: LockAttemptId,
@@ -64,11 +73,13 @@ pub enum Note {
         owner: LockAttemptId,
     },
     /// A client stopped acting as the holder because its lease expired.
+    #[note(cites(Lease))]
     LeaseEnded {
         /// The former holder.
         owner: LockAttemptId,
     },
     /// A client learned that the resource has fenced it.
+    #[note(cites(Fence))]
     TooLate {
         /// The stale holder.
         owner: LockAttemptId,
@@ -76,6 +87,7 @@ pub enum Note {
         highest_token: u64,
     },
     /// The resource set the counter.
+    #[note(decision, cites(ReadModifyWrite))]
     Accepted {
         /// The writer.
         owner: LockAttemptId,
@@ -85,6 +97,7 @@ pub enum Note {
         token: Option<u64>,
     },
     /// The resource refused a token that is lower than one it has seen.
+    #[note(cites(Fence))]
     Fenced {
         /// The stale holder.
         owner: LockAttemptId,
@@ -94,6 +107,7 @@ pub enum Note {
         highest_token: u64,
     },
     /// A replica became the primary.
+    #[note(cites(Promote))]
     Promoted {
         /// The new failover epoch.
         epoch: u32,
@@ -101,88 +115,40 @@ pub enum Note {
         holder: Option<LockAttemptId>,
     },
     /// A primary learned of a later failover.
+    #[note(cites(Promote))]
     SteppedDown {
         /// The new primary.
         primary: NodeId,
     },
     /// A store restarted from its disk.
+    #[note(cites(Restart))]
     StoreRestarted {
         /// The lock holder in the recovered state.
         holder: Option<LockAttemptId>,
     },
     /// Chubby: a client suspended its critical section because its session is in doubt.
+    #[note(cites(Jeopardy))]
     Jeopardy {
         /// The suspended holder.
         owner: LockAttemptId,
     },
     /// Chubby: a session in jeopardy was confirmed alive.
+    #[note(cites(Jeopardy))]
     Safe {
         /// The resuming holder.
         owner: LockAttemptId,
     },
     /// Chubby: the previous holder failed, so the lock is withheld while its requests drain.
+    #[note(name = "lock-delay", cites(LockDelay))]
     LockDelay,
     /// A note from the coordination service.
     #[serde(untagged)]
+    #[note(name = _0.name(), cites = _0.rules())]
     Service(coordination::Note),
 }
 
 impl From<coordination::Note> for Note {
     fn from(note: coordination::Note) -> Self {
         Self::Service(note)
-    }
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Granted { .. } => "granted",
-            Self::MasterGranted { .. } => "master granted",
-            Self::Denied { .. } => "denied",
-            Self::Overwrote { .. } => "overwrote",
-            Self::NoMajority { .. } => "no majority",
-            Self::Released { owner, whose } if owner == whose => "released",
-            Self::Released { .. } => "deleted another's lock",
-            Self::Expired { .. } => "expired",
-            Self::Acquired { .. } => "acquired",
-            Self::LetGo { .. } => "let go",
-            Self::LeaseEnded { .. } => "lease ended",
-            Self::TooLate { .. } => "too late",
-            Self::Accepted { .. } => "accepted",
-            Self::Fenced { .. } => "fenced",
-            Self::Promoted { .. } => "promoted",
-            Self::SteppedDown { .. } => "stepped down",
-            Self::StoreRestarted { .. } => "store restarted",
-            Self::Jeopardy { .. } => "jeopardy",
-            Self::Safe { .. } => "safe",
-            Self::LockDelay => "lock-delay",
-            Self::Service(note) => note.name(),
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Granted { .. } => cite![Rule::Grant],
-            Self::MasterGranted { .. } => cite![Rule::MasterVotes],
-            Self::Denied { .. } => cite![Rule::Deny],
-            Self::Overwrote { .. } => cite![Rule::SetExOverwrites],
-            Self::NoMajority { .. } => cite![Rule::NoMajority],
-            Self::Released { owner, whose } if owner == whose => cite![Rule::Release],
-            Self::Released { .. } => cite![Rule::PlainDel],
-            Self::Expired { .. } => cite![Rule::Expiry],
-            Self::Acquired { .. } | Self::LetGo { .. } => CitedRules::NONE,
-            Self::LeaseEnded { .. } => cite![Rule::Lease],
-            Self::Accepted { .. } => cite![Rule::ReadModifyWrite],
-            Self::TooLate { .. } | Self::Fenced { .. } => cite![Rule::Fence],
-            Self::Promoted { .. } | Self::SteppedDown { .. } => cite![Rule::Promote],
-            Self::StoreRestarted { .. } => cite![Rule::Restart],
-            Self::Jeopardy { .. } | Self::Safe { .. } => cite![Rule::Jeopardy],
-            Self::LockDelay => cite![Rule::LockDelay],
-            Self::Service(note) => note.rules(),
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Acquired { .. } | Self::Accepted { .. })
     }
 }

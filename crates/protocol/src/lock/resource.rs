@@ -2,15 +2,13 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{LockAttemptId, Message, Reply};
 use super::note::Note;
-use super::stable_storage::Stable;
-use super::{Lock, NodeEffects, Rule};
+use super::{Lock, NodeEffects, Rule, Stable};
 
 /// The resource's state, all of which is persistent.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Resource {
     /// The shared counter that clients increment.
     pub counter: u64,

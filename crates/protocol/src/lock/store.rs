@@ -3,26 +3,13 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
-use super::message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
+use super::message::{Command, LockAttemptId, LockKey, Message, Reply, StoreCommand, Timer};
 use super::note::Note;
-use super::stable_storage::Stable;
-use super::{Fsync, Lock, NodeEffects, Rule, Variant};
-
-/// The lock key and its metadata.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct LockKey {
-    /// The key's value, which identifies the holder.
-    pub owner: LockAttemptId,
-    /// The grant's fencing token, in variants that issue them.
-    pub token: Option<u64>,
-    /// Expiry time on the wall clock of the store that set the key.
-    pub expires_us: Option<u64>,
-}
+use super::{Fsync, Lock, NodeEffects, Rule, Stable, Variant};
 
 /// A store's state. The response cache is volatile, like connection state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Store {
     /// The failover epoch: the number of failovers that this store knows of.
     pub epoch: u32,
@@ -35,7 +22,6 @@ pub struct Store {
     /// The next fencing token, in variants that issue them.
     pub next_token: u64,
     /// Each client's last command and its response, used for deduplication.
-    #[serde(skip)]
     pub response_cache: VecMap<NodeId, (LockAttemptId, StoreCommand, Message)>,
 }
 

@@ -10,7 +10,7 @@ use super::note::Note;
 use super::{MapReduce, NodeEffects, OutputDestination, Params, Rule, Stable};
 
 /// The master's record of a worker that it considers alive.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct WorkerInfo {
     /// The incarnation and sequence number of the latest heartbeat.
     pub beat: (u32, u32),
@@ -21,7 +21,7 @@ pub struct WorkerInfo {
 }
 
 /// One execution of a task on a worker.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Attempt {
     /// The worker running the attempt.
     pub worker: NodeId,
@@ -32,7 +32,7 @@ pub struct Attempt {
 }
 
 /// The progress of one task.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct TaskState {
     /// The number of attempts started.
     pub attempts: u16,
@@ -59,7 +59,7 @@ impl TaskState {
 }
 
 /// The result of a job, by partition.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct JobResult {
     /// The job number, or 0 if no job has completed.
     pub job: u32,
@@ -70,7 +70,7 @@ pub struct JobResult {
 }
 
 /// The master's view of the workers, the blocks and the current job.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Master {
     /// The number of jobs started (durable).
     pub jobs_started: u32,

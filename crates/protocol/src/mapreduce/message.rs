@@ -1,14 +1,13 @@
 //! Messages, timers, commands and replies of the `MapReduce` protocol.
 
+use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
-use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::data::{BlockId, Lines, Task};
 
 /// A message between the master and a worker, or between two workers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A worker's periodic report of its blocks and tasks.
     Heartbeat {
@@ -28,6 +27,7 @@ pub enum Message {
         waits: bool,
     },
     /// Instructs a worker to delete blocks.
+    #[message(reply)]
     Drop {
         /// The incarnation and sequence number of the heartbeat being answered. A worker that has sent a
         /// newer one ignores the request.
@@ -57,6 +57,7 @@ pub enum Message {
         split: u16,
     },
     /// Reports a completed map task. The output stays on the worker.
+    #[message(reply)]
     MapDone {
         /// The job number.
         job: u32,
@@ -84,6 +85,7 @@ pub enum Message {
         block: BlockId,
     },
     /// Reports a completed reduce task.
+    #[message(reply)]
     ReduceDone {
         /// The job number.
         job: u32,
@@ -104,6 +106,7 @@ pub enum Message {
         part: u16,
     },
     /// Returns one partition of a map task's output.
+    #[message(reply)]
     Pairs {
         /// The job number.
         job: u32,
@@ -115,6 +118,7 @@ pub enum Message {
         words: Lines,
     },
     /// Reports that a map task raised an error.
+    #[message(reply)]
     MapFailed {
         /// The job number.
         job: u32,
@@ -123,27 +127,11 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Drop { .. }
-                | Self::MapDone { .. }
-                | Self::MapFailed { .. }
-                | Self::ReduceDone { .. }
-                | Self::Pairs { .. }
-        )
-    }
-}
-
 /// A timer of the master or a worker.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Starts the next job.
+    #[timer(name = "next job")]
     Begin,
     /// Ends the master's wait for block reports.
     SafeMode,
@@ -154,6 +142,7 @@ pub enum Timer {
     /// Starts backups of the tasks that are still running.
     Backup,
     /// Sends the worker's next heartbeat.
+    #[timer(name = "heartbeat")]
     Beat,
     /// Completes the map task's current line.
     Map,
@@ -163,58 +152,30 @@ pub enum Timer {
     Reduce,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Begin => "next job",
-            Self::SafeMode => "safe mode",
-            Self::Silence(_) => "silence",
-            Self::Copies => "copies",
-            Self::Backup => "backup",
-            Self::Beat => "heartbeat",
-            Self::Map => "map",
-            Self::Fetch => "fetch",
-            Self::Reduce => "reduce",
-        }
-    }
-}
-
 /// A user command to the master.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Requests the word counts, which starts a job unless one is running.
     Count,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        "count"
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The job completed.
+    #[reply(ok)]
     Counted {
         /// The job number.
         turn: u32,
     },
     /// The command was sent to a worker.
+    #[reply(fail)]
     WrongRole,
     /// The job was aborted.
+    #[reply(fail)]
     GivenUp {
         /// The job number.
         turn: u32,
     },
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Counted { .. } => Outcome::Ok,
-            Self::WrongRole | Self::GivenUp { .. } => Outcome::Fail,
-        }
-    }
 }

@@ -1,33 +1,34 @@
 //! Events that nodes report, and the rules that each one illustrates.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::Rule;
 use super::data::{BlockId, Task};
 
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
-#[strum(serialize_all = "kebab-case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The input has been replicated to the workers.
+    #[note(decision, cites(TwoRacks))]
     Placed,
     /// The restarted master is waiting for block reports.
-    #[strum(serialize = "safe mode")]
+    #[note(cites(SafeMode))]
     SafeMode,
     /// A job started.
+    #[note(cites(Action, FlatMap))]
     Began {
         /// The job number.
         turn: u32,
     },
     /// A worker's heartbeat timed out.
+    #[note(cites(Dead))]
     Dead {
         /// The worker presumed dead.
         worker: NodeId,
     },
     /// A map task's output was lost with its worker.
-    #[strum(serialize = "lost map")]
+    #[note(cites(MapAgain))]
     LostMap {
         /// The input block index.
         split: u16,
@@ -35,6 +36,7 @@ pub enum Note {
         worker: NodeId,
     },
     /// An under-replicated block is being copied.
+    #[note(cites(CopyAgain))]
     Copying {
         /// The under-replicated block.
         block: BlockId,
@@ -42,11 +44,13 @@ pub enum Note {
         to: NodeId,
     },
     /// No live worker holds an input block.
+    #[note(cites(Missing))]
     Missing {
         /// The zero-based input block index.
         split: u16,
     },
     /// A backup attempt started.
+    #[note(cites(Backup))]
     Backup {
         /// The straggling task.
         task: Task,
@@ -54,7 +58,7 @@ pub enum Note {
         worker: NodeId,
     },
     /// A backup attempt finished before the original.
-    #[strum(serialize = "backup won")]
+    #[note(cites(FirstWins))]
     BackupWon {
         /// The completed task.
         task: Task,
@@ -62,6 +66,7 @@ pub enum Note {
         worker: NodeId,
     },
     /// A duplicate completion was ignored.
+    #[note(cites(FirstWins))]
     Late {
         /// The task that was already complete.
         task: Task,
@@ -69,59 +74,35 @@ pub enum Note {
         worker: NodeId,
     },
     /// A partition's complete output was atomically renamed to its final file.
+    #[note(cites(AtomicRename))]
     Renamed {
         /// The partition index.
         part: u16,
     },
     /// A chunk was appended directly to a partition's final file.
+    #[note(cites(AtomicRename))]
     Appended {
         /// The block holding the chunk.
         block: BlockId,
     },
     /// A job completed.
+    #[note(decision)]
     Finished {
         /// The job number.
         turn: u32,
     },
     /// A map task raised an error because a word could not be unpacked as a key-value pair.
+    #[note(cites(Pairs))]
     Raised {
         /// The zero-based input block index.
         split: u16,
     },
     /// A job was aborted because a task reached the failure limit.
-    #[strum(serialize = "given up")]
+    #[note(decision, cites(GiveUp))]
     GivenUp {
         /// The job number.
         turn: u32,
         /// The failing task.
         task: Task,
     },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Placed => cite![Rule::TwoRacks],
-            Self::SafeMode => cite![Rule::SafeMode],
-            Self::Began { .. } => cite![Rule::Action, Rule::FlatMap],
-            Self::Dead { .. } => cite![Rule::Dead],
-            Self::LostMap { .. } => cite![Rule::MapAgain],
-            Self::Copying { .. } => cite![Rule::CopyAgain],
-            Self::Missing { .. } => cite![Rule::Missing],
-            Self::Backup { .. } => cite![Rule::Backup],
-            Self::BackupWon { .. } | Self::Late { .. } => cite![Rule::FirstWins],
-            Self::Renamed { .. } | Self::Appended { .. } => cite![Rule::AtomicRename],
-            Self::Raised { .. } => cite![Rule::Pairs],
-            Self::GivenUp { .. } => cite![Rule::GiveUp],
-            Self::Finished { .. } => CitedRules::NONE,
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Finished { .. } | Self::GivenUp { .. } | Self::Placed)
-    }
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::data::{BlockId, Lines, Task, as_pair, count_words, partition_for, split_line};
 use super::message::{Message, Reply, Timer};
@@ -12,7 +11,7 @@ use super::note::Note;
 use super::{MASTER_ID, MapReduce, NodeEffects, OutputDestination, Rule, Stable};
 
 /// A map task in progress.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct MapTask {
     /// The input block index.
     pub split: u16,
@@ -25,7 +24,7 @@ pub struct MapTask {
 }
 
 /// A reduce task in progress.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ReduceTask {
     /// The partition index.
     pub part: u16,
@@ -42,7 +41,7 @@ pub struct ReduceTask {
 }
 
 /// The output of a completed reduce task.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ReduceOutput {
     /// The output blocks written.
     pub blocks: Vec<BlockId>,
@@ -51,7 +50,7 @@ pub struct ReduceOutput {
 }
 
 /// A worker's stored blocks, running tasks and task output.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Worker {
     /// The boot count (durable).
     pub incarnation: u32,

@@ -9,7 +9,7 @@ use super::note::Note;
 use super::{ByInstance, NodeEffects, Paxos, Rule, Stable, reject_command};
 
 /// An acceptor's state for one instance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct InstanceState {
     /// The highest promised ballot. Lower ballots are rejected.
     pub promised: Ballot,
@@ -18,7 +18,7 @@ pub struct InstanceState {
 }
 
 /// An acceptor's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acceptor {
     /// The promise and accepted proposal of each instance (persistent).
     pub slots: ByInstance<InstanceState>,

@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 use super::{Params, Rule};
 
 /// A proposal number (§2.2). Including the proposer's id makes it unique.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct Ballot {
     /// The round, starting at 1.
     pub round: u32,
@@ -23,12 +23,6 @@ impl fmt::Display for Ballot {
     }
 }
 
-impl Serialize for Ballot {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
 /// A proposal: a value and its ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Vote {
@@ -39,7 +33,7 @@ pub struct Vote {
 }
 
 /// The acceptances that a proposer or learner has received for one instance.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Tally {
     votes: VecMap<Vote, VecSet<NodeId>>,
 }

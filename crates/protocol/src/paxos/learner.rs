@@ -2,7 +2,6 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::ballot::{Tally, Vote};
 use super::message::{Message, Timer};
@@ -10,7 +9,7 @@ use super::note::Note;
 use super::{ByInstance, NodeEffects, Paxos, Rule, Stable, reject_command};
 
 /// A learner's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Learner {
     /// The chosen value and ballot of each instance (persistent).
     pub learned: ByInstance<Vote>,

@@ -1,13 +1,11 @@
 //! Messages, timers, commands and replies of single-decree Paxos.
 
-use faultscope_core::Outcome;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::ballot::{Ballot, Vote};
 
 /// A Paxos message, which belongs to exactly one instance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Phase 1a: requests a promise from an acceptor.
     Prepare {
@@ -17,6 +15,7 @@ pub enum Message {
         ballot: Ballot,
     },
     /// Phase 1b: promises to reject lower ballots, and reports any accepted proposal.
+    #[message(reply)]
     Promise {
         /// The consensus instance.
         instance: u64,
@@ -35,6 +34,7 @@ pub enum Message {
         value: u32,
     },
     /// Phase 2b: the acceptor has accepted the value.
+    #[message(reply)]
     Accepted {
         /// The consensus instance.
         instance: u64,
@@ -45,6 +45,7 @@ pub enum Message {
     },
     /// Rejects a request because a higher ballot was promised. This is an optimisation and not needed for
     /// safety.
+    #[message(reply)]
     Nack {
         /// The consensus instance.
         instance: u64,
@@ -66,6 +67,7 @@ pub enum Message {
         value: u32,
     },
     /// Reports the chosen value to a client.
+    #[message(reply)]
     Answer {
         /// The consensus instance.
         instance: u64,
@@ -90,42 +92,24 @@ impl Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Promise { .. } | Self::Accepted { .. } | Self::Nack { .. } | Self::Answer { .. })
-    }
-}
-
 /// A Paxos timer. Server timers carry their instance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// A proposer's deadline for responses from a majority.
+    #[timer(name = "phase timeout")]
     Phase(u64),
     /// The end of a proposer's backoff.
     Backoff(u64),
     /// A learner's next query to the acceptors.
+    #[timer(name = "learner query")]
     Query(u64),
     /// A client's deadline for retrying with another proposer.
+    #[timer(name = "client retry")]
     Retry,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Phase(_) => "phase timeout",
-            Self::Backoff(_) => "backoff",
-            Self::Query(_) => "learner query",
-            Self::Retry => "client retry",
-        }
-    }
-}
-
 /// A command submitted to a client, or directly to a proposer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Proposes a value for an instance.
@@ -137,19 +121,12 @@ pub enum Command {
     },
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Propose { .. } => "propose",
-        }
-    }
-}
-
 /// The response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// A value was chosen, though not necessarily the proposed one.
+    #[reply(ok)]
     Chosen {
         /// The consensus instance.
         instance: u64,
@@ -157,14 +134,6 @@ pub enum Reply {
         value: u32,
     },
     /// The node is an acceptor or learner and cannot propose.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Chosen { .. } => Outcome::Ok,
-            Self::WrongRole => Outcome::Fail,
-        }
-    }
 }

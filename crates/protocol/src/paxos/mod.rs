@@ -24,7 +24,7 @@ pub use acceptor::{Acceptor, InstanceState};
 pub use ballot::{Ballot, Tally, Vote};
 pub use client::{Client, PendingRequest};
 use faultscope_core::collections::PersistentMap;
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use learner::Learner;
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
@@ -62,7 +62,7 @@ rules! {
 }
 
 /// The delay before a proposer retries with a higher ballot, after being preempted or timing out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Backoff {
     /// A random delay.
@@ -83,54 +83,29 @@ fn backoff_us<P: Protocol>(backoff: Backoff, range_us: (u64, u64), fx: &mut Effe
     }
 }
 
-/// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The number of proposers, which have the lowest server ids.
-    pub proposers: u16,
-    /// The number of acceptors, whose ids follow the proposers'.
-    pub acceptors: u16,
-    /// The number of learners, whose ids follow the acceptors'.
-    pub learners: u16,
-    /// The time a proposer waits for a majority in either phase.
-    pub phase_timeout_us: u64,
-    /// The proposers' backoff strategy.
-    pub backoff: Backoff,
-    /// The half-open range of the random backoff.
-    pub backoff_us: (u64, u64),
-    /// The time a learner waits after the first acceptance before it queries the acceptors.
-    pub query_us: u64,
-    /// The time a client waits before it retries with another proposer.
-    pub client_retry_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// The number of proposers, which have the lowest server ids.
+        proposers: u16 = 2,
+        /// The number of acceptors, whose ids follow the proposers'.
+        acceptors: u16 = 3,
+        /// The number of learners, whose ids follow the acceptors'.
+        learners: u16 = 1,
+        /// The time a proposer waits for a majority in either phase.
+        phase_timeout_us: u64 = 100_000,
+        /// The proposers' backoff strategy.
+        backoff: Backoff = Backoff::Random,
+        /// The half-open range of the random backoff.
+        backoff_us: (u64, u64) = (10_000, 80_000),
+        /// The time a learner waits after the first acceptance before it queries the acceptors.
+        query_us: u64 = 150_000,
+        /// The time a client waits before it retries with another proposer.
+        client_retry_us: u64 = 400_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        proposers: 2,
-        acceptors: 3,
-        learners: 1,
-        phase_timeout_us: 100_000,
-        backoff: Backoff::Random,
-        backoff_us: (10_000, 80_000),
-        query_us: 150_000,
-        client_retry_us: 400_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the proposers in id order.
     pub fn proposers(&self) -> impl Iterator<Item = NodeId> + use<> {
         server_range(0, self.proposers)
@@ -159,7 +134,7 @@ fn server_range(offset: u16, count: u16) -> impl Iterator<Item = NodeId> {
 }
 
 /// The durable state. Each role uses only its own field.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Proposer: the highest round started in each instance, so that no ballot is used for two values.
     pub rounds: ByInstance<u32>,
@@ -170,8 +145,7 @@ pub struct Stable {
 }
 
 /// The state machine of one Paxos node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Paxos {
     /// A node that runs ballots.
     Proposer(Proposer),

@@ -1,15 +1,16 @@
 //! Trace events of single-decree Paxos, and the rules that each refers to.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::Rule;
 use super::ballot::{Ballot, Vote};
 
 /// A trace event of a Paxos node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A proposer started phase 1.
+    #[note(cites(Phase1a))]
     BeganBallot {
         /// The consensus instance.
         instance: u64,
@@ -17,6 +18,7 @@ pub enum Note {
         ballot: Ballot,
     },
     /// An acceptor promised to reject lower ballots.
+    #[note(cites(Phase1b, StableStorage))]
     Promised {
         /// The consensus instance.
         instance: u64,
@@ -26,6 +28,7 @@ pub enum Note {
         accepted: Option<Vote>,
     },
     /// No promise in the majority reported a value, so the proposer proposed its own.
+    #[note(name = "proposed own value", cites(Phase2aFree))]
     ProposedOwn {
         /// The consensus instance.
         instance: u64,
@@ -35,6 +38,7 @@ pub enum Note {
         value: u32,
     },
     /// A promise in the majority reported an accepted value, so the proposer adopted it.
+    #[note(name = "took over value", cites(Phase2aBound))]
     TookOver {
         /// The consensus instance.
         instance: u64,
@@ -44,6 +48,7 @@ pub enum Note {
         vote: Vote,
     },
     /// An acceptor accepted a proposal.
+    #[note(cites(Phase2b, StableStorage))]
     Accepted {
         /// The consensus instance.
         instance: u64,
@@ -53,6 +58,7 @@ pub enum Note {
         value: u32,
     },
     /// An acceptor rejected a request because it has promised a higher ballot.
+    #[note(cites(Nack))]
     Refused {
         /// The consensus instance.
         instance: u64,
@@ -62,6 +68,7 @@ pub enum Note {
         promised: Ballot,
     },
     /// A proposer learned that it was preempted.
+    #[note(cites(OneProposer))]
     Overtaken {
         /// The consensus instance.
         instance: u64,
@@ -71,6 +78,7 @@ pub enum Note {
         promised: Ballot,
     },
     /// A proposer timed out waiting for a majority.
+    #[note(cites(Silence))]
     TimedOut {
         /// The consensus instance.
         instance: u64,
@@ -78,6 +86,7 @@ pub enum Note {
         ballot: Ballot,
     },
     /// A proposer or learner counted a majority and learned the chosen value.
+    #[note(decision, cites(Chosen))]
     Learned {
         /// The consensus instance.
         instance: u64,
@@ -87,53 +96,17 @@ pub enum Note {
         value: u32,
     },
     /// A learner that has seen no majority yet queried the acceptors.
+    #[note(cites(LearnerQuery))]
     Asked {
         /// The consensus instance.
         instance: u64,
     },
     /// A client timed out and retried with another proposer.
+    #[note(cites(ClientRetry))]
     ClientRetried {
         /// The consensus instance.
         instance: u64,
         /// The recipient of the retry.
         proposer: NodeId,
     },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::BeganBallot { .. } => "began ballot",
-            Self::Promised { .. } => "promised",
-            Self::ProposedOwn { .. } => "proposed own value",
-            Self::TookOver { .. } => "took over value",
-            Self::Accepted { .. } => "accepted",
-            Self::Refused { .. } => "refused",
-            Self::Overtaken { .. } => "overtaken",
-            Self::TimedOut { .. } => "timed out",
-            Self::Learned { .. } => "learned",
-            Self::Asked { .. } => "asked",
-            Self::ClientRetried { .. } => "client retried",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::BeganBallot { .. } => cite![Rule::Phase1a],
-            Self::Promised { .. } => cite![Rule::Phase1b, Rule::StableStorage],
-            Self::ProposedOwn { .. } => cite![Rule::Phase2aFree],
-            Self::TookOver { .. } => cite![Rule::Phase2aBound],
-            Self::Accepted { .. } => cite![Rule::Phase2b, Rule::StableStorage],
-            Self::Refused { .. } => cite![Rule::Nack],
-            Self::Overtaken { .. } => cite![Rule::OneProposer],
-            Self::TimedOut { .. } => cite![Rule::Silence],
-            Self::Learned { .. } => cite![Rule::Chosen],
-            Self::Asked { .. } => cite![Rule::LearnerQuery],
-            Self::ClientRetried { .. } => cite![Rule::ClientRetry],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Learned { .. })
-    }
 }

@@ -10,7 +10,7 @@ use super::note::Note;
 use super::{Backoff, ByInstance, NodeEffects, Paxos, Rule, Stable, backoff_us};
 
 /// The phase of an attempt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// Phase 1: waiting for promises from a majority.
@@ -32,7 +32,7 @@ pub enum Requester {
 }
 
 /// A proposer's state for one undecided instance.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Attempt {
     /// The value to propose if no promise reports one.
     pub own: u32,
@@ -55,7 +55,7 @@ pub struct Attempt {
 }
 
 /// A proposer's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Proposer {
     /// The highest round started in each instance (persistent).
     pub rounds: ByInstance<u32>,

@@ -2,12 +2,11 @@
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
-use super::controller::Partition;
 use super::log::{Log, Record, RecordKind};
 use super::message::{Leaders, Message, ProduceResult, Timer};
 use super::note::Note;
+use super::topic::Partition;
 use super::{Acks, NodeEffects, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
 /// The maximum number of records in a fetch response to a follower.
@@ -16,7 +15,7 @@ const MAX_REPLICA_RECORDS: usize = 50;
 pub const MAX_POLL_RECORDS: usize = 10;
 
 /// A leader's view of a follower's progress.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Follower {
     /// The follower's boot count.
     pub incarnation: u32,
@@ -29,7 +28,7 @@ pub struct Follower {
 }
 
 /// A leader's state for one producer, derived from the log.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ProducerState {
     /// The highest producer epoch seen.
     pub epoch: u32,
@@ -42,7 +41,7 @@ pub struct ProducerState {
 }
 
 /// A replica of a partition.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Replica {
     /// The partition's records.
     pub log: Log,
@@ -69,7 +68,7 @@ pub struct Replica {
 }
 
 /// A broker's partition replicas and its registration with the controller.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Broker {
     /// The boot count.
     pub incarnation: u32,

@@ -15,7 +15,7 @@ use super::note::Note;
 use super::{CommitMode, NodeEffects, Queue, Stable, TopicPartition, merge_leaders, next_broker};
 
 /// The phase of a consumer's poll loop.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// No poll is pending.
@@ -30,7 +30,7 @@ pub enum Phase {
 }
 
 /// The records returned by one poll.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Batch {
     /// The source partition.
     pub partition: TopicPartition,
@@ -45,7 +45,7 @@ pub struct Batch {
 }
 
 /// The durable state that the consuming application derives from the records.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct AppState {
     /// The number of records processed.
     pub count: u64,
@@ -56,7 +56,7 @@ pub struct AppState {
 }
 
 /// A consumer's group membership, poll loop and application state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Consumer {
     /// The cached leader metadata.
     pub leaders: Leaders,

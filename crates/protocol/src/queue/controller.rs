@@ -1,32 +1,20 @@
 //! The controller, which tracks broker liveness, partition leaders and in-sync replicas.
 
+pub(super) mod group;
+pub(super) mod transaction;
+
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
-use super::group::Group;
+use self::group::Group;
+use self::transaction::Transaction;
 use super::message::{Message, Timer};
 use super::note::{ElectionReason, Note};
-use super::transaction::Transaction;
+use super::topic::Partition;
 use super::{NodeEffects, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
-/// The controller's metadata for one partition.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Partition {
-    /// The leader, if there is one.
-    pub leader: Option<NodeId>,
-    /// The leader epoch, incremented on every leadership change.
-    pub epoch: u32,
-    /// The in-sync replicas.
-    pub isr: VecSet<NodeId>,
-    /// The eligible leader replicas (KIP-966), which left the ISR but still hold every committed record.
-    pub elr: VecSet<NodeId>,
-    /// The last broker to lose leadership. It may be elected if the ISR and the eligible replicas are both empty.
-    pub last_leader: Option<NodeId>,
-}
-
 /// The controller's record of a broker.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Registration {
     /// The broker's boot count, or 0 before it registers.
     pub incarnation: u32,
@@ -35,7 +23,7 @@ pub struct Registration {
 }
 
 /// The controller's state, all of which is durable.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Controller {
     /// The metadata version, incremented on every change.
     pub version: u32,

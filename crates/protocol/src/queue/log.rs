@@ -14,7 +14,7 @@ pub struct RecordId {
 }
 
 /// The type of a record.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RecordKind {
     /// Non-transactional data.
@@ -28,7 +28,7 @@ pub enum RecordKind {
 }
 
 /// A log record and its metadata.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Record {
     /// The epoch of the leader that appended it.
     pub epoch: u32,
@@ -57,7 +57,7 @@ impl Record {
 }
 
 /// A partition's log. Clones share their records.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Log {
     records: PersistentMap<u64, Record>,

@@ -2,13 +2,11 @@
 
 use std::hash::{Hash, Hasher};
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
-use super::controller::Partition;
 use super::log::{Record, RecordId};
-use super::topic::TopicPartition;
+use super::topic::{Partition, TopicPartition};
 
 /// The last known leader and leader epoch of each partition.
 pub type Leaders = Vec<(Option<NodeId>, u32)>;
@@ -17,7 +15,7 @@ pub type Leaders = Vec<(Option<NodeId>, u32)>;
 ///
 /// It is the operation for which a restarted producer requests an ID, or the member epoch of a rejected commit that
 /// precedes processing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CorrelationId(pub Option<u64>);
 
 /// Hashes nothing for `None`, so that other runs keep their published fingerprints.
@@ -30,7 +28,7 @@ impl Hash for CorrelationId {
 }
 
 /// The result of a produce request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ProduceResult {
     /// The record is stored at this offset on as many replicas as `acks` requires.
@@ -48,7 +46,7 @@ pub enum ProduceResult {
 }
 
 /// A Kafka request or response.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "fields are named after Kafka's")]
 pub enum Message {
     /// Registers a newly started broker with the controller.
@@ -62,6 +60,7 @@ pub enum Message {
     /// Requests records starting at `offset`. A follower includes the epoch of its last record.
     Fetch { partition: TopicPartition, epoch: u32, offset: u64, last_epoch: u32, incarnation: u32 },
     /// Returns the records in `offset..end` with their offsets, or the point at which the logs diverge.
+    #[message(reply)]
     FetchResponse {
         partition: TopicPartition,
         epoch: u32,
@@ -75,10 +74,12 @@ pub enum Message {
     /// acknowledged.
     Produce { partition: TopicPartition, record: Record, is_first: bool },
     /// Acknowledges or rejects a record.
+    #[message(reply)]
     ProduceResponse { partition: TopicPartition, stamp: RecordId, epoch: u32, result: ProduceResult },
     /// Requests the partition leaders.
     Metadata,
     /// Returns the partition leaders. Also sent when a client mistakes the broker for a leader.
+    #[message(reply)]
     MetadataResponse { leaders: Leaders },
     /// Requests a producer ID and epoch, aborting any transaction that an earlier instance left open.
     InitProducerId {
@@ -86,6 +87,7 @@ pub enum Message {
         correlation_id: CorrelationId,
     },
     /// Returns the producer ID and epoch.
+    #[message(reply)]
     InitProducerIdResponse {
         producer: u32,
         epoch: u32,
@@ -95,23 +97,28 @@ pub enum Message {
     /// Registers the partitions that a transaction will write to.
     AddPartitionsToTxn { epoch: u32, attempt: RecordId, partitions: Vec<TopicPartition> },
     /// Confirms that the partitions are registered.
+    #[message(reply)]
     AddPartitionsToTxnResponse { attempt: RecordId },
     /// Requests a transaction's commit or abort.
     EndTxn { attempt: RecordId, is_commit: bool },
     /// Returns the transaction's outcome and the producer's next epoch.
+    #[message(reply)]
     EndTxnResponse { attempt: RecordId, is_commit: bool, epoch: u32 },
     /// Instructs a partition leader to append a commit or abort marker.
     WriteTxnMarkers { partition: TopicPartition, marker: Record },
     /// Confirms that all in-sync replicas have the marker.
+    #[message(reply)]
     WriteTxnMarkersResponse { partition: TopicPartition, client: NodeId, sequence: u32 },
     /// Renews a member's session and lists the partitions it owns. Epoch 0 joins the group.
     ConsumerGroupHeartbeat { epoch: u32, owned: Vec<TopicPartition>, is_leaving: bool },
     /// Returns the member's assignment with committed offsets. Epoch 0 means that it has been removed from
     /// the group.
+    #[message(reply)]
     ConsumerGroupHeartbeatResponse { epoch: u32, partitions: Vec<(TopicPartition, Option<u64>)> },
     /// Commits a member's offset for a partition.
     OffsetCommit { epoch: u32, partition: TopicPartition, offset: u64 },
     /// Accepts or rejects an offset commit.
+    #[message(reply)]
     OffsetCommitResponse {
         partition: TopicPartition,
         offset: u64,
@@ -121,32 +128,27 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        self.name().ends_with("Response")
-    }
-}
-
 /// A timer of a queue node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Sends a broker's next heartbeat.
     Heartbeat,
     /// The session timeout of a broker.
+    #[timer(name = "broker session")]
     Session(NodeId),
     /// Retries a follower's fetch for a partition.
     Fetch(TopicPartition),
     /// The deadline for a follower to catch up in a partition.
+    #[timer(name = "replica lag")]
     Lag(TopicPartition, NodeId),
     /// A client's request timeout.
+    #[timer(name = "request timeout")]
     Request,
     /// A producer's delivery timeout, which aborts its transaction.
+    #[timer(name = "delivery timeout")]
     Delivery,
     /// The coordinator's timeout for a producer's open transaction.
+    #[timer(name = "transaction timeout")]
     Transaction(NodeId),
     /// Retries unacknowledged transaction markers.
     Markers,
@@ -162,30 +164,9 @@ pub enum Timer {
     Work,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Heartbeat => "heartbeat",
-            Self::Session(_) => "broker session",
-            Self::Fetch(_) => "fetch",
-            Self::Lag(..) => "replica lag",
-            Self::Request => "request timeout",
-            Self::Delivery => "delivery timeout",
-            Self::Transaction(_) => "transaction timeout",
-            Self::Markers => "markers",
-            Self::GroupHeartbeat => "group heartbeat",
-            Self::GroupSession(_) => "group session",
-            Self::Poll => "poll",
-            Self::PollInterval => "poll interval",
-            Self::Work => "work",
-        }
-    }
-}
-
 /// A user command to a producer or consumer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Produces records with consecutive values, in one transaction if transactions are enabled.
     Send {
@@ -210,38 +191,29 @@ pub enum Command {
     },
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The records are stored to the extent that `acks` requires.
+    #[reply(ok)]
     Stored,
     /// The transaction committed.
+    #[reply(ok)]
     Committed,
     /// The transaction aborted, so none of its records takes effect.
+    #[reply(fail)]
     Aborted,
     /// The poll completed.
+    #[reply(ok)]
     Processed {
         /// The number of records processed.
         count: u32,
     },
     /// The seek completed.
+    #[reply(ok)]
     Sought,
     /// The node does not support this command.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Stored | Self::Committed | Self::Processed { .. } | Self::Sought => Outcome::Ok,
-            Self::Aborted | Self::WrongRole => Outcome::Fail,
-        }
-    }
 }

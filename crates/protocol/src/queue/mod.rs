@@ -20,27 +20,25 @@
 mod broker;
 mod consumer;
 mod controller;
-mod group;
 mod log;
 mod message;
 mod note;
 mod producer;
 mod topic;
-mod transaction;
 pub mod work_queue;
 
 pub use broker::{Broker, Follower, MAX_POLL_RECORDS, ProducerState, Replica};
 pub use consumer::{AppState, Batch, Consumer, Phase};
-pub use controller::{Controller, Partition, Registration};
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
-pub use group::{Group, Member};
+pub use controller::group::{Group, Member};
+pub use controller::transaction::{Transaction, TransactionState};
+pub use controller::{Controller, Registration};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use log::{Log, Record, RecordId, RecordKind};
 pub use message::{Command, CorrelationId, Leaders, Message, ProduceResult, Reply, Timer};
 pub use note::{ElectionReason, Note};
 pub use producer::{PendingRecord, PendingSend, Producer, SendPhase};
 use serde::Serialize;
-pub use topic::{TOPICS, TopicPartition};
-pub use transaction::{Transaction, TransactionState};
+pub use topic::{Partition, TOPICS, TopicPartition};
 
 /// The role of the controller in [`faultscope_core::NodeConfig::role`]: the first server.
 pub const CONTROLLER: u8 = 1;
@@ -77,7 +75,7 @@ rules! {
 }
 
 /// The replicas that must store a record before it is acknowledged.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Acks {
     /// All in-sync replicas.
@@ -89,111 +87,68 @@ pub enum Acks {
     Zero,
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The number of brokers. Each replicates every partition.
-    pub brokers: u16,
-    /// The number of topics.
-    pub topics: u8,
-    /// The total number of partitions across all topics.
-    pub partitions: u8,
-    /// Whether each consumer subscribes to one topic, assigned round-robin, instead of all topics.
-    pub one_topic_each: bool,
-    /// The number of producers, which are the first clients. The remaining clients form one consumer group.
-    pub producers: u16,
-    /// The replicas that must store a record before it is acknowledged (`acks`).
-    pub acks: Acks,
-    /// The minimum ISR size for writes with `acks=all` (`min.insync.replicas`).
-    pub min_isr: u8,
-    /// Whether a replica that may lack committed records can be elected (`unclean.leader.election.enable`).
-    pub unclean: bool,
-    /// Whether brokers flush each record before acknowledging or serving it (`log.flush.interval.messages=1`).
-    pub flushes: bool,
-    /// Whether producers number their records so that leaders can discard duplicates (`enable.idempotence`).
-    pub idempotence: bool,
-    /// The maximum number of records in flight per producer (`max.in.flight.requests.per.connection`).
-    pub in_flight: u8,
-    /// The number of extra requests prepared ahead of sending (`queue.buffering.backpressure.threshold` in
-    /// librdkafka). A rejected record is retried after them. With 0 it is retried first, as in the Java
-    /// client.
-    pub prepared_requests: u8,
-    /// The record value that a leader rejects once with a retriable error; 0 for none.
-    pub rejected_value: u32,
-    /// Whether producers have a `transactional.id`.
-    pub transactions: bool,
-    /// Whether records of open and aborted transactions are hidden from consumers
-    /// (`isolation.level=read_committed`).
-    pub read_committed: bool,
-    /// Whether a consumer without a committed offset starts at the high watermark (`auto.offset.reset=latest`).
-    pub from_latest: bool,
-    /// The point at which consumers commit offsets.
-    pub commits: CommitMode,
-    /// The heartbeat interval of brokers (`broker.heartbeat.interval.ms`) and consumers (`heartbeat.interval.ms`).
-    pub heartbeat_us: u64,
-    /// The session timeout of brokers (`broker.session.timeout.ms`) and consumers (`session.timeout.ms`).
-    pub session_us: u64,
-    /// The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`).
-    pub lag_us: u64,
-    /// The retry timeout for fetch requests.
-    pub fetch_us: u64,
-    /// The time before an unanswered request is retried (`request.timeout.ms`).
-    pub request_us: u64,
-    /// The time after which a producer aborts its unfinished transaction (`delivery.timeout.ms`).
-    pub delivery_us: u64,
-    /// The time after which the coordinator aborts an open transaction (`transaction.timeout.ms`).
-    pub transaction_us: u64,
-    /// The time without a poll after which a consumer leaves its group (`max.poll.interval.ms`).
-    pub poll_interval_us: u64,
-    /// The time that a consumer spends processing one record.
-    pub work_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The number of brokers. Each replicates every partition.
+        brokers: u16 = 3,
+        /// The number of topics.
+        topics: u8 = 1,
+        /// The total number of partitions across all topics.
+        partitions: u8 = 1,
+        /// Whether each consumer subscribes to one topic, assigned round-robin, instead of all topics.
+        one_topic_each: bool = false,
+        /// The number of producers, which are the first clients. The remaining clients form one consumer group.
+        producers: u16 = 1,
+        /// The replicas that must store a record before it is acknowledged (`acks`).
+        acks: Acks = Acks::All,
+        /// The minimum ISR size for writes with `acks=all` (`min.insync.replicas`).
+        min_isr: u8 = 2,
+        /// Whether a replica that may lack committed records can be elected (`unclean.leader.election.enable`).
+        unclean: bool = false,
+        /// Whether brokers flush each record before acknowledging or serving it (`log.flush.interval.messages=1`).
+        flushes: bool = false,
+        /// Whether producers number their records so that leaders can discard duplicates (`enable.idempotence`).
+        idempotence: bool = true,
+        /// The maximum number of records in flight per producer (`max.in.flight.requests.per.connection`).
+        in_flight: u8 = 5,
+        /// The number of extra requests prepared ahead of sending (`queue.buffering.backpressure.threshold` in
+        /// librdkafka). A rejected record is retried after them. With 0 it is retried first, as in the Java
+        /// client.
+        prepared_requests: u8 = 0,
+        /// The record value that a leader rejects once with a retriable error; 0 for none.
+        rejected_value: u32 = 0,
+        /// Whether producers have a `transactional.id`.
+        transactions: bool = false,
+        /// Whether records of open and aborted transactions are hidden from consumers
+        /// (`isolation.level=read_committed`).
+        read_committed: bool = false,
+        /// Whether a consumer without a committed offset starts at the high watermark (`auto.offset.reset=latest`).
+        from_latest: bool = false,
+        /// The point at which consumers commit offsets.
+        commits: CommitMode = CommitMode::After,
+        /// The heartbeat interval of brokers (`broker.heartbeat.interval.ms`) and consumers (`heartbeat.interval.ms`).
+        heartbeat_us: u64 = 60_000,
+        /// The session timeout of brokers (`broker.session.timeout.ms`) and consumers (`session.timeout.ms`).
+        session_us: u64 = 250_000,
+        /// The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`).
+        lag_us: u64 = 200_000,
+        /// The retry timeout for fetch requests.
+        fetch_us: u64 = 60_000,
+        /// The time before an unanswered request is retried (`request.timeout.ms`).
+        request_us: u64 = 50_000,
+        /// The time after which a producer aborts its unfinished transaction (`delivery.timeout.ms`).
+        delivery_us: u64 = 400_000,
+        /// The time after which the coordinator aborts an open transaction (`transaction.timeout.ms`).
+        transaction_us: u64 = 1_000_000,
+        /// The time without a poll after which a consumer leaves its group (`max.poll.interval.ms`).
+        poll_interval_us: u64 = 500_000,
+        /// The time that a consumer spends processing one record.
+        work_us: u64 = 5_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        brokers: 3,
-        topics: 1,
-        partitions: 1,
-        one_topic_each: false,
-        producers: 1,
-        acks: Acks::All,
-        min_isr: 2,
-        unclean: false,
-        flushes: false,
-        idempotence: true,
-        in_flight: 5,
-        prepared_requests: 0,
-        rejected_value: 0,
-        transactions: false,
-        read_committed: false,
-        from_latest: false,
-        commits: CommitMode::After,
-        heartbeat_us: 60_000,
-        session_us: 250_000,
-        lag_us: 200_000,
-        fetch_us: 60_000,
-        request_us: 50_000,
-        delivery_us: 400_000,
-        transaction_us: 1_000_000,
-        poll_interval_us: 500_000,
-        work_us: 5_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the node that acts as controller and as both coordinators.
     pub fn controller(&self) -> NodeId {
         NodeId::server(1)
@@ -248,7 +203,7 @@ impl Params {
 }
 
 /// The point at which a consumer commits its offset.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CommitMode {
     /// After processing: at-least-once delivery.
@@ -261,8 +216,7 @@ pub enum CommitMode {
 }
 
 /// The durable state of a node, by role. Producers have none.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Stable {
     /// An unwritten or wiped disk.
     #[default]
@@ -281,8 +235,7 @@ pub enum Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Queue {
     /// The controller and both coordinators.
     Controller(Box<Controller>),

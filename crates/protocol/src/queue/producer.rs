@@ -15,7 +15,7 @@ use super::note::Note;
 use super::{Acks, NodeEffects, Queue, Rule, TopicPartition, merge_leaders, next_broker};
 
 /// The progress of a send command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SendPhase {
     /// Waiting for a producer ID.
@@ -29,7 +29,7 @@ pub enum SendPhase {
 }
 
 /// A send command that has not completed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PendingSend {
     /// The attempt's ID: `op` is the operation ID, and `index` the number of restarts so far.
     pub attempt: RecordId,
@@ -46,7 +46,7 @@ pub struct PendingSend {
 }
 
 /// An unacknowledged record.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PendingRecord {
     /// The record's ID.
     pub stamp: RecordId,
@@ -61,7 +61,7 @@ pub struct PendingRecord {
 }
 
 /// A producer's state, none of which is durable.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Producer {
     /// The cached leader metadata.
     pub leaders: Leaders,
@@ -76,7 +76,6 @@ pub struct Producer {
     /// The number of metadata requests sent, used to query brokers round-robin.
     pub metadata_requests: u32,
     /// Whether the producer has crashed before, so that responses to its earlier requests may still arrive.
-    #[serde(skip)]
     pub has_restarted: bool,
 }
 

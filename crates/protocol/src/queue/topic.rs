@@ -1,8 +1,10 @@
-//! Topic names and partition identifiers.
+//! Topic names, and the identifiers and metadata of partitions.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
 use serde::{Serialize, Serializer};
 
 /// The topic names. A run uses a prefix of this list.
@@ -62,4 +64,19 @@ impl Serialize for TopicPartition {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if self.topics > 1 { serializer.collect_str(self) } else { serializer.serialize_u8(self.index) }
     }
+}
+
+/// The controller's metadata for one partition.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub struct Partition {
+    /// The leader, if there is one.
+    pub leader: Option<NodeId>,
+    /// The leader epoch, incremented on every leadership change.
+    pub epoch: u32,
+    /// The in-sync replicas.
+    pub isr: VecSet<NodeId>,
+    /// The eligible leader replicas (KIP-966), which left the ISR but still hold every committed record.
+    pub elr: VecSet<NodeId>,
+    /// The last broker to lose leadership. It may be elected if the ISR and the eligible replicas are both empty.
+    pub last_leader: Option<NodeId>,
 }

@@ -15,7 +15,7 @@ use super::version::{Expiry, Record, Records, Version, Writer, dominates, items,
 use super::{NodeEffects, Quorum, Rule, Stable, Versioning};
 
 /// The phase of an operation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// Waiting for R responses.
@@ -25,7 +25,7 @@ pub enum Phase {
 }
 
 /// A client operation in progress.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Operation {
     /// The operation ID, which tags its messages.
     pub op: u64,
@@ -42,7 +42,7 @@ pub struct Operation {
 }
 
 /// A completed read, retained for read repair.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PastRead {
     /// The operation ID.
     pub op: u64,
@@ -54,7 +54,7 @@ pub struct PastRead {
 const MAX_PAST_READS: usize = 6;
 
 /// A client that coordinates its own reads and writes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The boot count (durable).
     pub incarnation: u32,

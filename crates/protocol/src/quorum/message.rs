@@ -1,29 +1,31 @@
 //! Messages, timers, commands and replies of the quorum protocol.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
-use super::replica::Subtree;
+use super::subtree::Subtree;
 use super::version::Records;
 
 /// A quorum message. `op` is the client's operation ID, and `records` holds the sender's versions of `key`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the fields are described on the enum or variant")]
 pub enum Message {
     /// Requests a server's versions of a key.
     Get { op: u64, key: u8 },
     /// Returns a server's versions of a key.
+    #[message(reply)]
     Found { op: u64, key: u8, records: Records },
     /// Stores records. A fallback server holds them for the replica named by `hint`.
     Put { op: u64, key: u8, records: Records, hint: Option<NodeId> },
     /// Acknowledges a `Put`.
+    #[message(reply)]
     Stored { op: u64 },
     /// Read repair: sends newer records to a stale replica.
     Repair { key: u8, records: Records },
     /// Delivers hinted writes to their intended replica.
     Handoff { key: u8, records: Records },
     /// Acknowledges a `Handoff`.
+    #[message(reply)]
     Taken { key: u8, records: Records },
     /// Anti-entropy: sends the hash of a Merkle subtree over the keys that both replicas hold.
     Hash { branch: Subtree, hash: u32 },
@@ -31,19 +33,8 @@ pub enum Message {
     Sync { key: u8, records: Records },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Found { .. } | Self::Stored { .. } | Self::Taken { .. })
-    }
-}
-
 /// A timer of a client or replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
-#[strum(serialize_all = "kebab-case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Retries a client's request, contacting fallback servers if allowed.
     Patience,
@@ -52,22 +43,16 @@ pub enum Timer {
     /// Attempts a hinted handoff.
     Handoff,
     /// Starts an anti-entropy round.
+    #[timer(name = "anti-entropy")]
     AntiEntropy,
     /// Discards the expired tombstones of a key.
     Tombstone(u8),
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// A user command to a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Reads a key.
     Read { key: u8 },
@@ -90,35 +75,24 @@ impl Command {
     }
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Reply {
     /// The read succeeded. `records` is empty if the key was not found.
+    #[reply(ok)]
     Value { key: u8, records: Records },
     /// W servers acknowledged the write.
+    #[reply(ok)]
     Written { key: u8, items: Vec<u32> },
     /// Too few servers responded, and nothing was written.
+    #[reply(fail)]
     Unavailable,
     /// Too few servers acknowledged the write. It may or may not become visible.
+    #[reply(info)]
     Unknown,
     /// The command was sent to a server.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Value { .. } | Self::Written { .. } => Outcome::Ok,
-            Self::Unavailable | Self::WrongRole => Outcome::Fail,
-            Self::Unknown => Outcome::Info,
-        }
-    }
 }

@@ -12,15 +12,17 @@ mod client;
 mod message;
 mod note;
 mod replica;
+mod subtree;
 mod version;
 
 pub use client::{Client, Operation, PastRead, Phase};
 use faultscope_core::collections::VecMap;
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-pub use replica::{Replica, Subtree};
+pub use replica::Replica;
 use serde::Serialize;
+pub use subtree::Subtree;
 pub use version::{Expiry, Record, Records, Version, Writer, dominates, items, merge};
 
 /// The maximum number of keys, and the number of leaves in a replica's Merkle tree. Keys are numbered from 1.
@@ -46,7 +48,7 @@ rules! {
 }
 
 /// The scheme for versioning writes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Versioning {
     /// One more than the highest version seen. Ties go to the higher client ID.
@@ -58,60 +60,33 @@ pub enum Versioning {
     Vector,
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The versioning scheme.
-    pub versions: Versioning,
-    /// The number of replicas per key (N).
-    pub replicas: u8,
-    /// The number of responses that a read needs (R).
-    pub read_quorum: u8,
-    /// The number of acknowledgements that a write needs (W).
-    pub write_quorum: u8,
-    /// The number of keys in the generated workload.
-    pub keys: u8,
-    /// The delay before a client retries or contacts fallback servers.
-    pub retry_us: u64,
-    /// The timeout of a whole operation.
-    pub timeout_us: u64,
-    /// The interval between hinted handoff attempts.
-    pub handoff_us: u64,
-    /// The interval between a replica's anti-entropy rounds.
-    pub anti_entropy_us: u64,
-    /// The time after a delete at which its tombstone is discarded (Cassandra's `gc_grace_seconds`), or 0 for never.
-    pub tombstone_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The versioning scheme.
+        versions: Versioning = Versioning::Number,
+        /// The number of replicas per key (N).
+        replicas: u8 = 3,
+        /// The number of responses that a read needs (R).
+        read_quorum: u8 = 2,
+        /// The number of acknowledgements that a write needs (W).
+        write_quorum: u8 = 2,
+        /// The number of keys in the generated workload.
+        keys: u8 = 1,
+        /// The delay before a client retries or contacts fallback servers.
+        retry_us: u64 = 50_000,
+        /// The timeout of a whole operation.
+        timeout_us: u64 = 400_000,
+        /// The interval between hinted handoff attempts.
+        handoff_us: u64 = 300_000,
+        /// The interval between a replica's anti-entropy rounds.
+        anti_entropy_us: u64 = 1_000_000,
+        /// The time after a delete at which its tombstone is discarded (Cassandra's `gc_grace_seconds`), or 0 for never.
+        tombstone_us: u64 = 0,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        versions: Versioning::Number,
-        replicas: 3,
-        read_quorum: 2,
-        write_quorum: 2,
-        keys: 1,
-        retry_us: 50_000,
-        timeout_us: 400_000,
-        handoff_us: 300_000,
-        anti_entropy_us: 1_000_000,
-        tombstone_us: 0,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the preference list of `key`: its N replicas, then the fallback servers. In place of Dynamo's
     /// ring, the lists of consecutive keys start N servers apart.
     pub fn preference_list<'a>(
@@ -130,7 +105,7 @@ impl Params {
 }
 
 /// The durable state of a node. Servers and clients use only their own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The client's boot count, which keeps versions unique across restarts.
     pub incarnation: u32,
@@ -141,8 +116,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Quorum {
     /// A storage server.
     Replica(Replica),

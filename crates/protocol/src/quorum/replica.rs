@@ -2,50 +2,15 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::{Serialize, Serializer};
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
+use super::subtree::Subtree;
 use super::version::{Record, Records, Version, merge};
 use super::{MAX_KEYS, NodeEffects, Quorum, Rule, Stable};
 
-/// A subtree of the Merkle tree over all keys, numbered as in a binary heap: 1 is the root, with children 2
-/// and 3.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Subtree(u8);
-
-impl Subtree {
-    /// The whole tree, covering all keys.
-    pub const ROOT: Self = Self(1);
-
-    /// Returns the first and last key in the subtree.
-    pub fn key_range(self) -> (u8, u8) {
-        let width = MAX_KEYS >> self.0.max(1).ilog2();
-        let first = self.0 * width - MAX_KEYS + 1;
-        (first, first + width - 1)
-    }
-
-    /// Returns the two children. The result is meaningless for a leaf.
-    pub const fn children(self) -> [Self; 2] {
-        [Self(self.0 * 2), Self(self.0 * 2 + 1)]
-    }
-}
-
-impl std::fmt::Display for Subtree {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let (first, last) = self.key_range();
-        if first == last { write!(f, "k{first}") } else { write!(f, "k{first}–k{last}") }
-    }
-}
-
-impl Serialize for Subtree {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
 /// A storage server's replicated records and hinted writes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Replica {
     /// The replicated records, by key.
     pub store: VecMap<u8, Records>,

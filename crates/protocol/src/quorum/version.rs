@@ -4,7 +4,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use faultscope_core::NodeId;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// The identity of a writer: one incarnation of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -16,7 +16,7 @@ pub struct Writer {
 }
 
 /// The version of a record.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub enum Version {
     /// A counter or wall-clock timestamp. Ties go to the greater writer.
     Number(u64, Writer),
@@ -68,14 +68,8 @@ impl fmt::Display for Version {
     }
 }
 
-impl Serialize for Version {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
 /// A versioned value.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Record {
     /// The version assigned by the writer.
     pub version: Version,
@@ -88,7 +82,7 @@ pub struct Record {
 
 /// The wall-clock time in microseconds at which a tombstone expires, or `None` if it is kept forever, which does not
 /// affect a run's fingerprint.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Expiry(pub Option<u64>);
 
 impl Expiry {

@@ -5,13 +5,13 @@ use std::collections::VecDeque;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::log::LogOperation;
-use super::message::{Command, Message, Reply, Timer, Value};
+use super::log::{LogOperation, Value};
+use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
 use super::{NodeEffects, Raft, Rule, Stable};
 
 /// A client's outstanding request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct PendingRequest {
     /// The operation id of the command.
     pub op: u64,
@@ -34,7 +34,7 @@ pub struct PendingRequest {
 const MAX_REDIRECTS: u32 = 3;
 
 /// A client's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Client {
     /// The highest serial number used (persistent). Serial numbers are never reused.
     pub last_serial: u64,

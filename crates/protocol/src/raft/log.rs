@@ -5,11 +5,12 @@ use std::fmt;
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
 use rpds::VectorSync;
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 
-use super::membership_config::MemberSet;
+use super::membership_config::{MemberSet, MembershipConfig};
 
 /// Returns a key's display name: `x`, `y`, `z`, then `k3` and so on.
 pub fn key_name(key: u8) -> String {
@@ -92,11 +93,38 @@ pub struct Entry {
 /// The number of entries per shared chunk. The first append after a clone copies half a chunk on average.
 const CHUNK_LEN: usize = 32;
 
+/// The result of applying a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Value {
+    /// A write was applied.
+    Written,
+    /// The value read, or `None` if the key was never written.
+    Read(Option<u32>),
+    /// The cluster's members after a membership change.
+    Members(MemberSet),
+}
+
+/// The state that results from applying a log prefix.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Snapshot {
+    /// The index of the last entry that the snapshot covers.
+    pub last_included_index: u64,
+    /// The term of the entry at `last_included_index`.
+    pub last_included_term: u64,
+    /// The key-value state machine.
+    pub values: VecMap<u8, u32>,
+    /// The serial number and result of each client's latest applied command.
+    pub sessions: VecMap<NodeId, (u64, Value)>,
+    /// The configuration as of `last_included_index`.
+    pub config: MembershipConfig,
+}
+
 /// A Raft log. Cloning only increments two reference counts, which matters because every disk write and world
 /// snapshot holds a copy.
 ///
 /// Chunk boundaries depend only on indexes, so logs with the same entries compare equal.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Log {
     /// The index and term of the last entry covered by the snapshot, or zeros without one.
     snapshot: (u64, u64),

@@ -1,15 +1,12 @@
 //! Messages, timers, commands and replies of Raft.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
-use super::log::{Entry, LogOperation};
-use super::membership_config::MemberSet;
-use super::snapshot::Snapshot;
+use super::log::{Entry, LogOperation, Snapshot, Value};
 
 /// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Invoked by candidates to gather votes (§5.2).
     RequestVote {
@@ -23,6 +20,7 @@ pub enum Message {
         last_log_term: u64,
     },
     /// The result of RequestVote.
+    #[message(reply)]
     RequestVoteReply {
         /// The receiver's current term, for the candidate to update itself.
         term: u64,
@@ -45,6 +43,7 @@ pub enum Message {
         leader_commit: u64,
     },
     /// The result of AppendEntries.
+    #[message(reply)]
     AppendEntriesReply {
         /// The receiver's current term, for the leader to update itself.
         term: u64,
@@ -63,6 +62,7 @@ pub enum Message {
         op: LogOperation,
     },
     /// The result of an applied command, or a redirect from a server that is not the leader.
+    #[message(reply)]
     ClientReply {
         /// The serial number of the request.
         serial: u64,
@@ -83,6 +83,7 @@ pub enum Message {
         last_log_term: u64,
     },
     /// The result of PreVote, which is not binding.
+    #[message(reply)]
     PreVoteReply {
         /// The receiver's current term, for the requester to update itself.
         term: u64,
@@ -103,6 +104,7 @@ pub enum Message {
         leader_commit: u64,
     },
     /// The result of Heartbeat.
+    #[message(reply)]
     HeartbeatReply {
         /// The receiver's current term, for the leader to update itself.
         term: u64,
@@ -119,6 +121,7 @@ pub enum Message {
         snapshot: Snapshot,
     },
     /// The result of InstallSnapshot.
+    #[message(reply)]
     InstallSnapshotReply {
         /// The receiver's current term, for the leader to update itself.
         term: u64,
@@ -150,68 +153,28 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::RequestVoteReply { .. }
-                | Self::AppendEntriesReply { .. }
-                | Self::ClientReply { .. }
-                | Self::PreVoteReply { .. }
-                | Self::HeartbeatReply { .. }
-                | Self::InstallSnapshotReply { .. }
-        )
-    }
-}
-
-/// The result of applying a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Value {
-    /// A write was applied.
-    Written,
-    /// The value read, or `None` if the key was never written.
-    Read(Option<u32>),
-    /// The cluster's members after a membership change.
-    Members(MemberSet),
-}
-
 /// A Raft timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The election timeout (§5.2).
+    #[timer(name = "election timeout")]
     Election,
     /// The leader's next heartbeat (§5.2).
     Heartbeat,
     /// The next retry of a client or a joining server (§8).
+    #[timer(name = "client retry")]
     Retry,
     /// The end of the minimum election timeout after the last leader contact (dissertation §4.2.3).
     LeaderMemory,
     /// A former leader's deadline for learning the outcome of the direct command with this operation id.
+    #[timer(name = "command timeout")]
     Command(u64),
-}
-
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Election => "election timeout",
-            Self::Heartbeat => "heartbeat",
-            Self::Retry => "client retry",
-            Self::LeaderMemory => "leader memory",
-            Self::Command(_) => "command timeout",
-        }
-    }
 }
 
 /// A command from the workload or the user. One submitted to a server instead of a client is a *direct
 /// command*, which has no session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Sets a key.
     Write {
@@ -248,37 +211,26 @@ pub enum Command {
     Enter,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The command was applied, with this result.
+    #[reply(ok)]
     Done(Value),
     /// The server rejected a direct command because it is not the leader.
+    #[reply(fail)]
     NotLeader {
         /// The leader, if the server knows it.
         leader_hint: Option<NodeId>,
     },
     /// The entry was overwritten on the server that appended it. Another server may still commit it.
+    #[reply(info)]
     Overwritten,
     /// A leader's snapshot replaced the entry, so the outcome is unknown.
+    #[reply(info)]
     Covered,
     /// The server lost its leadership and did not learn the outcome in time. The entry may still commit.
+    #[reply(info)]
     TimedOut,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Done(_) => Outcome::Ok,
-            Self::NotLeader { .. } => Outcome::Fail,
-            Self::Overwritten | Self::Covered | Self::TimedOut => Outcome::Info,
-        }
-    }
 }

@@ -14,31 +14,25 @@
 //!
 //! A cluster has at most 16 servers, `n1` to `n16`.
 
-mod check_quorum;
 mod client;
 mod log;
-mod membership;
 mod membership_config;
 mod message;
 mod note;
-mod prevote;
-mod reads;
 mod server;
-mod snapshot;
 
 use std::sync::Arc;
 
 pub use client::{Client, PendingRequest};
-use faultscope_core::{DisabledRules, Effects, Input, Protocol, rules};
-pub use log::{Entry, Log, LogOperation, key_name};
-pub use membership::MembershipChange;
+use faultscope_core::{Effects, Input, Protocol, params, rules};
+pub use log::{Entry, Log, LogOperation, Snapshot, Value, key_name};
 pub use membership_config::{MemberSet, MembershipConfig};
-pub use message::{Command, Message, Reply, Timer, Value};
+pub use message::{Command, Message, Reply, Timer};
 pub use note::{Note, VoteDenialReason};
-pub use reads::{PendingRead, ReadState, lease_us};
 use serde::Serialize;
+pub use server::membership::MembershipChange;
+pub use server::reads::{PendingRead, ReadState, lease_us};
 pub use server::{Role, Server};
-pub use snapshot::Snapshot;
 
 rules! {
     /// The rules of Raft, numbered as in Figure 2 of the extended paper, followed by the dissertation's
@@ -76,7 +70,7 @@ rules! {
 }
 
 /// The strategy for serving reads.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReadMode {
     /// Reads go through the log, like writes.
@@ -89,7 +83,7 @@ pub enum ReadMode {
 }
 
 /// The mechanism for membership changes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MembershipMode {
     /// Membership is fixed.
@@ -101,79 +95,51 @@ pub enum MembershipMode {
     Joint,
 }
 
-/// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether a server runs a PreVote round before it starts an election (dissertation §9.6).
-    pub pre_vote: bool,
-    /// Whether a leader steps down without responses from a majority (dissertation §6.2), and servers with a
-    /// recent leader reject vote requests (§4.2.3).
-    pub check_quorum: bool,
-    /// The strategy for serving reads.
-    pub reads: ReadMode,
-    /// The mechanism for membership changes.
-    pub changes: MembershipMode,
-    /// The half-open range of the election timeout, which is resampled at every reset.
-    pub election_timeout_us: (u64, u64),
-    /// Whether seeing a higher term resets a follower's election timer even without a granted vote, as in
-    /// etcd.
-    pub restarts_by_term: bool,
-    /// The interval at which a leader sends AppendEntries to each follower.
-    pub heartbeat_us: u64,
-    /// The time a client waits before it retries with another server.
-    pub client_retry_us: u64,
-    /// The maximum number of entries per AppendEntries.
-    pub max_entries: u32,
-    /// Whether a new leader appends a no-op to commit entries from earlier terms (§8).
-    pub leader_noop: bool,
-    /// Whether servers start with partially replicated logs from term 1 instead of empty ones. The last
-    /// server has one entry, and each server before it has one more.
-    ///
-    /// A server whose disk is wiped also restarts with this log.
-    pub unequal_logs: bool,
-    /// The number of applied entries that triggers a snapshot, or 0 to disable compaction.
-    pub snapshot_after: u32,
-    /// The assumed maximum clock drift in parts per million. Leases are shortened accordingly.
-    pub drift_bound_ppm: u32,
-    /// The number of workload commands per membership change, or 0 for no changes.
-    pub change_every: u64,
-    /// The number of servers that the workload's membership changes cycle through.
-    pub change_among: u16,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::PAPER
+params! {
+    /// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    #[derive(Copy)]
+    pub struct Params for Rule {
+        /// Whether a server runs a PreVote round before it starts an election (dissertation §9.6).
+        pre_vote: bool = false,
+        /// Whether a leader steps down without responses from a majority (dissertation §6.2), and servers with a
+        /// recent leader reject vote requests (§4.2.3).
+        check_quorum: bool = false,
+        /// The strategy for serving reads.
+        reads: ReadMode = ReadMode::Log,
+        /// The mechanism for membership changes.
+        changes: MembershipMode = MembershipMode::Never,
+        /// The half-open range of the election timeout, which is resampled at every reset.
+        election_timeout_us: (u64, u64) = (150_000, 300_000),
+        /// Whether seeing a higher term resets a follower's election timer even without a granted vote, as in
+        /// etcd.
+        restarts_by_term: bool = false,
+        /// The interval at which a leader sends AppendEntries to each follower.
+        heartbeat_us: u64 = 50_000,
+        /// The time a client waits before it retries with another server.
+        client_retry_us: u64 = 300_000,
+        /// The maximum number of entries per AppendEntries.
+        max_entries: u32 = 16,
+        /// Whether a new leader appends a no-op to commit entries from earlier terms (§8).
+        leader_noop: bool = false,
+        /// Whether servers start with partially replicated logs from term 1 instead of empty ones. The last
+        /// server has one entry, and each server before it has one more.
+        ///
+        /// A server whose disk is wiped also restarts with this log.
+        unequal_logs: bool = false,
+        /// The number of applied entries that triggers a snapshot, or 0 to disable compaction.
+        snapshot_after: u32 = 0,
+        /// The assumed maximum clock drift in parts per million. Leases are shortened accordingly.
+        drift_bound_ppm: u32 = 50_000,
+        /// The number of workload commands per membership change, or 0 for no changes.
+        change_every: u64 = 0,
+        /// The number of servers that the workload's membership changes cycle through.
+        change_among: u16 = 0,
     }
 }
 
 impl Params {
     /// The basic algorithm with the paper's timeouts.
-    pub const PAPER: Self = Self {
-        without: DisabledRules(0),
-        pre_vote: false,
-        check_quorum: false,
-        reads: ReadMode::Log,
-        changes: MembershipMode::Never,
-        election_timeout_us: (150_000, 300_000),
-        restarts_by_term: false,
-        heartbeat_us: 50_000,
-        client_retry_us: 300_000,
-        max_entries: 16,
-        leader_noop: false,
-        unequal_logs: false,
-        snapshot_after: 0,
-        drift_bound_ppm: 50_000,
-        change_every: 0,
-        change_among: 0,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
+    pub const PAPER: Self = Self::DEFAULT;
 
     const fn uses_pre_vote(&self) -> bool {
         self.pre_vote && self.is_enabled(Rule::PreVote)
@@ -218,7 +184,7 @@ impl Params {
 }
 
 /// The durable state: a server's "Persistent state" of Figure 2, or a client's serial number.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Stable {
     /// The latest term the server has seen.
     pub current_term: u64,
@@ -233,7 +199,7 @@ pub struct Stable {
 }
 
 /// The state machine of one Raft node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[expect(clippy::large_enum_variant, reason = "a world has few nodes, and most are servers")]
 pub enum Raft {

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::Rule;
 
 /// The reason for denying a vote.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum VoteDenialReason {
     /// The candidate's term is out of date.
@@ -20,14 +20,16 @@ pub enum VoteDenialReason {
 }
 
 /// A trace event of a Raft node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The server timed out and started an election.
+    #[note(cites(Candidates1, Followers2, RandomTimeout))]
     BecameCandidate {
         /// The new term.
         term: u64,
     },
     /// The server granted its vote.
+    #[note(cites(RequestVote2, PersistentVote))]
     Voted {
         /// The term of the vote.
         term: u64,
@@ -35,6 +37,7 @@ pub enum Note {
         candidate: NodeId,
     },
     /// The server denied its vote.
+    #[note(name = "refused vote", cites = refusal_rules(*refusal))]
     Refused {
         /// The term of the request.
         term: u64,
@@ -44,6 +47,7 @@ pub enum Note {
         refusal: VoteDenialReason,
     },
     /// The server won an election.
+    #[note(decision, cites(Candidates2))]
     BecameLeader {
         /// The term that the server leads.
         term: u64,
@@ -51,21 +55,25 @@ pub enum Note {
         votes: u32,
     },
     /// The server reverted to follower, for example on seeing a higher term or the current leader.
+    #[note(cites(Servers2))]
     SteppedDown {
         /// The server's term after stepping down.
         term: u64,
     },
     /// The server rejected AppendEntries because the consistency check failed.
+    #[note(cites(AppendEntries2))]
     LogMismatch {
         /// The index of the missing or conflicting entry.
         index: u64,
     },
     /// The server removed entries that conflict with the leader's.
+    #[note(cites(AppendEntries3))]
     Truncated {
         /// The first removed index.
         index: u64,
     },
     /// The leader appended an entry to its log.
+    #[note(cites(Leaders2))]
     Appended {
         /// The index of the entry.
         index: u64,
@@ -73,16 +81,19 @@ pub enum Note {
         term: u64,
     },
     /// The leader advanced its commit index.
+    #[note(decision, cites(Leaders4))]
     Committed {
         /// The new commit index.
         index: u64,
     },
     /// A follower learned a higher commit index from the leader.
+    #[note(cites(AppendEntries5))]
     LearnedCommit {
         /// The new commit index.
         index: u64,
     },
     /// A client timed out and retried.
+    #[note(cites(ClientRetry))]
     ClientRetried {
         /// The serial number of the command.
         serial: u64,
@@ -90,11 +101,13 @@ pub enum Note {
         server: NodeId,
     },
     /// The server timed out and started a PreVote round.
+    #[note(cites(PreVote, Followers2, RandomTimeout))]
     AskedFirst {
         /// The term in which the server would campaign.
         term: u64,
     },
     /// The server granted a pre-vote.
+    #[note(cites(PreVote))]
     WouldVote {
         /// The term of the request.
         term: u64,
@@ -102,37 +115,44 @@ pub enum Note {
         candidate: NodeId,
     },
     /// The leader served a read directly from its state machine.
+    #[note(cites(Read))]
     ReadFromState {
         /// The last applied index.
         index: u64,
     },
     /// The server compacted its log into a snapshot.
+    #[note(cites(Snapshot))]
     TookSnapshot {
         /// The last index covered by the snapshot.
         index: u64,
     },
     /// The server installed the leader's snapshot.
+    #[note(cites(InstallSnapshot))]
     InstalledSnapshot {
         /// The last index covered by the snapshot.
         index: u64,
     },
     /// The server adopted a new configuration.
+    #[note(name = "adopted configuration", cites(Config, ConfigOwnTerm))]
     ConfigAdopted {
         /// The index of the configuration entry.
         index: u64,
     },
     /// The leader started catching up a new server before making it a voter.
+    #[note(cites(CatchUp))]
     CatchingUp {
         /// The new server.
         server: NodeId,
     },
     /// The leader stepped down because no majority responded within an election timeout.
+    #[note(cites(CheckQuorum))]
     HeardNoMajority {
         /// The term that the server led.
         term: u64,
     },
     /// The leader cannot commit entries that are replicated on a majority, because they are from an earlier
     /// term.
+    #[note(unhashed, cites(OwnTerm))]
     AwaitsOwnTerm {
         /// The highest index replicated on a majority.
         index: u64,
@@ -141,65 +161,12 @@ pub enum Note {
     },
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::BecameCandidate { .. } => "became candidate",
-            Self::Voted { .. } => "voted",
-            Self::Refused { .. } => "refused vote",
-            Self::BecameLeader { .. } => "became leader",
-            Self::SteppedDown { .. } => "stepped down",
-            Self::LogMismatch { .. } => "log mismatch",
-            Self::Truncated { .. } => "truncated",
-            Self::Appended { .. } => "appended",
-            Self::Committed { .. } => "committed",
-            Self::LearnedCommit { .. } => "learned commit",
-            Self::ClientRetried { .. } => "client retried",
-            Self::AskedFirst { .. } => "asked first",
-            Self::WouldVote { .. } => "would vote",
-            Self::ReadFromState { .. } => "read from state",
-            Self::TookSnapshot { .. } => "took snapshot",
-            Self::InstalledSnapshot { .. } => "installed snapshot",
-            Self::ConfigAdopted { .. } => "adopted configuration",
-            Self::CatchingUp { .. } => "catching up",
-            Self::HeardNoMajority { .. } => "heard no majority",
-            Self::AwaitsOwnTerm { .. } => "awaits own term",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::BecameCandidate { .. } => cite![Rule::Candidates1, Rule::Followers2, Rule::RandomTimeout],
-            Self::Voted { .. } => cite![Rule::RequestVote2, Rule::PersistentVote],
-            Self::Refused { refusal: VoteDenialReason::StaleTerm, .. } => cite![Rule::RequestVote1],
-            Self::Refused { refusal: VoteDenialReason::HearsLeader, .. } => cite![Rule::LeaderMemory],
-            Self::Refused { refusal: VoteDenialReason::LogBehind, .. } => cite![Rule::UpToDate],
-            Self::Refused { .. } => cite![Rule::RequestVote2],
-            Self::BecameLeader { .. } => cite![Rule::Candidates2],
-            Self::SteppedDown { .. } => cite![Rule::Servers2],
-            Self::LogMismatch { .. } => cite![Rule::AppendEntries2],
-            Self::Truncated { .. } => cite![Rule::AppendEntries3],
-            Self::Appended { .. } => cite![Rule::Leaders2],
-            Self::Committed { .. } => cite![Rule::Leaders4],
-            Self::LearnedCommit { .. } => cite![Rule::AppendEntries5],
-            Self::ClientRetried { .. } => cite![Rule::ClientRetry],
-            Self::AskedFirst { .. } => cite![Rule::PreVote, Rule::Followers2, Rule::RandomTimeout],
-            Self::WouldVote { .. } => cite![Rule::PreVote],
-            Self::ReadFromState { .. } => cite![Rule::Read],
-            Self::TookSnapshot { .. } => cite![Rule::Snapshot],
-            Self::InstalledSnapshot { .. } => cite![Rule::InstallSnapshot],
-            Self::ConfigAdopted { .. } => cite![Rule::Config, Rule::ConfigOwnTerm],
-            Self::CatchingUp { .. } => cite![Rule::CatchUp],
-            Self::HeardNoMajority { .. } => cite![Rule::CheckQuorum],
-            Self::AwaitsOwnTerm { .. } => cite![Rule::OwnTerm],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::BecameLeader { .. } | Self::Committed { .. })
-    }
-
-    fn is_unhashed(&self) -> bool {
-        matches!(self, Self::AwaitsOwnTerm { .. })
+/// Returns the rules behind a refused vote.
+fn refusal_rules(refusal: VoteDenialReason) -> CitedRules {
+    match refusal {
+        VoteDenialReason::StaleTerm => cite![Rule::RequestVote1],
+        VoteDenialReason::HearsLeader => cite![Rule::LeaderMemory],
+        VoteDenialReason::LogBehind => cite![Rule::UpToDate],
+        _ => cite![Rule::RequestVote2],
     }
 }

@@ -1,25 +1,30 @@
 //! The Raft server: the rules of Figure 2, with one handler per input.
 
+mod check_quorum;
+pub(super) mod membership;
+mod prevote;
+pub(super) mod reads;
+mod snapshot;
+
 use std::sync::Arc;
 
 use faultscope_core::collections::{VecMap, VecSet, sort};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::log::{Entry, Log, LogOperation};
-use super::membership::MembershipChange;
+use self::membership::MembershipChange;
+use self::reads::ReadState;
+use super::log::{Entry, Log, LogOperation, Snapshot, Value};
 use super::membership_config::{MemberSet, MembershipConfig};
-use super::message::{Command, Message, Reply, Timer, Value};
+use super::message::{Command, Message, Reply, Timer};
 use super::note::{Note, VoteDenialReason};
-use super::reads::ReadState;
-use super::snapshot::Snapshot;
 use super::{NodeEffects, Raft, ReadMode, Rule, Stable};
 
 /// The time for which a former leader waits for the outcome of a direct command, in maximum election timeouts.
 const COMMAND_TIMEOUT_FACTOR: u64 = 5;
 
 /// The role of a server (§5.1).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
     /// Responds to leaders and candidates.
@@ -34,7 +39,7 @@ pub enum Role {
 }
 
 /// A server's state (Figure 2, "State").
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Server {
     /// The current role.
     pub role: Role,

@@ -2,7 +2,6 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use serde::Serialize;
 
 use super::OPENING_BALANCE;
 use super::message::Order;
@@ -10,7 +9,7 @@ use super::message::Order;
 /// The cumulative amounts exchanged with one other branch.
 ///
 /// Messages carry the running total, so a later message makes up for a lost one and duplicates are harmless.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct TransferTotals {
     /// The total sent to the peer.
     pub sent: u32,
@@ -19,7 +18,7 @@ pub struct TransferTotals {
 }
 
 /// The last order that a branch processed for a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ProcessedOrder {
     /// The client's order number.
     pub number: u32,
@@ -28,7 +27,7 @@ pub struct ProcessedOrder {
 }
 
 /// The application state that a rollback reverts.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Account {
     /// The current balance.
     pub balance: u32,
@@ -41,7 +40,7 @@ pub struct Account {
 }
 
 /// A change to an account. Applying the same events in the same order yields the same account.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Event {
     /// A client's order.
@@ -93,7 +92,7 @@ impl Account {
 }
 
 /// A saved state of one branch.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Checkpoint {
     /// The sequence number, starting at 1. All parts of a coordinated checkpoint share it.
     pub number: u32,

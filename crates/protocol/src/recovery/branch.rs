@@ -6,7 +6,6 @@
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::account::{Account, Checkpoint, Event, ProcessedOrder};
 use super::message::{CheckpointReport, Message, Order, Reply, Timer};
@@ -17,7 +16,7 @@ use super::{CheckpointMethod, NodeEffects, RecoveryNode, Rule, Stable};
 const MAX_INDEPENDENT_CHECKPOINTS: usize = 23;
 
 /// A branch's durable state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct BranchStorage {
     /// The incarnation number: the number of rollbacks so far.
     pub incarnation: u32,
@@ -37,7 +36,7 @@ pub struct BranchStorage {
 }
 
 /// A marker snapshot whose incoming channels are still being recorded.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct SnapshotInProgress {
     /// The local state and the channel contents recorded so far.
     pub checkpoint: Checkpoint,
@@ -46,7 +45,7 @@ pub struct SnapshotInProgress {
 }
 
 /// The coordinator's view of a checkpoint in progress.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct CheckpointRound {
     /// The checkpoint number.
     pub number: u32,
@@ -55,7 +54,7 @@ pub struct CheckpointRound {
 }
 
 /// A bank branch: its account, its checkpoints and the progress of the checkpointing protocol.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct BankBranch {
     /// The current application state.
     pub account: Account,

@@ -3,13 +3,12 @@
 use std::collections::VecDeque;
 
 use faultscope_core::Input;
-use serde::Serialize;
 
 use super::message::{Message, Order, Reply, Timer};
 use super::{NodeEffects, RecoveryNode, Stable};
 
 /// A client at a cash machine, with its queued orders and the cash it has withdrawn.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The number of orders issued, which is also the number of the latest.
     pub orders: u32,

@@ -1,18 +1,16 @@
 //! Messages, timers, commands and replies of the rollback recovery protocol.
 
+use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 /// A client's request to a branch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 #[expect(
     missing_docs,
     reason = "`from` is the branch that executes the order; the variant docs cover the rest"
 )]
-#[strum(serialize_all = "kebab-case")]
 pub enum Order {
     /// Transfers money to another branch.
     Transfer { from: NodeId, to: NodeId, amount: u32 },
@@ -34,14 +32,8 @@ impl Order {
     }
 }
 
-impl faultscope_core::Command for Order {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// A branch's summary of its checkpoint.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct CheckpointReport {
     /// The incarnation of each branch as known to the reporter. Reports that disagree do not form a
     /// consistent cut.
@@ -55,22 +47,25 @@ pub struct CheckpointReport {
 
 /// A message between clients and branches. `life` is the sender's incarnation, and `total` the cumulative
 /// amount on the channel.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the enum and variant docs cover the fields")]
 pub enum Message {
     /// A client's order and its order number.
     Order { number: u32, order: Order },
     /// A branch's response: executed, or refused for insufficient funds. No rollback can invalidate it.
+    #[message(reply)]
     Answer { number: u32, is_done: bool },
     /// A transfer to another branch. `behind` is the highest checkpoint number that the sender has seen.
     Money { life: u32, behind: u32, amount: u32, total: u32 },
     /// An acknowledgement of transfers. `of` is the incarnation of the branch being acknowledged.
+    #[message(reply)]
     Received { life: u32, of: u32, total: u32 },
     /// A request to take a tentative checkpoint and defer messages until it is decided.
     TakeCheckpoint { number: u32 },
     /// A marker that separates the messages sent before a checkpoint from those sent after it.
     Marker { life: u32, number: u32, total: u32 },
     /// A report that the checkpoint is durable.
+    #[message(reply)]
     Taken { number: u32, state: CheckpointReport },
     /// The decision to commit a checkpoint. No branch will roll back past it.
     MakePermanent { number: u32 },
@@ -80,18 +75,8 @@ pub enum Message {
     RolledBack { life: u32, sent: u32, received: u32 },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Answer { .. } | Self::Received { .. } | Self::Taken { .. })
-    }
-}
-
 /// A timer of a branch or a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The next checkpoint is due.
     Checkpoint,
@@ -101,34 +86,18 @@ pub enum Timer {
     GiveUp,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Checkpoint => "checkpoint",
-            Self::Retry => "retry",
-            Self::GiveUp => "give up",
-        }
-    }
-}
-
 /// The result of an order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Reply {
     /// The branch executed the order with this number.
+    #[reply(ok)]
     Done { branch: NodeId, number: u32 },
     /// The branch had insufficient funds, or the order named an unknown branch.
+    #[reply(fail)]
     Refused,
     /// Branches do not accept commands.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Done { .. } => Outcome::Ok,
-            Self::Refused | Self::WrongRole => Outcome::Fail,
-        }
-    }
 }

@@ -23,7 +23,7 @@ mod note;
 pub use account::{Account, Checkpoint, Event, ProcessedOrder, TransferTotals};
 pub use branch::{BankBranch, BranchStorage, CheckpointRound, SnapshotInProgress};
 pub use client::Client;
-use faultscope_core::{DisabledRules, Effects, Input, Protocol, rules};
+use faultscope_core::{Effects, Input, Protocol, params, rules};
 pub use message::{CheckpointReport, Message, Order, Reply, Timer};
 pub use note::Note;
 use serde::Serialize;
@@ -51,7 +51,7 @@ rules! {
 }
 
 /// The checkpointing protocol.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CheckpointMethod {
     /// Coordinated in two phases, between which no application messages are sent.
@@ -63,42 +63,21 @@ pub enum CheckpointMethod {
     Log,
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The checkpointing protocol.
-    pub method: CheckpointMethod,
-    /// The number of branches over which the client workload is spread.
-    pub branches: u16,
-    /// The interval between checkpoints.
-    pub interval_us: u64,
-    /// The timeout for retransmitting a message or aborting a checkpoint.
-    pub timeout_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The checkpointing protocol.
+        method: CheckpointMethod = CheckpointMethod::TwoPhase,
+        /// The number of branches over which the client workload is spread.
+        branches: u16 = 3,
+        /// The interval between checkpoints.
+        interval_us: u64 = 100_000,
+        /// The timeout for retransmitting a message or aborting a checkpoint.
+        timeout_us: u64 = 50_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        method: CheckpointMethod::TwoPhase,
-        branches: 3,
-        interval_us: 100_000,
-        timeout_us: 50_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns whether checkpoints are coordinated rather than independent.
     pub fn is_coordinated(&self) -> bool {
         self.method != CheckpointMethod::Log && self.is_enabled(Rule::Together)
@@ -106,7 +85,7 @@ impl Params {
 }
 
 /// Durable state. Branches and clients use only their own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Branch: checkpoints, log and rollback metadata.
     pub saved: BranchStorage,
@@ -117,8 +96,7 @@ pub struct Stable {
 }
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum RecoveryNode {
     /// A branch, which holds an account.
     Branch(Box<BankBranch>),

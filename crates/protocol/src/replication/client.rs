@@ -3,7 +3,6 @@
 use std::collections::VecDeque;
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::log::Write;
 use super::message::{Command, Message, Reply, Timer};
@@ -11,7 +10,7 @@ use super::note::Note;
 use super::{NodeEffects, Replication, Rule, Stable};
 
 /// A client operation in progress.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Operation {
     /// The operation ID.
     pub op: u64,
@@ -22,7 +21,7 @@ pub struct Operation {
 }
 
 /// A write that a server has acknowledged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct AckedWrite {
     /// The write's ID.
     pub write: Write,
@@ -31,7 +30,7 @@ pub struct AckedWrite {
 }
 
 /// A client's state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The number of writes issued (durable).
     pub serial: u32,

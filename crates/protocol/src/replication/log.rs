@@ -4,10 +4,10 @@ use std::fmt;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// The ID of a client write: `a3` is c1's third write, and `b1` is c2's first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct Write {
     /// The writing client.
     pub client: NodeId,
@@ -22,14 +22,8 @@ impl fmt::Display for Write {
     }
 }
 
-impl Serialize for Write {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
 /// A log record, which holds a client's write or marks the start of an epoch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Record {
     /// The epoch in which a primary appended the record.
     pub epoch: u32,
@@ -47,7 +41,7 @@ pub struct Position {
 }
 
 /// A server's log: its records, keyed by LSN. Clones share storage.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Log(PersistentMap<u64, Record>);
 

@@ -1,7 +1,6 @@
 //! The failover manager, which monitors the primary, collects log positions and promotes a replacement.
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::log::Position;
 use super::message::{Command, Message, Reply, Timer};
@@ -9,7 +8,7 @@ use super::note::Note;
 use super::{NodeEffects, Replication, Rule, Stable};
 
 /// The manager's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Manager {
     /// The latest epoch started (durable).
     pub epoch: u32,

@@ -1,13 +1,12 @@
 //! Messages, timers, commands and replies of primary-standby replication.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::log::{Position, Record, Write};
 
 /// A message between servers, clients and the manager.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Submits a client's write.
     Write {
@@ -15,6 +14,7 @@ pub enum Message {
         write: Write,
     },
     /// The primary acknowledges a write.
+    #[message(reply)]
     Written {
         /// The write's ID.
         write: Write,
@@ -32,6 +32,7 @@ pub enum Message {
         op: u64,
     },
     /// Responds to a `Read`.
+    #[message(reply)]
     Row {
         /// The operation ID.
         op: u64,
@@ -48,6 +49,7 @@ pub enum Message {
         records: Vec<Record>,
     },
     /// Reports a standby's progress.
+    #[message(reply)]
     Ack {
         /// The standby's epoch.
         epoch: u32,
@@ -59,6 +61,7 @@ pub enum Message {
         applied: u64,
     },
     /// Rejects records that do not extend the standby's log.
+    #[message(reply)]
     Missing {
         /// The standby's epoch.
         epoch: u32,
@@ -68,6 +71,7 @@ pub enum Message {
     /// Requests a full snapshot from the primary.
     Pull,
     /// Returns a full snapshot.
+    #[message(reply)]
     Copy {
         /// The primary's epoch.
         epoch: u32,
@@ -80,6 +84,7 @@ pub enum Message {
         epoch: u32,
     },
     /// Responds to a `Ping` or `Promote`.
+    #[message(reply)]
     Pong {
         /// The primary's epoch.
         epoch: u32,
@@ -90,6 +95,7 @@ pub enum Message {
         epoch: u32,
     },
     /// Reports a server's log position to the manager.
+    #[message(reply)]
     At {
         /// The epoch being started.
         epoch: u32,
@@ -110,65 +116,33 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Written { .. }
-                | Self::Row { .. }
-                | Self::Ack { .. }
-                | Self::Missing { .. }
-                | Self::Copy { .. }
-                | Self::Pong { .. }
-                | Self::At { .. }
-        )
-    }
-}
-
 /// A timer of a server, client or manager.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Applies a standby's next record.
     Apply,
     /// Retransmits unconfirmed records.
     Resend,
     /// The primary's deadline for confirmations, after which it falls back to asynchronous replication.
+    #[timer(name = "semi-sync timeout")]
     Degrade,
     /// Requests the next snapshot.
     Pull,
     /// Sends the manager's next ping.
     Ping,
     /// The manager's failure detection timeout.
+    #[timer(name = "detection timeout")]
     Detect,
     /// Demotes any server that still acts as a former primary.
     Demote,
     /// Retries a client's request.
+    #[timer(name = "client retry")]
     Retry,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Apply => "apply",
-            Self::Resend => "resend",
-            Self::Degrade => "semi-sync timeout",
-            Self::Pull => "pull",
-            Self::Ping => "ping",
-            Self::Detect => "detection timeout",
-            Self::Demote => "demote",
-            Self::Retry => "client retry",
-        }
-    }
-}
-
 /// A user command to a client or the manager.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Issues the client's next write.
     Write,
@@ -185,27 +159,24 @@ pub enum Command {
     Retry,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The write was acknowledged.
+    #[reply(ok)]
     Written {
         /// The write's ID.
         write: Write,
     },
     /// The write is on the primary, but may not be replicated.
+    #[reply(info)]
     DoneHere {
         /// The write's ID.
         write: Write,
     },
     /// The read completed.
+    #[reply(ok)]
     Found {
         /// The server that responded.
         at: NodeId,
@@ -213,19 +184,12 @@ pub enum Reply {
         write: Option<Write>,
     },
     /// The cancellation or handover was initiated.
+    #[reply(ok)]
     Begun,
     /// The node does not support this command.
+    #[reply(fail)]
     WrongRole,
     /// The client's previous operation was not a cancelled write.
+    #[reply(fail)]
     NothingToRetry,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Written { .. } | Self::Found { .. } | Self::Begun => Outcome::Ok,
-            Self::DoneHere { .. } => Outcome::Info,
-            Self::WrongRole | Self::NothingToRetry => Outcome::Fail,
-        }
-    }
 }

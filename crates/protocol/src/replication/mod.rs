@@ -19,7 +19,7 @@ mod note;
 mod server;
 
 pub use client::{AckedWrite, Client, Operation};
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use log::{Log, Position, Record, Write};
 pub use manager::Manager;
 pub use message::{Command, Message, Reply, Timer};
@@ -55,7 +55,7 @@ rules! {
 }
 
 /// The point at which a standby confirms a write.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ConfirmLevel {
     /// The write is on the standby's disk.
@@ -68,7 +68,7 @@ pub enum ConfirmLevel {
 }
 
 /// The method of transferring records to standbys.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ReplicationMode {
     /// The primary streams each record as it is appended.
@@ -78,76 +78,44 @@ pub enum ReplicationMode {
     Pull,
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The number of standbys. n1 is the initial primary, and the manager is numbered after the standbys.
-    pub standbys: u16,
-    /// The number of standbys that must confirm a write, capped at the number whose confirmations count.
-    pub wait_for: u16,
-    /// The number of standbys, lowest IDs first, whose confirmations count. The rest replicate
-    /// asynchronously.
-    pub sync_candidates: u16,
-    /// The point at which a standby confirms a write.
-    pub confirm: ConfirmLevel,
-    /// The number of servers that must report their log position before a promotion.
-    pub ask: u16,
-    /// The method of transferring records to standbys.
-    pub mode: ReplicationMode,
-    /// The time that a standby takes to apply a record.
-    pub apply_us: u64,
-    /// On average, one in this many records takes a busy standby ten times as long to apply; 0 for never.
-    pub busy_one_in: u32,
-    /// The time that a semi-synchronous primary waits before falling back to asynchronous replication.
-    pub degrade_us: u64,
-    /// The primary's retransmission timeout.
-    pub resend_us: u64,
-    /// The interval between a standby's snapshot requests.
-    pub pull_us: u64,
-    /// The interval between the manager's pings.
-    pub ping_us: u64,
-    /// The time without a response after which the manager starts a failover.
-    pub detect_us: u64,
-    /// The delay before an unfenced former primary is demoted.
-    pub demote_us: u64,
-    /// The time that a client waits before trying another server.
-    pub client_retry_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The number of standbys. n1 is the initial primary, and the manager is numbered after the standbys.
+        standbys: u16 = 2,
+        /// The number of standbys that must confirm a write, capped at the number whose confirmations count.
+        wait_for: u16 = 1,
+        /// The number of standbys, lowest IDs first, whose confirmations count. The rest replicate
+        /// asynchronously.
+        sync_candidates: u16 = 4,
+        /// The point at which a standby confirms a write.
+        confirm: ConfirmLevel = ConfirmLevel::Flushed,
+        /// The number of servers that must report their log position before a promotion.
+        ask: u16 = 2,
+        /// The method of transferring records to standbys.
+        mode: ReplicationMode = ReplicationMode::Stream,
+        /// The time that a standby takes to apply a record.
+        apply_us: u64 = 2_000,
+        /// On average, one in this many records takes a busy standby ten times as long to apply; 0 for never.
+        busy_one_in: u32 = 0,
+        /// The time that a semi-synchronous primary waits before falling back to asynchronous replication.
+        degrade_us: u64 = 1_000_000,
+        /// The primary's retransmission timeout.
+        resend_us: u64 = 200_000,
+        /// The interval between a standby's snapshot requests.
+        pull_us: u64 = 1_000_000,
+        /// The interval between the manager's pings.
+        ping_us: u64 = 100_000,
+        /// The time without a response after which the manager starts a failover.
+        detect_us: u64 = 500_000,
+        /// The delay before an unfenced former primary is demoted.
+        demote_us: u64 = 1_000_000,
+        /// The time that a client waits before trying another server.
+        client_retry_us: u64 = 400_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        standbys: 2,
-        wait_for: 1,
-        sync_candidates: 4,
-        confirm: ConfirmLevel::Flushed,
-        ask: 2,
-        mode: ReplicationMode::Stream,
-        apply_us: 2_000,
-        busy_one_in: 0,
-        degrade_us: 1_000_000,
-        resend_us: 200_000,
-        pull_us: 1_000_000,
-        ping_us: 100_000,
-        detect_us: 500_000,
-        demote_us: 1_000_000,
-        client_retry_us: 400_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the data servers in ID order.
     pub fn servers(&self) -> impl DoubleEndedIterator<Item = NodeId> + use<> {
         (1..=self.standbys.saturating_add(1)).filter_map(NodeId::from_code).filter(|id| !id.is_client())
@@ -155,7 +123,7 @@ impl Params {
 }
 
 /// The durable state of a node. Each role uses only its own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The highest epoch seen; 0 on an empty disk.
     pub epoch: u32,
@@ -168,8 +136,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Replication {
     /// A data server: the primary or a standby.
     Server(Server),

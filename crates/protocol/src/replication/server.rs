@@ -14,7 +14,7 @@ use super::{ConfirmLevel, NodeEffects, Replication, ReplicationMode, Rule, Stabl
 const MAX_BATCH_RECORDS: usize = 32;
 
 /// A client's latest applied write.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct LatestClientWrite {
     /// The write's ID.
     pub write: Write,
@@ -23,7 +23,7 @@ pub struct LatestClientWrite {
 }
 
 /// The primary's view of a standby's progress.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct StandbyProgress {
     /// Whether the standby has responded in this epoch.
     pub is_known: bool,
@@ -46,7 +46,7 @@ impl StandbyProgress {
 }
 
 /// State that exists only while a server is primary.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PrimaryState {
     /// The first LSN of the current epoch.
     pub epoch_start_lsn: u64,
@@ -59,7 +59,7 @@ pub struct PrimaryState {
 }
 
 /// A server's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     /// The highest epoch seen (durable).
     pub epoch: u32,

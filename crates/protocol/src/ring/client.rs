@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use faultscope_core::collections::VecSet;
 use faultscope_core::{Effects, Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 use super::view::View;
@@ -14,7 +13,7 @@ use super::{Ring, Rule, Stable, StableClient, coordinator_id};
 type NodeEffects<'a> = Effects<'a, Ring>;
 
 /// The volatile state of a client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     view: Arc<View>,
     stable: StableClient,
@@ -25,7 +24,7 @@ pub struct Client {
 }
 
 /// A client operation in progress.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Operation {
     op: u64,
     request: u64,

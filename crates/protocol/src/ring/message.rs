@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{CitedRules, NodeId, Outcome, cite};
+use faultscope_core::{NodeId, Outcome, cite};
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::Rule;
 use super::view::{ChangeKind, View};
@@ -39,7 +38,7 @@ impl Item {
 
 /// A message between ring nodes. `view` is the sender's view number. On a mismatch, the recipient ignores the
 /// request and makes sure that both sides get the newer view.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Reads a key from one replica.
     Get {
@@ -62,6 +61,7 @@ pub enum Message {
         item: Item,
     },
     /// Responds to [`Message::Get`] with the stored item.
+    #[message(reply)]
     Value {
         /// The request ID.
         request: u64,
@@ -69,6 +69,7 @@ pub enum Message {
         item: Item,
     },
     /// Responds to [`Message::Get`] when this replica lacks the key. Another replica may still have it.
+    #[message(reply)]
     Missing {
         /// The request ID.
         request: u64,
@@ -76,11 +77,13 @@ pub enum Message {
         view: u64,
     },
     /// Responds to [`Message::Put`] once the write is durable on the whole write set.
+    #[message(reply)]
     Stored {
         /// The request ID.
         request: u64,
     },
     /// Rejects a request that was misrouted or used a stale view.
+    #[message(reply)]
     WrongOwner {
         /// The request ID.
         request: u64,
@@ -97,6 +100,7 @@ pub enum Message {
         item: Item,
     },
     /// Responds to [`Message::Replicate`] once that version or a newer one is durable.
+    #[message(reply)]
     ReplicateAck {
         /// The replica's view number.
         view: u64,
@@ -113,6 +117,7 @@ pub enum Message {
         items: Vec<(u32, Item)>,
     },
     /// Responds to [`Message::Transfer`] once the batch is durable.
+    #[message(reply)]
     TransferAck {
         /// The receiver's view number.
         view: u64,
@@ -131,6 +136,7 @@ pub enum Message {
         ring: Arc<View>,
     },
     /// Reports a node's progress to the coordinator.
+    #[message(reply)]
     RingViewAck {
         /// The number of the view that the node has persisted.
         view: u64,
@@ -139,58 +145,31 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Value { .. }
-                | Self::Missing { .. }
-                | Self::Stored { .. }
-                | Self::WrongOwner { .. }
-                | Self::ReplicateAck { .. }
-                | Self::TransferAck { .. }
-                | Self::RingViewAck { .. }
-        )
-    }
-}
-
 /// A timer of a ring node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Retransmits an unacknowledged batch.
+    #[timer(name = "transfer retry")]
     Transfer {
         /// The receiver of the batch.
         to: NodeId,
     },
     /// Resends the coordinator's view to members that have not acknowledged it.
+    #[timer(name = "view retry")]
     RingView,
     /// Repeats a joining or leaving node's request to the coordinator.
+    #[timer(name = "membership retry")]
     Membership,
     /// Retries a client's request at another replica.
+    #[timer(name = "request retry")]
     Request,
     /// Starts the node's scheduled join or leave.
+    #[timer(name = "planned change")]
     Planned,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Transfer { .. } => "transfer retry",
-            Self::RingView => "view retry",
-            Self::Membership => "membership retry",
-            Self::Request => "request retry",
-            Self::Planned => "planned change",
-        }
-    }
-}
-
 /// A client operation or an operator's membership command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
-#[strum(serialize_all = "kebab-case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Makes a client read a key.
     Get {
@@ -216,14 +195,8 @@ pub enum Command {
     },
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The reason a command was rejected.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RejectReason {
     /// The command was sent to the wrong role. Clients accept reads and writes, servers accept `Join` and
@@ -244,9 +217,10 @@ pub enum RejectReason {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The read found a value.
+    #[reply(ok)]
     Value {
         /// The key read.
         key: u32,
@@ -254,11 +228,13 @@ pub enum Reply {
         item: Item,
     },
     /// Every replica in one view reported the key missing.
+    #[reply(ok)]
     NotFound {
         /// The key read.
         key: u32,
     },
     /// The write is durable on every replica.
+    #[reply(ok)]
     Stored {
         /// The key written.
         key: u32,
@@ -266,6 +242,7 @@ pub enum Reply {
         stamp: Version,
     },
     /// The client ran out of retries.
+    #[reply(outcome = if *write { Outcome::Info } else { Outcome::Fail })]
     Unavailable {
         /// The key accessed.
         key: u32,
@@ -274,33 +251,24 @@ pub enum Reply {
         write: bool,
     },
     /// The membership change completed.
+    #[reply(ok)]
     Changed {
         /// The number of the view in which the change completed.
         view: u64,
     },
     /// The command was rejected.
+    #[reply(fail)]
     Refused {
         /// The reason for the rejection.
         why: RejectReason,
     },
 }
 
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Value { .. } | Self::NotFound { .. } | Self::Stored { .. } | Self::Changed { .. } => {
-                Outcome::Ok
-            }
-            Self::Unavailable { write: true, .. } => Outcome::Info,
-            Self::Unavailable { write: false, .. } | Self::Refused { .. } => Outcome::Fail,
-        }
-    }
-}
-
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A node adopted a new view.
+    #[note(cites(NewerView, DistinctNodes))]
     ViewInstalled {
         /// The view number.
         view: u64,
@@ -308,6 +276,8 @@ pub enum Note {
         members: u32,
     },
     /// The coordinator started a membership change.
+    #[note(name = start_name(*kind))]
+    #[note(cites = if *at_once { cite![Rule::SwitchAtOnce] } else { cite![Rule::PendingRanges] })]
     ChangeStarted {
         /// The type of change.
         kind: ChangeKind,
@@ -317,11 +287,13 @@ pub enum Note {
         at_once: bool,
     },
     /// All keys were copied, and the coordinator switched reads to the new replicas.
+    #[note(cites(CopyThenSwitch))]
     ReadsSwitched {
         /// The node that is joining, leaving or being removed.
         node: NodeId,
     },
     /// The coordinator completed a membership change.
+    #[note(name = finish_name(*kind), decision, cites(OneChange))]
     ChangeFinished {
         /// The type of change.
         kind: ChangeKind,
@@ -329,6 +301,7 @@ pub enum Note {
         node: NodeId,
     },
     /// The coordinator aborted a join because the joining node was declared dead.
+    #[note(decision)]
     JoinAborted {
         /// The joining node.
         node: NodeId,
@@ -348,52 +321,33 @@ pub enum Note {
         keys: u32,
     },
     /// Keys that this node no longer replicates were dropped.
+    #[note(cites(DropLast))]
     KeysDropped {
         /// The number of keys dropped.
         keys: u32,
     },
     /// A client found a key on no replica.
+    #[note(cites(AllMiss))]
     ReadMissed {
         /// The missing key.
         key: u32,
     },
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::ViewInstalled { .. } => "view installed",
-            Self::ChangeStarted { kind: ChangeKind::Join, .. } => "join started",
-            Self::ChangeStarted { kind: ChangeKind::Leave, .. } => "leave started",
-            Self::ChangeStarted { kind: ChangeKind::Remove, .. } => "removal started",
-            Self::ReadsSwitched { .. } => "reads switched",
-            Self::ChangeFinished { kind: ChangeKind::Join, .. } => "join finished",
-            Self::ChangeFinished { kind: ChangeKind::Leave, .. } => "leave finished",
-            Self::ChangeFinished { kind: ChangeKind::Remove, .. } => "node removed",
-            Self::JoinAborted { .. } => "join aborted",
-            Self::ArcHandedOver { .. } => "arc handed over",
-            Self::KeysReceived { .. } => "keys received",
-            Self::KeysDropped { .. } => "keys dropped",
-            Self::ReadMissed { .. } => "read missed",
-        }
+/// Returns the name of the note for the start of a change.
+fn start_name(kind: ChangeKind) -> &'static str {
+    match kind {
+        ChangeKind::Join => "join started",
+        ChangeKind::Leave => "leave started",
+        ChangeKind::Remove => "removal started",
     }
+}
 
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::ViewInstalled { .. } => cite![Rule::NewerView, Rule::DistinctNodes],
-            Self::ChangeStarted { at_once: true, .. } => cite![Rule::SwitchAtOnce],
-            Self::ChangeStarted { at_once: false, .. } => cite![Rule::PendingRanges],
-            Self::ReadsSwitched { .. } => cite![Rule::CopyThenSwitch],
-            Self::ChangeFinished { .. } => cite![Rule::OneChange],
-            Self::KeysDropped { .. } => cite![Rule::DropLast],
-            Self::ReadMissed { .. } => cite![Rule::AllMiss],
-            Self::JoinAborted { .. } | Self::ArcHandedOver { .. } | Self::KeysReceived { .. } => {
-                CitedRules::NONE
-            }
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::ChangeFinished { .. } | Self::JoinAborted { .. })
+/// Returns the name of the note for the end of a change.
+fn finish_name(kind: ChangeKind) -> &'static str {
+    match kind {
+        ChangeKind::Join => "join finished",
+        ChangeKind::Leave => "leave finished",
+        ChangeKind::Remove => "node removed",
     }
 }

@@ -49,7 +49,6 @@
 //! Keys are numeric IDs, and are hashed by their [`key_name`].
 
 mod client;
-mod coordinator;
 mod message;
 mod names;
 pub mod placement;
@@ -60,12 +59,11 @@ use std::ops::Range;
 use std::sync::Arc;
 
 pub use client::{Client, Operation};
-pub use coordinator::ViewCoordinator;
-use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 pub use names::{FIRST_NAMED_KEY, KEY_NAMES, key_name};
 use placement::{Algorithm, Placement, PlacementScheme, Proxy};
-use serde::Serialize;
+pub use store::coordinator::ViewCoordinator;
 pub use store::{Items, OutgoingTransfer, Store};
 pub use view::{
     ChangeKind, InitialViewCache, KeyTransfer, Membership, MembershipChange, Phase, SlotTable, View,
@@ -88,103 +86,49 @@ rules! {
     }
 }
 
-/// Parameters shared by all nodes of a run.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The placement algorithm. Those that move nearly all keys also switch reads immediately.
-    pub algorithm: Algorithm,
-    /// The number of virtual nodes per server, at least 1, for algorithms that use them.
-    pub virtual_nodes: u32,
-    /// Whether [`Algorithm::ModN`] hashes keys instead of using their numeric value.
-    pub hashed_keys: bool,
-    /// A node's capacity under [`Algorithm::BoundedLoad`], as a percentage of the mean load.
-    pub bound_percent: u32,
-    /// The real proxy whose ring points and key hash are emulated.
-    pub proxy: Proxy,
-    /// The number of replicas per key, at least 1.
-    pub replication_factor: u32,
-    /// The number of preloaded keys; at most [`Params::MAX_KEYS`].
-    pub keys: u32,
-    /// Whether the preloaded keys have words as names instead of being numbered from 0.
-    #[serde(skip)]
-    pub named_keys: bool,
-    /// Whether servers are hashed by a host name such as `cache-2` instead of their ID.
-    #[serde(skip)]
-    pub named_servers: bool,
-    /// The number of keys per `Transfer` message, at least 1.
-    pub batch_keys: u32,
-    /// The retransmission timeout, in microseconds.
-    pub retry_us: u64,
-    /// The number of attempts before a client fails an operation, at least 1.
-    pub tries: u32,
-    /// The number of initial members, which are the first servers; the rest are standbys. 0 means all.
-    pub members: u32,
-    /// The delay before standby servers join automatically, in microseconds; 0 for never.
-    pub join_after_us: u64,
-    /// The delay before the last initial member leaves automatically, in microseconds; 0 for never.
-    pub leave_after_us: u64,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// A cache of the initial view, shared by all nodes. Not a setting.
-    #[serde(skip)]
-    pub initial_view: InitialViewCache,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self {
-            algorithm: Algorithm::Ring,
-            virtual_nodes: placement::DEFAULT_VIRTUAL_NODES,
-            hashed_keys: Self::DEFAULT_HASHED_KEYS,
-            bound_percent: placement::DEFAULT_BOUND_PERCENT,
-            proxy: Self::DEFAULT_PROXY,
-            replication_factor: Self::DEFAULT_REPLICATION_FACTOR,
-            keys: Self::DEFAULT_KEYS,
-            named_keys: Self::DEFAULT_NAMED_KEYS,
-            named_servers: Self::DEFAULT_NAMED_SERVERS,
-            batch_keys: Self::DEFAULT_BATCH_KEYS,
-            retry_us: Self::DEFAULT_RETRY_US,
-            tries: 20,
-            members: Self::DEFAULT_MEMBERS,
-            join_after_us: Self::DEFAULT_JOIN_AFTER_US,
-            leave_after_us: Self::DEFAULT_LEAVE_AFTER_US,
-            without: DisabledRules(0),
-            initial_view: InitialViewCache::default(),
-        }
+params! {
+    /// Parameters shared by all nodes of a run.
+    pub struct Params for Rule {
+        /// The placement algorithm. Those that move nearly all keys also switch reads immediately.
+        algorithm: Algorithm = Algorithm::Ring,
+        /// The number of virtual nodes per server, at least 1, for algorithms that use them.
+        virtual_nodes: u32 = placement::DEFAULT_VIRTUAL_NODES,
+        /// Whether [`Algorithm::ModN`] hashes keys instead of using their numeric value.
+        hashed_keys: bool = false,
+        /// A node's capacity under [`Algorithm::BoundedLoad`], as a percentage of the mean load.
+        bound_percent: u32 = placement::DEFAULT_BOUND_PERCENT,
+        /// The real proxy whose ring points and key hash are emulated.
+        proxy: Proxy = Proxy::None,
+        /// The number of replicas per key, at least 1.
+        replication_factor: u32 = 2,
+        /// The number of preloaded keys; at most [`Params::MAX_KEYS`].
+        keys: u32 = 2_000,
+        /// Whether the preloaded keys have words as names instead of being numbered from 0.
+        named_keys: bool = false,
+        /// Whether servers are hashed by a host name such as `cache-2` instead of their ID.
+        named_servers: bool = false,
+        /// The number of keys per `Transfer` message, at least 1.
+        batch_keys: u32 = 8,
+        /// The retransmission timeout, in microseconds.
+        retry_us: u64 = 150_000,
+        /// The number of attempts before a client fails an operation, at least 1.
+        tries: u32 = 20,
+        /// The number of initial members, which are the first servers; the rest are standbys. 0 means all.
+        members: u32 = 7,
+        /// The delay before standby servers join automatically, in microseconds; 0 for never.
+        join_after_us: u64 = 400_000,
+        /// The delay before the last initial member leaves automatically, in microseconds; 0 for never.
+        leave_after_us: u64 = 4_000_000,
+    }
+    non_const {
+        /// A cache of the initial view, shared by all nodes. Not a setting.
+        initial_view: InitialViewCache = InitialViewCache::default(),
     }
 }
 
 impl Params {
-    /// The default of [`Params::hashed_keys`].
-    pub const DEFAULT_HASHED_KEYS: bool = false;
-    /// The default of [`Params::proxy`].
-    pub const DEFAULT_PROXY: Proxy = Proxy::None;
-    /// The default of [`Params::replication_factor`].
-    pub const DEFAULT_REPLICATION_FACTOR: u32 = 2;
-    /// The default of [`Params::keys`].
-    pub const DEFAULT_KEYS: u32 = 2_000;
-    /// The default of [`Params::named_keys`].
-    pub const DEFAULT_NAMED_KEYS: bool = false;
-    /// The default of [`Params::named_servers`].
-    pub const DEFAULT_NAMED_SERVERS: bool = false;
-    /// The default of [`Params::batch_keys`].
-    pub const DEFAULT_BATCH_KEYS: u32 = 8;
-    /// The default retry interval, in microseconds.
-    pub const DEFAULT_RETRY_US: u64 = 150_000;
-    /// The default of [`Params::members`].
-    pub const DEFAULT_MEMBERS: u32 = 7;
-    /// The default of [`Params::join_after_us`].
-    pub const DEFAULT_JOIN_AFTER_US: u64 = 400_000;
-    /// The default of [`Params::leave_after_us`].
-    pub const DEFAULT_LEAVE_AFTER_US: u64 = 4_000_000;
-
     /// The maximum number of preloaded keys.
     pub const MAX_KEYS: u32 = 10_000;
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
 
     /// Returns the placement algorithm with its parameters.
     pub fn scheme(&self) -> PlacementScheme {
@@ -247,7 +191,7 @@ impl Params {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ring {
     /// A storage node. The first one is also the coordinator.
     Store(Store),
@@ -256,7 +200,7 @@ pub enum Ring {
 }
 
 /// The durable state of a node, which is empty on first boot.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// A storage node's durable state, or `None` for a client or before the first write.
     pub store: Option<StableStore>,
@@ -265,7 +209,7 @@ pub struct Stable {
 }
 
 /// The durable state of a storage node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StableStore {
     /// The current view.
     pub view: Arc<View>,
@@ -276,7 +220,7 @@ pub struct StableStore {
 }
 
 /// The durable state of a client.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct StableClient {
     /// The boot count, which keeps request IDs unique across restarts.
     pub boots: u64,
@@ -353,7 +297,7 @@ pub fn newest_view<'a>(nodes: impl IntoIterator<Item = &'a Ring>) -> Option<&'a 
 }
 
 /// The progress of the current key migration.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct MigrationProgress {
     /// The number of key copies required.
     pub total: u32,

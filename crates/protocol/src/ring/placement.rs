@@ -22,7 +22,7 @@ mod proxies;
 pub use proxies::{FNV_64, Proxy, crc32, crc32_short, fnv};
 
 /// An algorithm for placing keys on nodes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Algorithm {
     /// A hash ring with virtual nodes (Karger et al., STOC 1997).
@@ -179,7 +179,7 @@ pub const FIXED_TOTAL_POINTS: u32 = 1024;
 pub const DEFAULT_BOUND_PERCENT: u32 = 125;
 
 /// A placement algorithm with its parameters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PlacementScheme {
     /// The placement algorithm.
     pub algorithm: Algorithm,
@@ -274,7 +274,7 @@ impl PlacementScheme {
 }
 
 /// A virtual node: one point on the ring.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct VirtualNode {
     /// The inclusive end of the arc that the point owns.
     pub position: u64,
@@ -287,7 +287,7 @@ pub struct VirtualNode {
 /// A mapping from key positions to a list of nodes.
 ///
 /// Names should be distinct. Duplicates are treated as separate nodes, distinguished by index.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Placement {
     scheme: PlacementScheme,
     nodes: Vec<String>,
@@ -296,7 +296,7 @@ pub struct Placement {
 }
 
 /// The owner of each listed key under bounded loads. Empty for other algorithms.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct BoundedAssignment {
     owners: Vec<u32>,
     /// Whether each node is at capacity.
@@ -613,7 +613,7 @@ impl Placement {
 }
 
 /// A key that changed owner.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct MovedKey<K, N> {
     /// The key that moved.
     pub key: K,
@@ -636,7 +636,7 @@ pub fn moved<K: Ord + Clone, N: PartialEq + Clone>(
 }
 
 /// Load balance statistics in fixed-point integers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct BalanceStats {
     /// The number of nodes.
     pub nodes: u32,

@@ -1,12 +1,13 @@
 //! The storage node, which holds keys, coordinates writes and migrates keys when membership changes.
 
+pub(super) mod coordinator;
+
 use std::sync::Arc;
 
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet, sort_by_key};
 use faultscope_core::{Effects, Input, NodeConfig, NodeId};
-use serde::Serialize;
 
-use super::coordinator::ViewCoordinator;
+use self::coordinator::ViewCoordinator;
 use super::message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 use super::view::{ChangeKind, Phase, View};
 use super::{Params, Ring, Rule, Stable, StableClient, StableStore, coordinator_id};
@@ -17,7 +18,7 @@ type NodeEffects<'a> = Effects<'a, Ring>;
 pub type Items = PersistentMap<u32, Item>;
 
 /// The volatile state of a storage node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Store {
     pub(super) view: Arc<View>,
     items: Items,
@@ -29,7 +30,7 @@ pub struct Store {
 }
 
 /// A batched key transfer to one recipient.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct OutgoingTransfer {
     keys: Arc<[u32]>,
     acknowledged: u32,
@@ -59,7 +60,7 @@ impl OutgoingTransfer {
 }
 
 /// A write coordinated by this node that is awaiting replica acknowledgements.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct PendingWrite {
     request: u64,
     key: u32,
@@ -68,7 +69,7 @@ struct PendingWrite {
 }
 
 /// This node's pending request to join or leave.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct PendingChange {
     /// The command to reply to, or `None` for a scheduled change.
     op: Option<u64>,

@@ -66,7 +66,7 @@ pub struct View {
 
 /// A cache of a run's initial view, which costs more to build than thousands of steps. A clone starts empty,
 /// since the parameters that the view derives from may then change.
-#[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Default, PartialEq, Eq, Hash)]
 pub struct InitialViewCache(CachedValue<OnceLock<Arc<View>>>);
 
 impl Clone for InitialViewCache {
@@ -148,7 +148,7 @@ struct PlacementTables {
 }
 
 /// One key copy required by a membership change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct KeyTransfer {
     /// The key to copy.
     pub key: u32,

@@ -2,13 +2,12 @@
 //! crashes.
 
 use faultscope_core::Input;
-use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::{NodeEffects, ORDER_SERVICE, Order, Saga};
 
 /// A client's state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
     /// Sequence number of the latest order.
     pub last: u32,

@@ -1,13 +1,11 @@
 //! Messages, timers, commands and replies for sagas.
 
-use faultscope_core::Outcome;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
-use super::{Order, State};
+use super::Order;
 
 /// An action requested of a service for an order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum StepAction {
     /// Run a saga step as a local transaction that commits immediately.
@@ -57,8 +55,20 @@ impl StepAction {
     }
 }
 
+/// The state of an order's step at one service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum State {
+    /// The resources are reserved.
+    Held,
+    /// The step has been applied.
+    Done,
+    /// The step was rejected or undone and will not be applied again.
+    Undone,
+}
+
 /// A service's response to an action.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum StepResult {
     /// The action succeeded.
@@ -70,12 +80,13 @@ pub enum StepResult {
 }
 
 /// A message between clients, the order service and the services that run an order's steps.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Message {
     /// A client submits an order.
     Begin { order: Order },
     /// The order service reports the outcome to the client.
+    #[message(reply)]
     Ended { order: Order, is_done: bool },
     /// Requests a local transaction.
     Execute { order: Order, step: u8 },
@@ -88,16 +99,20 @@ pub enum Message {
     /// Cancels a reservation.
     Cancel { order: Order },
     /// The action succeeded.
+    #[message(reply)]
     Done { order: Order, act: StepAction },
     /// The action was rejected permanently.
+    #[message(reply)]
     Refused { order: Order, act: StepAction },
     /// The action failed but may be retried.
+    #[message(reply)]
     Failed { order: Order, act: StepAction },
     /// An event: the sender's step is done.
     StepDone { order: Order },
     /// An event: the sender's step was rejected or compensated.
     StepUndone { order: Order },
     /// Acknowledges an event, which stops its retries.
+    #[message(reply)]
     Ack { order: Order },
 }
 
@@ -122,25 +137,8 @@ impl Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Ended { .. }
-                | Self::Done { .. }
-                | Self::Refused { .. }
-                | Self::Failed { .. }
-                | Self::Ack { .. }
-        )
-    }
-}
-
 /// A per-order timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Resend the order's pending request or event.
     Retry(Order),
@@ -150,20 +148,9 @@ pub enum Timer {
     StepTimeout(Order),
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Retry(_) => "retry",
-            Self::TryTimeout(_) => "try timeout",
-            Self::StepTimeout(_) => "step timeout",
-        }
-    }
-}
-
 /// A command from the workload or the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// A client books a trip.
     Book,
@@ -183,35 +170,26 @@ pub enum Command {
     },
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The order succeeded.
+    #[reply(ok)]
     Done,
     /// The order was rolled back.
+    #[reply(fail)]
     Undone,
     /// The client has no trip to return.
+    #[reply(fail)]
     NoTrip,
     /// The service's current balance.
+    #[reply(ok)]
     Balance(i32),
     /// The stock or the number of injected failures was set.
+    #[reply(ok)]
     Set,
     /// The node's role does not support the command.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Done | Self::Balance(_) | Self::Set => Outcome::Ok,
-            Self::Undone | Self::NoTrip | Self::WrongRole => Outcome::Fail,
-        }
-    }
 }

@@ -20,12 +20,12 @@ mod service;
 use std::fmt;
 
 pub use client::Client;
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
-pub use message::{Command, Message, Reply, StepAction, StepResult, Timer};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
+pub use message::{Command, Message, Reply, State, StepAction, StepResult, Timer};
 pub use note::Note;
 pub use order_service::{OrderService, Progress};
-use serde::{Serialize, Serializer};
-pub use service::{AccountEntry, OutboxEvent, Service, State};
+use serde::Serialize;
+pub use service::{AccountEntry, OutboxEvent, Service};
 
 /// The role of the order service in [`faultscope_core::NodeConfig::role`].
 pub const ORDERS: u8 = 1;
@@ -74,7 +74,7 @@ rules! {
 }
 
 /// The way an order's steps are coordinated.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CoordinationStyle {
     /// The order service requests each step in turn.
@@ -88,54 +88,29 @@ pub enum CoordinationStyle {
     Outbox,
 }
 
-/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The coordination pattern to run.
-    pub style: CoordinationStyle,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Number of sellers per trip.
-    pub sellers: u16,
-    /// The travellers' initial balance.
-    pub money: i32,
-    /// Initial stock of every seller except the hotel.
-    pub seats: i32,
-    /// Initial stock of the hotel.
-    pub rooms: i32,
-    /// Retry interval for requests and events.
-    pub retry_us: u64,
-    /// Time allowed for all services to reserve in TCC.
-    pub try_timeout_us: u64,
-    /// Time allowed for each orchestrated step, including its retries, or `None` for no limit.
-    pub step_timeout_us: Option<u64>,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// The coordination pattern to run.
+        style: CoordinationStyle = CoordinationStyle::Orchestrated,
+        /// Number of sellers per trip.
+        sellers: u16 = 2,
+        /// The travellers' initial balance.
+        money: i32 = 900,
+        /// Initial stock of every seller except the hotel.
+        seats: i32 = 3,
+        /// Initial stock of the hotel.
+        rooms: i32 = 2,
+        /// Retry interval for requests and events.
+        retry_us: u64 = 100_000,
+        /// Time allowed for all services to reserve in TCC.
+        try_timeout_us: u64 = 100_000,
+        /// Time allowed for each orchestrated step, including its retries, or `None` for no limit.
+        step_timeout_us: Option<u64> = None,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        style: CoordinationStyle::Orchestrated,
-        without: DisabledRules(0),
-        sellers: 2,
-        money: 900,
-        seats: 3,
-        rooms: 2,
-        retry_us: 100_000,
-        try_timeout_us: 100_000,
-        step_timeout_us: None,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the order's services in execution order, with debits before credits.
     pub fn steps(&self, order: Order) -> Vec<NodeId> {
         let mut steps: Vec<NodeId> = (2..self.sellers + 3).map(NodeId::server).collect();
@@ -164,7 +139,7 @@ impl Params {
 }
 
 /// A uniquely identified booking or return. `c1.17` is the 17th order of `c1`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct Order {
     /// The ordering client.
     pub client: NodeId,
@@ -180,16 +155,9 @@ impl fmt::Display for Order {
     }
 }
 
-impl Serialize for Order {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
 /// The state machine of one node, by role. It doubles as the persistent state, and outgoing messages wait for
 /// its forced writes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Saga {
     /// The order service, which logs each order and its outcome.
     Orders(OrderService),

@@ -11,7 +11,7 @@ use super::note::Note;
 use super::{CoordinationStyle, NodeEffects, Order, Rule, Saga};
 
 /// The progress of one order.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Progress {
     /// The action currently being requested.
     pub action: StepAction,
@@ -20,7 +20,7 @@ pub struct Progress {
 }
 
 /// The order service's state, persisted as its saga log.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct OrderService {
     /// The orders in progress.
     pub open: VecMap<Order, Progress>,

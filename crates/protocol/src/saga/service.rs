@@ -2,29 +2,16 @@
 
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
-use super::message::{Command, Message, Reply, StepAction, StepResult, Timer};
+use super::message::{Command, Message, Reply, State, StepAction, StepResult, Timer};
 use super::note::Note;
 use super::{CoordinationStyle, NodeEffects, ORDER_SERVICE, Order, PAYMENT, Rule, Saga};
 
 /// Number of recent account entries kept for display.
 const ENTRIES_MAX: usize = 8;
 
-/// The state of an order's step at one service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum State {
-    /// The resources are reserved.
-    Held,
-    /// The step has been applied.
-    Done,
-    /// The step was rejected or undone and will not be applied again.
-    Undone,
-}
-
 /// One debit or credit on a service's account.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct AccountEntry {
     /// The order that caused the change.
     pub order: Order,
@@ -33,7 +20,7 @@ pub struct AccountEntry {
 }
 
 /// An event in the outbox, resent until acknowledged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct OutboxEvent {
     /// The node that the event is sent to.
     pub to: NodeId,
@@ -42,7 +29,7 @@ pub struct OutboxEvent {
 }
 
 /// A service's state. Each change is persisted in one atomic write.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Service {
     /// The account balance.
     pub balance: i32,

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_core::{DisabledRules, NodeId, Note as _};
+use faultscope_core::{DisabledRules, NodeId};
 
-use crate::test_cluster::{ChaosStep, Network, TestCluster, TestOracle, TestRng, c, n};
+use crate::test_cluster::{TestCluster, TestOracle, TestRng, c, disable, n};
 use faultscope_protocol::balance::*;
 
 fn new_cluster(params: Params, clients: u16) -> TestCluster<Balance, CompletedRequests> {
@@ -33,10 +33,6 @@ impl TestCluster<Balance, CompletedRequests> {
 
     fn get(&mut self, is_slow: bool) -> u64 {
         self.command(c(1), Command::Get { is_slow })
-    }
-
-    fn count_notes(&self, name: &str) -> usize {
-        self.notes.iter().filter(|(_, note)| note.name() == name).count()
     }
 }
 
@@ -130,7 +126,7 @@ fn timed_out_request_is_retried_on_another_server() {
     cluster.advance_by(300_000);
     assert_eq!(cluster.replies.get(&op), Some(&Reply::Ended(Status::Ok)));
     assert_eq!(cluster.count_notes("retried"), 1);
-    let without = DisabledRules(1 << Rule::Redispatch as u64);
+    let without = disable!(Rule::Redispatch);
     let mut cluster = new_cluster(Params { checks: HealthChecking::None, without, ..Params::default() }, 1);
     cluster.crash(n(2));
     let op = cluster.get(false);
@@ -160,7 +156,7 @@ fn ejection_limit_keeps_servers_available() {
         (cluster.count_notes("ejected"), cluster.replies.get(&op).copied())
     };
     let refused = Some(Reply::Ended(Status::Unavailable));
-    assert_eq!(slow(DisabledRules(1 << Rule::EjectionLimit as u64)), (3, refused));
+    assert_eq!(slow(disable!(Rule::EjectionLimit)), (3, refused));
     assert_eq!(slow(DisabledRules(0)), (1, Some(Reply::Ended(Status::Ok))));
 }
 
@@ -259,42 +255,6 @@ fn standby_takes_over_address() {
         !cluster.balancer(1).is_active && cluster.balancer(2).is_active,
         "the restarted balancer should not preempt"
     );
-}
-
-/// Requests may fail under random faults, but each completes once and the load counters return to zero.
-#[test]
-fn requests_complete_once_under_random_faults() {
-    let step_weights = [
-        (60, ChaosStep::NextEvent),
-        (4, ChaosStep::FireTimer),
-        (1, ChaosStep::Crash),
-        (2, ChaosStep::Restart),
-        (1, ChaosStep::Partition),
-        (1, ChaosStep::Pause),
-        (6, ChaosStep::SubmitCommand),
-    ];
-    let checks =
-        [HealthChecking::Active, HealthChecking::Passive, HealthChecking::Both, HealthChecking::Registry];
-    for (seed, checks) in (0..60).zip(checks.into_iter().cycle()) {
-        let mut cluster = new_cluster(Params { checks, balancers: 2, ..Params::default() }, 2);
-        cluster.rng = TestRng(seed);
-        cluster.network =
-            Network { latency_us: 5_000, tail_latency_us: 400_000, loss_percent: 5, duplicate_percent: 5 };
-        for _ in 0..3_000 {
-            if cluster.chaos_step(&step_weights) && cluster.is_up(c(1)) {
-                let is_slow = cluster.rng.one_in(10);
-                cluster.get(is_slow);
-            }
-        }
-        cluster.clear_faults();
-        cluster.advance_by(5_000_000);
-        assert!(cluster.oracle.0.len() > 50, "{seed}: {}", cluster.oracle.0.len());
-        let op = cluster.get(false);
-        cluster.advance_by(1_000_000);
-        assert_eq!(cluster.replies.get(&op), Some(&Reply::Ended(Status::Ok)), "{seed}");
-        let open: u32 = (1..=2).flat_map(|it| &cluster.balancer(it).backends).map(|it| it.open).sum();
-        assert_eq!(open, 0, "{seed}: a load counter leaked");
-    }
 }
 
 #[test]

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_core::{DisabledRules, NodeId};
+use faultscope_core::NodeId;
 use faultscope_protocol::broadcast::{
     BroadcastId, Command, Dependency, Message, Note, Order, Params, Priority, Process, Reliability, Reply,
     Rule, WINDOW,
 };
 use faultscope_testing::by_tier;
 
-use crate::test_cluster::{ChaosStep, Network, TestCluster, TestRng, for_each_disabled_rule, n};
+use crate::test_cluster::{ChaosStep, Network, TestCluster, TestRng, disable, for_each_disabled_rule, n};
 
 type Cluster = TestCluster<Process>;
 
@@ -26,7 +26,7 @@ fn params(order: Order, reliability: Reliability) -> Params {
 }
 
 fn without(rule: Rule, order: Order) -> Params {
-    Params { without: DisabledRules(1 << rule as u8), ..params(order, Reliability::BestEffort) }
+    Params { without: disable!(rule), ..params(order, Reliability::BestEffort) }
 }
 
 fn group(params: Params, size: u16) -> Cluster {
@@ -258,7 +258,7 @@ fn survives_chaos(params: Params, seed: u64) -> bool {
 fn every_message_is_delivered_once_after_random_faults() {
     for order in ORDERS {
         for reliability in RELIABILITIES {
-            for seed in 0..by_tier(3, 6, 120) {
+            for seed in 0..by_tier(6, 120) {
                 assert!(
                     survives_chaos(params(order, reliability), seed),
                     "{order:?}, {reliability:?}, seed {seed}"

@@ -148,13 +148,7 @@ impl Adversary {
 }
 
 fn params(replicas: u16) -> Params {
-    Params {
-        replicas,
-        checkpoint_interval: 2,
-        retransmit_us: 100_000,
-        view_timeout_us: 250_000,
-        ..Params::default()
-    }
+    Params { replicas, has_random_lies: false, checkpoint_interval: 2, ..Params::default() }
 }
 
 /// Runs an asynchronous period and then a synchronous one, and returns the property that was violated, if any.
@@ -228,7 +222,7 @@ fn views_advance(notes: &[(NodeId, Note)]) -> bool {
 
 #[test]
 fn arbitrary_messages_break_neither_safety_nor_liveness() {
-    for seed in 0..by_tier(100, 1_000, 20_000) {
+    for seed in 0..by_tier(1_000, 20_000) {
         assert_eq!(attack(DisabledRules::default(), seed), None, "seed {seed}");
     }
 }

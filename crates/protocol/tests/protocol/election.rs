@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 
 use faultscope_core::{DisabledRules, Message as _, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use crate::test_cluster::{
+    self, ChaosStep, Network, TestOracle, TestRng, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::election::*;
 
 type Cluster = test_cluster::TestCluster<Election, MessageCounts>;
@@ -49,10 +51,6 @@ impl Cluster {
     }
 }
 
-const fn disable(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
-
 fn random_max_cluster(without: DisabledRules, participants: u16, numbers: &[u64]) -> Cluster {
     let params = Params { without, participants, numbers: 10, ..Params::default() };
     // Choices are 0-based, but the nodes' numbers start at 1.
@@ -61,12 +59,12 @@ fn random_max_cluster(without: DisabledRules, participants: u16, numbers: &[u64]
 
 #[test]
 fn highest_number_wins_and_unbroken_tie_elects_two() {
-    let mut cluster = random_max_cluster(disable(Rule::TiesById), 3, &[4, 9, 2]);
+    let mut cluster = random_max_cluster(disable!(Rule::TiesById), 3, &[4, 9, 2]);
     cluster.settle();
     assert_eq!(cluster.leaders(), [2]);
     assert_eq!(cluster.sent_count("NUMBER"), 3 * 2);
     assert!((1..=3).all(|number| cluster.leader_view(number).leader == Some(n(2))));
-    let mut cluster = random_max_cluster(disable(Rule::TiesById), 4, &[9, 3, 9, 1]);
+    let mut cluster = random_max_cluster(disable!(Rule::TiesById), 4, &[9, 3, 9, 1]);
     cluster.settle();
     assert_eq!(cluster.leaders(), [1, 3]);
     let mut cluster = random_max_cluster(DisabledRules(0), 4, &[9, 3, 9, 1]);
@@ -77,7 +75,7 @@ fn highest_number_wins_and_unbroken_tie_elects_two() {
 #[test]
 fn pairwise_comparison_depends_on_last_message() {
     // n2 receives the highest number first and the lowest last.
-    let mut cluster = random_max_cluster(disable(Rule::GreatestLeads), 3, &[9, 5, 1]);
+    let mut cluster = random_max_cluster(disable!(Rule::GreatestLeads), 3, &[9, 5, 1]);
     cluster.settle();
     assert_eq!(cluster.leaders(), [1, 2]);
     assert_eq!(cluster.leader_view(3).leader, Some(n(2)), "n3 should follow the last sender, n2");
@@ -93,7 +91,7 @@ fn random_max_elects_leader_in_each_partition() {
 
 #[test]
 fn random_max_never_reelects() {
-    let mut cluster = random_max_cluster(disable(Rule::TiesById), 3, &[4, 9, 2]);
+    let mut cluster = random_max_cluster(disable!(Rule::TiesById), 3, &[4, 9, 2]);
     cluster.settle();
     cluster.crash(n(2));
     cluster.fire_all(&Timer::Detect);

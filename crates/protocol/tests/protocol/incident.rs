@@ -1,7 +1,6 @@
 //! Tests of placement, fault masking, and automatic and manual remediation.
 
-use crate::test_cluster::{self, c, n};
-use faultscope_core::DisabledRules;
+use crate::test_cluster::{self, c, disable, n};
 use faultscope_protocol::incident::*;
 
 type Cluster = test_cluster::TestCluster<IncidentNode>;
@@ -18,7 +17,7 @@ fn cluster_with_console(params: Params) -> Cluster {
 }
 
 fn without(rule: Rule) -> Params {
-    Params { without: DisabledRules(1 << rule as u64), ..Params::default() }
+    Params { without: disable!(rule), ..Params::default() }
 }
 
 fn host(cluster: &Cluster, number: u16) -> &Host {

@@ -71,7 +71,7 @@ fn every_commit_increments_the_counter_once_under_faults() {
         let engine = engine(&cluster);
         engine.committed(Key::X).value as u64 == 42 + engine.commit_ts
     };
-    for seed in 0..by_tier(3, 20, 200) {
+    for seed in 0..by_tier(20, 200) {
         for level in [Level::RepeatableRead, Level::Serializable, Level::TwoPhaseLocking] {
             for policy in [DeadlockPolicy::Detect, DeadlockPolicy::WaitDie, DeadlockPolicy::WoundWait] {
                 assert!(counts_commits(level, policy, seed), "{level:?}, {policy:?}, seed {seed}");
@@ -85,7 +85,7 @@ fn every_commit_increments_the_counter_once_under_faults() {
 fn a_schedule_finishes_under_faults() {
     let schedule: Schedule =
         "r1(x) w2(y=1) r3(z) w1(y=2) r2(z) w2(x=3) w3(x=4) c1 c2 c3".parse().expect("valid");
-    for seed in 0..by_tier(30, 200, 2_000) {
+    for seed in 0..by_tier(200, 2_000) {
         let (cluster, _) = chaos(
             Params { scenario: Scenario::Schedule, schedule: schedule.clone(), ..Params::DEFAULT },
             seed,

@@ -1,8 +1,10 @@
 //! Message-level tests for the store, the mutex and the resource.
 
-use faultscope_core::{DisabledRules, NodeId, Note as _};
+use faultscope_core::NodeId;
 
-use crate::test_cluster::{ChaosStep, Envelope, Network, TestCluster, TestRng, c, for_each_disabled_rule, n};
+use crate::test_cluster::{
+    ChaosStep, Envelope, Network, TestCluster, TestRng, c, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::lock::*;
 
 /// A single node under test, whose outgoing messages stay queued for inspection.
@@ -27,11 +29,7 @@ impl Fixture {
     }
 
     fn store_without(rule: Rule) -> Self {
-        Self::new(n(2), STORE, Params { without: DisabledRules(1 << rule as u64), ..Params::default() })
-    }
-
-    fn notes(&self) -> Vec<&'static str> {
-        self.cluster.notes.iter().map(|(_, note)| note.name()).collect()
+        Self::new(n(2), STORE, Params { without: disable!(rule), ..Params::default() })
     }
 
     /// Delivers a message from client `from` and returns the latest message sent to that client.
@@ -61,7 +59,7 @@ fn key_expires_by_wall_clock() {
     assert!(!store.set_nx(owner_id(2, 2)));
     store.cluster.now_us += 1;
     assert!(store.set_nx(owner_id(2, 3)), "the key should have expired");
-    assert_eq!(store.notes(), ["granted", "denied", "denied", "expired", "granted"]);
+    assert_eq!(store.cluster.note_names(), ["granted", "denied", "denied", "expired", "granted"]);
 }
 
 #[test]
@@ -91,7 +89,7 @@ fn only_unconditional_del_removes_another_clients_lock() {
     assert!(!store.set_nx(owner_id(3, 1)));
     store.request(2, Message::Del { owner: owner_id(2, 2) });
     assert!(store.set_nx(owner_id(3, 2)));
-    assert!(store.notes().contains(&"deleted another's lock"));
+    assert!(store.cluster.note_names().contains(&"deleted another's lock"));
 }
 
 #[test]

@@ -1,11 +1,11 @@
-//! Scripted `MapReduce` tests, followed by randomised runs with crashes, message loss and duplication.
+//! Scripted tests of `MapReduce`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use crate::test_cluster::{self, TestOracle, disable, n};
 use faultscope_protocol::mapreduce::*;
 
 /// A cluster of the master n1 and its workers.
@@ -49,10 +49,6 @@ fn new_cluster(params: Params) -> Cluster {
     let mut cluster = Cluster::new(params, &[(1, MASTER), (workers, WORKER)], 0);
     cluster.settle();
     cluster
-}
-
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
 }
 
 fn master(cluster: &Cluster) -> &Master {
@@ -116,7 +112,7 @@ fn reduce_without_pairs_concatenates_letters() {
         let words: Lines = Arc::new([Arc::from("to be to"), Arc::from(word)]);
         let text = Arc::new([words]);
         let mut cluster =
-            new_cluster(Params { without: without_rule(Rule::Pairs), max_failures: 1, text, ..params() });
+            new_cluster(Params { without: disable!(Rule::Pairs), max_failures: 1, text, ..params() });
         cluster.command(n(1), Command::Count);
         cluster.settle();
         run_tasks(&mut cluster);
@@ -141,7 +137,7 @@ fn replicates_input_and_counts_words() {
 
 #[test]
 fn lost_map_output_is_recomputed() {
-    for (without, is_correct) in [(DisabledRules(0), true), (without_rule(Rule::MapAgain), false)] {
+    for (without, is_correct) in [(DisabledRules(0), true), (disable!(Rule::MapAgain), false)] {
         let mut cluster = new_cluster(Params { without, ..params() });
         cluster.command(n(1), Command::Count);
         cluster.settle();
@@ -190,7 +186,7 @@ fn in_memory_job_recomputes_only_lost_partitions() {
 
 #[test]
 fn backup_double_counts_without_atomic_rename() {
-    for (without, is_correct) in [(DisabledRules(0), true), (without_rule(Rule::AtomicRename), false)] {
+    for (without, is_correct) in [(DisabledRules(0), true), (disable!(Rule::AtomicRename), false)] {
         let mut cluster = new_cluster(Params { without, reducers: 1, ..params() });
         cluster.command(n(1), Command::Count);
         cluster.settle();
@@ -241,54 +237,4 @@ fn every_rule_has_a_note() {
     ];
     let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
-}
-
-/// Runs with reordering, loss, duplication, crashes during writes and arbitrary timer firings, then heals all
-/// faults.
-fn random_run(params: Params, seed: u64) -> Cluster {
-    let mut cluster = new_cluster(params);
-    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
-    cluster.network =
-        Network { latency_us: 5_000, tail_latency_us: 200_000, loss_percent: 10, duplicate_percent: 5 };
-    let weights = [
-        (200, ChaosStep::NextEvent),
-        (4, ChaosStep::FireTimer),
-        (1, ChaosStep::Crash),
-        (4, ChaosStep::Restart),
-        (1, ChaosStep::Pause),
-    ];
-    for _ in 0..2_000 {
-        cluster.chaos_step(&weights);
-    }
-    cluster.clear_faults();
-    cluster.advance_by(5_000_000);
-    cluster
-}
-
-#[test]
-fn random_runs_terminate_with_correct_counts() {
-    for output in [OutputDestination::Files, OutputDestination::Memory] {
-        let params = Params { jobs: 1_000, output, ..params() };
-        let mut jobs = 0;
-        for seed in 0..60 {
-            let cluster = random_run(params.clone(), seed);
-            let finished = &cluster.oracle.finished;
-            let wrong = finished.iter().find(|(_, counts)| **counts != COUNTS);
-            assert_eq!(wrong, None, "{output:?}, seed {seed}");
-            let master = master(&cluster);
-            assert!(master.outcome.job + 1 >= master.jobs_started && finished.len() > 5, "seed {seed} hangs");
-            jobs += finished.len();
-        }
-        assert!(jobs > 600, "{jobs}");
-    }
-}
-
-#[test]
-fn disabling_a_rule_never_panics() {
-    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
-        for output in [OutputDestination::Files, OutputDestination::Memory] {
-            let params = Params { without, jobs: 1_000, output, ..params() };
-            random_run(params, seed);
-        }
-    });
 }

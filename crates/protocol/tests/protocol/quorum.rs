@@ -1,64 +1,18 @@
-//! Scripted quorum tests, followed by randomised runs with crashes, partitions and message loss.
+//! Scripted tests of quorums, repair and versions.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use faultscope_core::{DisabledRules, NodeId, Note as _, Outcome, Reply as _};
+use faultscope_core::{DisabledRules, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use crate::test_cluster::{self, c, disable, n};
 use faultscope_protocol::quorum::*;
 
 /// Five servers and two clients. The replicas of k1 are n1, n2 and n3.
-type Cluster = test_cluster::TestCluster<Quorum, StaleReadOracle>;
-
-/// An oracle that detects stale reads. Time is measured in steps.
-#[derive(Default)]
-struct StaleReadOracle {
-    step: u64,
-    /// The start and, if it completed, the end of each write, by value.
-    writes: BTreeMap<u32, (u64, Option<u64>)>,
-    /// The latest start of any completed write. Writes that ended before it are overwritten.
-    newest: u64,
-    /// The value of `newest` when each client's pending read began.
-    reads: BTreeMap<NodeId, u64>,
-    completed: u64,
-    stale: Vec<String>,
-}
-
-impl TestOracle<Quorum> for StaleReadOracle {
-    fn on_step(&mut self, _: NodeId, _: &Quorum) {
-        self.step += 1;
-    }
-
-    fn on_reply(&mut self, node: NodeId, command: &Command, reply: &Reply) {
-        self.completed += u64::from(reply.outcome() == Outcome::Ok);
-        match (command, reply) {
-            (Command::Write { value, .. }, Reply::Written { .. }) => {
-                if let Some(write) = self.writes.get_mut(value) {
-                    write.1 = Some(self.step);
-                    self.newest = self.newest.max(write.0);
-                }
-            }
-            (Command::Read { .. }, Reply::Value { records, .. }) => {
-                let newest = self.reads.remove(&node).unwrap_or(0);
-                let ended = |value: &u32| self.writes.get(value).and_then(|write| write.1);
-                let is_overwritten = |value: &u32| ended(value).is_some_and(|ended| ended < newest);
-                let values = items(records);
-                if newest > 0 && values.iter().all(is_overwritten) {
-                    self.stale.push(format!("{node} reads {values:?} at {}", self.step));
-                }
-            }
-            _ => drop(self.reads.remove(&node)),
-        }
-    }
-}
+type Cluster = test_cluster::TestCluster<Quorum>;
 
 const ALL_RULES: DisabledRules = DisabledRules(0);
 /// Dynamo's configuration: sloppy quorums and no write-back.
 const DYNAMO: DisabledRules = DisabledRules(1 << Rule::OwnReplicas as u64 | 1 << Rule::WriteBack as u64);
-
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
 
 impl Cluster {
     fn for_quorum(without: DisabledRules, versions: Versioning) -> Self {
@@ -93,7 +47,7 @@ impl Cluster {
 
 #[test]
 fn stale_replica_is_outvoted_and_repaired() {
-    for (without, read) in [(ALL_RULES, 2), (without_rule(Rule::NewestVersion), 1)] {
+    for (without, read) in [(ALL_RULES, 2), (disable!(Rule::NewestVersion), 1)] {
         let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 1, &[1, 2, 3]);
         cluster.write(1, 2, &[2, 3]);
@@ -123,7 +77,7 @@ fn timeout_fails_reads_and_leaves_writes_indeterminate() {
 /// Without write-back, one read can see a write in progress and a later read can miss it.
 #[test]
 fn write_back_prevents_read_inversion() {
-    for (without, second) in [(ALL_RULES, 2), (without_rule(Rule::WriteBack), 1)] {
+    for (without, second) in [(ALL_RULES, 2), (disable!(Rule::WriteBack), 1)] {
         let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 1, &[1, 2, 3]);
         cluster.command(c(1), Command::Write { key: 1, value: 2 });
@@ -182,7 +136,7 @@ fn vector_clocks_keep_concurrent_writes() {
 #[test]
 fn merkle_tree_finds_the_differing_key() {
     let mut cluster =
-        Cluster::new(Params { without: without_rule(Rule::ReadRepair), ..Params::default() }, &[(3, 0)], 1);
+        Cluster::new(Params { without: disable!(Rule::ReadRepair), ..Params::default() }, &[(3, 0)], 1);
     for key in 1..=MAX_KEYS {
         cluster.execute_on(1, Command::Write { key, value: u32::from(key) }, &[1, 2, 3]);
     }
@@ -202,7 +156,7 @@ fn merkle_tree_finds_the_differing_key() {
 
 #[test]
 fn deleted_value_reappears_without_tombstones() {
-    for (without, read) in [(ALL_RULES, vec![]), (without_rule(Rule::Tombstone), vec![7])] {
+    for (without, read) in [(ALL_RULES, vec![]), (disable!(Rule::Tombstone), vec![7])] {
         let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 7, &[1, 2, 3]);
         cluster.execute_on(1, Command::Delete { key: 1 }, &[1, 2]);
@@ -235,77 +189,4 @@ fn every_rule_has_a_note() {
     let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     let all: BTreeSet<&str> = Rule::ALL.iter().copied().collect();
     assert_eq!(all.difference(&named).copied().collect::<Vec<_>>(), ["stable-storage"]);
-}
-
-/// Runs two clients that write and read one key under random faults.
-fn random_run(params: Params, seed: u64) -> Cluster {
-    let mut cluster = Cluster::new(params, &[(5, 0)], 2);
-    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
-    cluster.network =
-        Network { latency_us: 5_000, tail_latency_us: 60_000, loss_percent: 10, duplicate_percent: 5 };
-    let weights = [
-        (100, ChaosStep::NextEvent),
-        (1, ChaosStep::FireTimer),
-        (6, ChaosStep::SubmitCommand),
-        (1, ChaosStep::Crash),
-        (1, ChaosStep::Partition),
-        (1, ChaosStep::Pause),
-        (6, ChaosStep::Restart),
-    ];
-    for value in 1..1_500 {
-        if !cluster.chaos_step(&weights) {
-            continue;
-        }
-        let client = c(1 + (cluster.rng.below(2)) as u16);
-        // Issue one command at a time, or a read's start would include its time in the queue.
-        if !matches!(&cluster.nodes[&client].machine, Some(Quorum::Client(client)) if client.call.is_none()) {
-            continue;
-        }
-        let key = 1;
-        if cluster.rng.one_in(2) {
-            cluster.oracle.writes.insert(value, (cluster.oracle.step, None));
-            cluster.command(client, Command::Write { key, value });
-        } else {
-            cluster.oracle.reads.insert(client, cluster.oracle.newest);
-            cluster.command(client, Command::Read { key });
-        }
-    }
-    cluster
-}
-
-#[test]
-fn overlapping_quorums_prevent_stale_reads() {
-    let runs = |params: &Params| {
-        let params = params.clone();
-        (0..60).map(move |seed| random_run(params.clone(), seed))
-    };
-    for without in [ALL_RULES, without_rule(Rule::WriteBack), without_rule(Rule::AntiEntropy)] {
-        let params = Params { without, ..Params::default() };
-        let mut completed = 0;
-        for cluster in runs(&params) {
-            assert_eq!(cluster.oracle.stale, Vec::<String>::new(), "{without:?}");
-            completed += cluster.oracle.completed;
-        }
-        assert!(completed > 1_000, "{completed}");
-    }
-    let defaults = Params::default();
-    let naive = [
-        Params { read_quorum: 1, write_quorum: 1, ..defaults.clone() },
-        Params { without: without_rule(Rule::NewestVersion), ..defaults.clone() },
-        Params { without: without_rule(Rule::StableStorage), ..defaults.clone() },
-        Params { without: DYNAMO, ..defaults },
-    ];
-    for params in naive {
-        assert!(runs(&params).any(|cluster| !cluster.oracle.stale.is_empty()), "{params:?}");
-    }
-}
-
-#[test]
-fn disabling_a_rule_never_panics() {
-    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
-        for versions in [Versioning::Number, Versioning::Clock, Versioning::Vector] {
-            let params = Params { without, versions, ..Params::default() };
-            random_run(params, seed);
-        }
-    });
 }

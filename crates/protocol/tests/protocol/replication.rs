@@ -1,10 +1,10 @@
-//! Scripted replication tests, followed by randomised runs with crashes, message loss and duplication.
+//! Scripted tests of replication and promotion.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use crate::test_cluster::{self, TestOracle, c, disable, n};
 use faultscope_protocol::replication::*;
 
 /// Data servers n1 to n3, the manager n4 and one client.
@@ -17,7 +17,6 @@ struct SafetyOracle {
     leaders: BTreeMap<u32, (NodeId, Log)>,
     /// Acknowledged writes that a later primary did not have.
     lost: BTreeSet<Write>,
-    has_two_writers: bool,
 }
 
 impl TestOracle<Replication> for SafetyOracle {
@@ -33,7 +32,6 @@ impl TestOracle<Replication> for SafetyOracle {
     fn on_step(&mut self, node: NodeId, machine: &Replication) {
         let Replication::Server(Server { epoch, log, leading: Some(_), .. }) = machine else { return };
         let known = self.leaders.get(epoch);
-        self.has_two_writers |= known.is_some_and(|(leader, _)| *leader != node);
         // Check a new primary, or one that lost records in a crash.
         if known.is_none_or(|(_, known)| log.end() < known.end()) {
             self.lost.extend(self.acknowledged.iter().filter(|write| !log.contains(**write)));
@@ -44,10 +42,6 @@ impl TestOracle<Replication> for SafetyOracle {
 
 fn new_cluster(params: Params) -> Cluster {
     Cluster::new(params, &[(3, SERVER), (1, MANAGER)], 1)
-}
-
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
 }
 
 fn c1_write(serial: u32) -> Write {
@@ -132,7 +126,7 @@ fn old_primary_rewinds_divergent_records() {
 /// Models MySQL's semi-synchronous timeout (10 s by default), after which the standbys catch up.
 #[test]
 fn semi_sync_primary_degrades_silently() {
-    let params = Params { without: without_rule(Rule::KeepWaiting), ..Params::default() };
+    let params = Params { without: disable!(Rule::KeepWaiting), ..Params::default() };
     let mut cluster = new_cluster(params);
     cluster.settle();
     let op = cluster.command(c(1), Command::Write);
@@ -159,7 +153,7 @@ fn cancelled_write_stays_on_primary() {
 
 #[test]
 fn lost_snapshot_stops_replication_unless_retried() {
-    for (without, gives_up) in [(without_rule(Rule::PullAgain), true), (DisabledRules(0), false)] {
+    for (without, gives_up) in [(disable!(Rule::PullAgain), true), (DisabledRules(0), false)] {
         let mut cluster =
             new_cluster(Params { without, wait_for: 0, mode: ReplicationMode::Pull, ..Params::default() });
         cluster.command(c(1), Command::Write);
@@ -194,60 +188,4 @@ fn every_rule_has_a_note() {
     ];
     let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
-}
-
-/// Runs with reordering, loss, duplication, crashes during writes and arbitrary timer firings.
-fn random_run(params: Params, seed: u64) -> Cluster {
-    let mut cluster = new_cluster(params);
-    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
-    cluster.network =
-        Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 10, duplicate_percent: 5 };
-    let weights = [
-        (120, ChaosStep::NextEvent),
-        (6, ChaosStep::FireTimer),
-        (8, ChaosStep::SubmitCommand),
-        (2, ChaosStep::CrashServer),
-        (8, ChaosStep::Restart),
-    ];
-    for _ in 0..1_500 {
-        if cluster.chaos_step(&weights) {
-            cluster.command(c(1), Command::Write);
-        }
-    }
-    cluster
-}
-
-fn is_violated(cluster: &Cluster) -> bool {
-    !cluster.oracle.lost.is_empty() || cluster.oracle.has_two_writers
-}
-
-#[test]
-fn acked_writes_survive_only_with_overlapping_quorums() {
-    let runs = |params: Params| (0..200).map(move |seed| random_run(params.clone(), seed));
-    let with = |wait_for, ask| Params { wait_for, ask, ..Params::default() };
-    for (wait_for, ask) in [(1, 2), (2, 1)] {
-        let violating_seed = runs(with(wait_for, ask)).position(|cluster| is_violated(&cluster));
-        assert_eq!(violating_seed, None, "{wait_for} + {ask}");
-    }
-    let activity =
-        runs(with(1, 2)).map(|cluster| (cluster.oracle.acknowledged.len(), cluster.oracle.leaders.len()));
-    let (written, epochs) = activity.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
-    assert!(written > 1_000 && epochs > 400, "{written} writes, {epochs} epochs");
-    for naive in [with(0, 2), with(1, 1), Params { without: without_rule(Rule::Fence), ..with(0, 2) }] {
-        assert!(runs(naive.clone()).any(|cluster| is_violated(&cluster)), "{naive:?}");
-    }
-    for rule in [Rule::FlushFirst, Rule::Newest] {
-        let naive = Params { without: without_rule(rule), ..with(1, 2) };
-        assert!(runs(naive).any(|cluster| is_violated(&cluster)), "{rule:?}");
-    }
-}
-
-#[test]
-fn disabling_a_rule_never_panics() {
-    for_each_disabled_rule(Rule::SWITCHABLE, 10, |without, seed| {
-        for mode in [ReplicationMode::Stream, ReplicationMode::Pull] {
-            let params = Params { without, mode, ..Params::default() };
-            random_run(params, seed);
-        }
-    });
 }

@@ -1,8 +1,8 @@
 //! Tests that orders complete or roll back and that money is conserved.
 
-use faultscope_core::{DisabledRules, NodeId, Note as _};
+use faultscope_core::{NodeId, Note as _};
 
-use crate::test_cluster::{ChaosStep, Network, TestCluster, TestRng, c, n};
+use crate::test_cluster::{TestCluster, c, disable, n};
 use faultscope_protocol::saga::*;
 
 const BOOK: Order = Order { client: NodeId::client(1), number: 1, is_return: false };
@@ -17,7 +17,7 @@ fn with_style(style: CoordinationStyle) -> Params {
 }
 
 fn without(style: CoordinationStyle, rule: Rule) -> Params {
-    Params { without: DisabledRules(1 << rule as u64), ..with_style(style) }
+    Params { without: disable!(rule), ..with_style(style) }
 }
 
 impl TestCluster<Saga> {
@@ -28,10 +28,6 @@ impl TestCluster<Saga> {
 
     fn balances(&self) -> Vec<i32> {
         (2..self.params.sellers + 3).map(|number| self.service(number).balance).collect()
-    }
-
-    fn note_names(&self) -> Vec<&'static str> {
-        self.notes.iter().map(|(_, note)| note.name()).collect()
     }
 }
 
@@ -154,51 +150,4 @@ fn outbox_replies_before_remaining_steps_finish() {
     cluster.restart(n(4));
     cluster.advance_by(500_000);
     assert_eq!((cluster.balances(), cluster.service(3).outbox.len()), (vec![600, 200, 100], 0));
-}
-
-/// Every order ends up applied at all services or none, and money is conserved.
-#[test]
-fn orders_are_atomic_under_random_faults() {
-    let weights = [
-        (60, ChaosStep::NextEvent),
-        (4, ChaosStep::FireTimer),
-        (1, ChaosStep::Crash),
-        (2, ChaosStep::Restart),
-        (1, ChaosStep::Partition),
-        (1, ChaosStep::Pause),
-        (6, ChaosStep::SubmitCommand),
-    ];
-    let mut undone = 0;
-    for (seed, style) in (0..80).zip(STYLES.into_iter().cycle()) {
-        let rooms = if style == CoordinationStyle::Outbox { 3 } else { 1 };
-        let mut cluster = new_cluster(Params { rooms, ..with_style(style) });
-        cluster.rng = TestRng(seed);
-        cluster.disk_us = 5_000;
-        cluster.network =
-            Network { latency_us: 5_000, tail_latency_us: 400_000, loss_percent: 5, duplicate_percent: 5 };
-        for _ in 0..2_000 {
-            let client = c(1 + cluster.rng.below(3) as u16);
-            if cluster.chaos_step(&weights) && cluster.is_up(client) {
-                let command = if cluster.rng.one_in(2) { Command::Book } else { Command::Return };
-                cluster.command(client, command);
-            }
-        }
-        cluster.clear_faults();
-        cluster.advance_by(20_000_000);
-        let Saga::Orders(orders) = cluster.node(n(1)) else { panic!("n1 should be the order service") };
-        assert!(orders.open.is_empty(), "{seed} {style:?}: {orders:?}");
-        assert_eq!(cluster.balances().iter().sum::<i32>(), 900, "{seed} {style:?}");
-        let services: Vec<&Service> = (2..=4).map(|number| cluster.service(number)).collect();
-        assert!(services.iter().all(|service| service.holds.is_empty()), "{seed} {style:?}");
-        let known = services[0].records.keys().chain(services[1].records.keys());
-        for &order in known {
-            let applied = services.iter().filter(|service| service.state(order) == Some(State::Done)).count();
-            assert!(
-                applied == 0 || applied == 3,
-                "{seed} {style:?}: {order} is applied at {applied} services"
-            );
-            undone += usize::from(applied == 0);
-        }
-    }
-    assert!(undone > 100, "{undone}");
 }

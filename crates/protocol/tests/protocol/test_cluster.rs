@@ -14,7 +14,9 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use faultscope_core::{DisabledRules, Effect, Effects, Environment, Input, NodeConfig, NodeId, Protocol};
+use faultscope_core::{
+    DisabledRules, Effect, Effects, Environment, Input, NodeConfig, NodeId, Note as _, Protocol,
+};
 use faultscope_testing::by_tier;
 
 pub(crate) fn n(number: u16) -> NodeId {
@@ -25,13 +27,22 @@ pub(crate) fn c(number: u16) -> NodeId {
     NodeId::client(number)
 }
 
+/// Creates the [`DisabledRules`] that contain one rule of any protocol.
+macro_rules! disable {
+    ($rule:expr) => {
+        faultscope_core::DisabledRules(1 << $rule as u8)
+    };
+}
+
+pub(crate) use disable;
+
 /// Calls `run` with each of `rules` disabled in turn and `seeds` seeds, and names the case that panics.
 ///
 /// Disabling a rule may violate properties, which the labs' tests cover, but must never crash a node.
 pub(crate) fn for_each_disabled_rule<T>(rules: &[&str], seeds: u64, run: impl Fn(DisabledRules, u64) -> T) {
     assert!(!rules.is_empty());
     for (index, rule) in rules.iter().enumerate() {
-        for seed in 0..by_tier(1, seeds, 10 * seeds) {
+        for seed in 0..by_tier(seeds, 10 * seeds) {
             let result = catch_unwind(AssertUnwindSafe(|| run(DisabledRules(1 << index), seed)));
             assert!(result.is_ok(), "panicked without {rule}, seed {seed}");
         }
@@ -272,6 +283,15 @@ impl<P: Protocol, W: TestOracle<P>> TestCluster<P, W> {
 
     pub(crate) fn has_note(&self, id: NodeId, note: P::Note) -> bool {
         self.notes.contains(&(id, note))
+    }
+
+    /// Returns the names of all notes so far, in order.
+    pub(crate) fn note_names(&self) -> Vec<&'static str> {
+        self.notes.iter().map(|(_, note)| note.name()).collect()
+    }
+
+    pub(crate) fn count_notes(&self, name: &str) -> usize {
+        self.notes.iter().filter(|(_, note)| note.name() == name).count()
     }
 
     // Manual control.

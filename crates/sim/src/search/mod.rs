@@ -45,8 +45,8 @@ pub use symmetry::{Symmetry, SymmetryOffReason};
 pub use symmetry_check::{SymmetryCounts, count_symmetry_classes};
 use visited::VisitedSet;
 
+use crate::SimConfig;
 use crate::action::{Action, ScheduledAction};
-use crate::config::SimConfig;
 use crate::monitor::PropertyKind;
 use crate::names::Evidence;
 use crate::run::Run;
@@ -432,7 +432,7 @@ impl Search {
 
 /// Enables symmetry reduction on the root state if it is sound.
 fn enable_symmetry(root: &mut State, run: &Run, bounds: &Bounds) -> Symmetry {
-    match root.permutations(&run.config().symmetry, bounds) {
+    match root.permutations(run.config().symmetry.as_ref(), bounds) {
         Ok(permutations) => {
             let count = permutations.count() as u32;
             root.set_permutations(Arc::new(permutations));

@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+use serde_json::Value;
+
 use super::symmetry::{HashPerPermutation, PermutableHash, Permutations};
 use crate::hash::StableHasher;
 use crate::monitor::Property;
@@ -64,7 +66,7 @@ impl PermutedHashes {
         for (op, pending) in world.pending_commands() {
             let cached = previous.iter().find(|(cached, _)| *cached == op).map(|(_, row)| row.clone());
             let make = || {
-                let body = permutations.tree(&pending.body.symmetry_json());
+                let body = permutations.tree(&pending.body.value());
                 permutations.hash_row(&PermutableHash::list(vec![
                     PermutableHash::number(op),
                     permutations.node_leaf(pending.node),
@@ -82,7 +84,7 @@ impl PermutedHashes {
             let tree = message.map(|message| {
                 let endpoints = [message.from, message.to].map(|id| permutations.node_leaf(id));
                 PermutableHash::list(
-                    endpoints.into_iter().chain([permutations.tree(&message.body.symmetry_json())]).collect(),
+                    endpoints.into_iter().chain([permutations.tree(&message.body.value())]).collect(),
                 )
             });
             let row = tree.map_or_else(|| HashPerPermutation::from([]), |tree| permutations.hash_row(&tree));
@@ -124,21 +126,24 @@ fn set_or_push<T>(items: &mut Vec<T>, index: usize, value: T) {
 
 /// Builds a tree of the node's id and everything that `Node::hash_canonical` covers.
 fn node_tree(node: &Node, world: &World, permutations: &Permutations) -> PermutableHash {
-    let (state, timers) = node.machine.symmetry_json();
-    let timers = timers.iter().map(|timer| permutations.tree(timer)).collect();
+    let state = node
+        .machine
+        .state()
+        .map_or_else(|| permutations.tree(&Value::Null), |state| permutations.state_tree(state));
+    let timers = node.machine.timer_values().iter().map(|timer| permutations.tree(timer)).collect();
     let overdue =
         node.overdue_timers(world.overdue_by_us()).map(|timer| permutations.tree(&node.timer_value(timer)));
     let writes = node.writes.iter().map(|write| {
         PermutableHash::list(vec![
             PermutableHash::number(u64::from(write.force)),
-            permutations.tree(&write.stable.symmetry_json()),
+            permutations.state_tree(write.stable.as_any()),
         ])
     });
-    let durable = node.durable.as_ref().map(|durable| permutations.tree(&durable.symmetry_json()));
+    let durable = node.durable.as_ref().map(|durable| permutations.state_tree(durable.as_any()));
     PermutableHash::list(vec![
         permutations.node_leaf(node.id),
         PermutableHash::number(node.status as u64),
-        permutations.tree(&state),
+        state,
         PermutableHash::bag(timers),
         PermutableHash::bag(overdue.collect()),
         PermutableHash::list(durable.into_iter().collect()),
@@ -163,21 +168,21 @@ fn outbox_tree(node: &Node, permutations: &Permutations) -> PermutableHash {
                 sends.push(PermutableHash::list(vec![
                     write_offset,
                     permutations.node_leaf(*to),
-                    permutations.tree(&body.symmetry_json()),
+                    permutations.tree(&body.value()),
                 ]));
             }
             HeldOutput::Reply { op, body } => {
                 others.push(PermutableHash::list(vec![
                     write_offset,
                     PermutableHash::number(1 + op),
-                    permutations.tree(&body.symmetry_json()),
+                    permutations.tree(&body.value()),
                 ]));
             }
             HeldOutput::Note(note) => {
                 others.push(PermutableHash::list(vec![
                     write_offset,
                     PermutableHash::number(0),
-                    permutations.tree(&note.symmetry_json()),
+                    permutations.tree(&note.value()),
                 ]));
             }
         }

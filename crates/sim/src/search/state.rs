@@ -15,6 +15,7 @@ use crate::names::Evidence;
 use crate::network::MessageId;
 use crate::node::{EffectList, Node, Status};
 use crate::run::SimState;
+use crate::type_erasure::InterchangeableNodes;
 use crate::world::{MessageDigest, Step, World};
 
 /// A world with frozen time, its monitors and the budgets used so far.
@@ -162,10 +163,15 @@ impl State {
     /// Returns the node permutations that are valid from this state.
     pub(super) fn permutations(
         &self,
-        groups: &[Vec<NodeId>],
+        declared: Option<&InterchangeableNodes>,
         bounds: &Bounds,
     ) -> Result<Permutations, SymmetryOffReason> {
-        Permutations::new(groups, &self.world, self.properties.iter().map(|hashed| &*hashed.property), bounds)
+        Permutations::new(
+            declared,
+            &self.world,
+            self.properties.iter().map(|hashed| &*hashed.property),
+            bounds,
+        )
     }
 
     /// Treats states that differ only by these permutations as equal from this state on.

@@ -6,6 +6,7 @@
 //! order enlarges the search but does not make it unsound. States themselves are never permuted, so every path
 //! remains a valid run.
 
+use std::any::Any;
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
@@ -14,7 +15,7 @@ use serde_json::Value;
 use super::bounds::Bounds;
 use crate::hash::{StableHasher, stable_hash};
 use crate::monitor::Property;
-use crate::type_erasure::SYMMETRY_SUPPORTED;
+use crate::type_erasure::{InterchangeableNodes, SYMMETRY_SUPPORTED};
 use crate::world::World;
 
 /// The number of permutations beyond which the reduction costs more than it saves.
@@ -65,16 +66,19 @@ pub(super) struct Permutations {
     nodes: Vec<NodeId>,
     /// The image of `nodes` under each permutation.
     images: Vec<Vec<NodeId>>,
+    serialize_state: fn(&dyn Any) -> Value,
 }
 
 impl Permutations {
     /// Returns the permutations that are valid for a search from `world`.
     pub(super) fn new<'a>(
-        groups: &[Vec<NodeId>],
+        declared: Option<&InterchangeableNodes>,
         world: &World,
         properties: impl Iterator<Item = &'a Property>,
         bounds: &Bounds,
     ) -> Result<Self, SymmetryOffReason> {
+        let &InterchangeableNodes { ref groups, serialize_state } =
+            declared.ok_or(SymmetryOffReason::Undeclared)?;
         let exists = |id: &NodeId| world.node(*id).is_some();
         let groups = groups.iter().map(|group| group.iter().copied().filter(exists).collect::<Vec<_>>());
         let groups: Vec<Vec<NodeId>> = groups.filter(|group| group.len() > 1).collect();
@@ -88,12 +92,12 @@ impl Permutations {
             return Err(SymmetryOffReason::PendingWorkload);
         }
         check_symmetric(&groups, world, properties)?;
-        Ok(Self { images: group_permutations(&groups)?, nodes: groups.concat() })
+        Ok(Self { images: group_permutations(&groups)?, nodes: groups.concat(), serialize_state })
     }
 
     /// Returns only the identity, whose hashes distinguish the same states as the ordinary hash.
-    pub(super) fn identity() -> Self {
-        Self { nodes: Vec::new(), images: vec![Vec::new()] }
+    pub(super) fn identity(&self) -> Self {
+        Self { nodes: Vec::new(), images: vec![Vec::new()], serialize_state: self.serialize_state }
     }
 
     pub(super) fn count(&self) -> usize {
@@ -103,6 +107,11 @@ impl Permutations {
     /// Hashes a tree under each permutation.
     pub(super) fn hash_row(&self, tree: &PermutableHash) -> HashPerPermutation {
         self.images.iter().map(|image| self.hash(tree, image)).collect()
+    }
+
+    /// Converts a node's volatile or durable state to a tree.
+    pub(super) fn state_tree(&self, state: &dyn Any) -> PermutableHash {
+        self.tree(&(self.serialize_state)(state))
     }
 
     /// Converts JSON to a tree, prehashing subtrees that contain no interchangeable node.
@@ -287,7 +296,12 @@ mod tests {
     }
 
     fn permutations(groups: &[Vec<NodeId>]) -> Permutations {
-        Permutations { images: group_permutations(groups).unwrap(), nodes: groups.concat() }
+        let images = group_permutations(groups).unwrap();
+        Permutations {
+            images,
+            nodes: groups.concat(),
+            serialize_state: |_| unreachable!("these tests hash only JSON"),
+        }
     }
 
     fn hashes(value: &Value) -> HashPerPermutation {

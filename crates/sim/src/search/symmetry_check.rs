@@ -5,7 +5,6 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use super::state::{State, TransitionDetails};
-use super::symmetry::Permutations;
 use super::{Bounds, Search};
 use crate::action::Action;
 use crate::run::Run;
@@ -28,11 +27,10 @@ pub fn count_symmetry_classes(run: &Run, step: u64, bounds: &Bounds) -> Option<S
     let (sim_state, _) = run.search_start_state(step);
     let mut scratch = TransitionDetails::default();
     let (root, _) = State::root(sim_state, bounds, &mut scratch);
-    let permutations =
-        [Permutations::identity(), root.permutations(&run.config().symmetry, bounds).ok()?].map(Arc::new);
-    let roots = permutations.map(|permutations| {
+    let declared = root.permutations(run.config().symmetry.as_ref(), bounds).ok()?;
+    let roots = [declared.identity(), declared].map(|permutations| {
         let mut root = root.clone();
-        root.set_permutations(permutations);
+        root.set_permutations(Arc::new(permutations));
         root
     });
     let mut hash_sets = [BTreeSet::new(), BTreeSet::new(), BTreeSet::new()];

@@ -59,14 +59,12 @@ impl World {
         match action {
             Action::Zone { zone, node_action: NodeAction::Partition { one_way } } => {
                 let from: Vec<NodeId> = self.nodes_in_zone(*zone).map(|node| node.id).collect();
-                let splits_cluster =
-                    !from.is_empty() && from.len() + self.services().len() < self.nodes().count();
-                // An empty side stands for all other nodes, which would include the services.
-                let others = self
-                    .nodes()
-                    .map(|node| node.id)
-                    .filter(|id| !from.contains(id) && !self.config.is_service(*id));
-                let to = if self.services().len() > 0 { others.collect() } else { Vec::new() };
+                let ids = || self.nodes().map(|node| node.id);
+                let others: Vec<NodeId> =
+                    ids().filter(|id| !from.contains(id) && self.config.may_fail(*id)).collect();
+                let splits_cluster = !from.is_empty() && !others.is_empty();
+                // An empty side stands for all other nodes, which would include those that never fail.
+                let to = if ids().all(|id| self.config.may_fail(id)) { Vec::new() } else { others };
                 Some(if splits_cluster {
                     vec![Action::Partition { from, to, one_way: *one_way }]
                 } else {
@@ -83,7 +81,7 @@ impl World {
 
     /// Returns the nodes in the zone with this 0-based index.
     pub fn nodes_in_zone(&self, zone: u16) -> impl Iterator<Item = &Node> {
-        self.nodes().filter(move |node| node.zone == zone && !self.config.is_service(node.id))
+        self.nodes().filter(move |node| node.zone == zone && self.config.may_fail(node.id))
     }
 
     /// Returns the actions that repair all repairable faults.

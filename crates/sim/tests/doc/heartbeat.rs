@@ -6,29 +6,13 @@ use faultscope_core::{Effects, Input, Message, NodeId, Protocol, Timer, Uninhabi
 use faultscope_sim::{DiskConfig, Latency, NetworkConfig, NodeSpec, SimConfig, TypedFactory};
 use serde::Serialize;
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Message)]
 pub struct Heartbeat;
 
-impl Message for Heartbeat {
-    fn name(&self) -> &'static str {
-        "Heartbeat"
-    }
-
-    fn is_reply(&self) -> bool {
-        false
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Timer)]
 pub struct Tick;
 
-impl Timer for Tick {
-    fn name(&self) -> &'static str {
-        "tick"
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     pub received: u64,
 }
@@ -81,6 +65,6 @@ pub fn config() -> SimConfig {
         has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
-        symmetry: Vec::new(),
+        symmetry: None,
     }
 }

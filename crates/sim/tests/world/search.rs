@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, Bounds, Counterexample, DiskModel, Evidence, FnMonitor, IncompleteReason, KeyedRandom,
-    MonitorStatus, Observation, Property, PropertyId, PropertyKind, Run, Search, SearchVerdict, SimConfig,
-    Status, Step, StepKind, StopCondition, Symmetry, SymmetryOffReason, TypedFactory, World,
+    Action, Bounds, Counterexample, DiskModel, Evidence, FnMonitor, IncompleteReason, InterchangeableNodes,
+    KeyedRandom, MonitorStatus, Observation, Property, PropertyId, PropertyKind, Run, Search, SearchVerdict,
+    SimConfig, Status, Step, StepKind, StopCondition, Symmetry, SymmetryOffReason, TypedFactory, World,
     count_symmetry_classes,
 };
 
@@ -278,7 +278,7 @@ fn symmetric_run(params: u64, observe: Option<ObserveFn>) -> Run {
             FnMonitor::boxed(false, observe),
         )
     });
-    let symmetry = vec![(1..=3).map(NodeId::server).collect()];
+    let symmetry = Some(InterchangeableNodes::new::<Toy>(vec![(1..=3).map(NodeId::server).collect()]));
     let (properties, factory) = (properties.into_iter().collect(), Arc::new(factory));
     Run::new(Arc::new(SimConfig { properties, factory, symmetry, ..toy_config(1, 3, 0..0) }), Vec::new())
 }

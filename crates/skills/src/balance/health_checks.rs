@@ -1,14 +1,8 @@
 //! Which servers are in rotation after a series of health checks, with HAProxy's `fall` and `rise` thresholds.
 
-use faultscope_core::NodeId;
 use faultscope_framework::run::session::CursorPosition;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::text::Localize;
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Simulation, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::balance::{Balance, Message, Note};
-use faultscope_scene::HitTarget;
 
 use super::{LATENCY_US, boot, strings};
 

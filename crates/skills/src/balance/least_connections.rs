@@ -1,14 +1,8 @@
 //! Which server gets a request under least connections.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
 use faultscope_framework::run::session::CursorPosition;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Simulation, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::balance::{Balance, Note};
-use faultscope_scene::HitTarget;
 
 use super::{LATENCY_US, boot, strings};
 

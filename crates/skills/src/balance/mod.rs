@@ -4,8 +4,7 @@ mod health_checks;
 mod least_connections;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Generator, Rejection, Simulation, Skill};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::balance::Balance;
 
 pub(crate) const SKILLS: &[Skill] = &[

@@ -1,9 +1,8 @@
 //! Random broadcasts by three processes, some of which reach a fourth in a random order.
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Generator, OrReject, Rejection, Replay, Simulation};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Dependency, HoldBackQueue, Message, Process, Stamp};
-use faultscope_sim::{Action, MessageId};
+use faultscope_sim::MessageId;
 
 /// The process that only receives.
 const DAVE: NodeId = NodeId::server(4);

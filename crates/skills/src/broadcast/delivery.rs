@@ -1,7 +1,6 @@
 //! Which of the messages that arrive does FIFO or causal broadcast deliver?
 
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::broadcast::BroadcastId;
 
 use super::arrivals::{self, Arrival, Situation};

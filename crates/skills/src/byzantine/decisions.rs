@@ -1,14 +1,7 @@
 //! Which loyal lieutenants attack, under OM(1) or SM(1)?
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Simulation, Skill, Text, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, General, Instance, Order, Params};
-use faultscope_scene::HitTarget;
-use faultscope_sim::TypedNode;
 
 use super::strings;
 

@@ -1,10 +1,7 @@
 //! How many messages does PBFT send for one request, when some backups have crashed?
 
-use faultscope_core::{Message as _, NodeId};
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Figure, Generator, OrReject, Question, Rejection, Simulation, Skill, text,
-};
+use faultscope_core::Message as _;
+use faultscope_practice::prelude::*;
 use faultscope_protocol::byzantine::pbft::PbftNode;
 
 use super::strings;

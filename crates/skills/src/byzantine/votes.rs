@@ -1,12 +1,7 @@
 //! Which PBFT replicas are prepared, and which may execute?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Simulation, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::byzantine::pbft::{PbftNode, Phase, Proposal, Replica, Slot, Stage};
-use faultscope_scene::HitTarget;
 
 use super::strings;
 

@@ -1,8 +1,6 @@
 //! Which events are concurrent with a given one, according to their vector timestamps?
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::clocks::logical::Comparison;
 
 use super::execution::{self, Event, PROCESSES};

@@ -1,6 +1,6 @@
 //! Random executions of three processes, with Lamport and vector timestamps.
 
-use faultscope_practice::{Generator, Rejection, Replay, Simulation};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::clocks::logical::{Note, Process, Timestamp, Vector, process_index};
 
 /// The names of the processes, in the order of a vector's entries.

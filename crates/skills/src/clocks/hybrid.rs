@@ -1,10 +1,6 @@
 //! Which timestamp does a hybrid logical clock give a receipt, if it accepts the message?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Simulation, Skill, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::clocks::logical::{Process, Timestamp};
 
 use super::strings;

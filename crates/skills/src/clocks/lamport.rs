@@ -1,7 +1,7 @@
 //! What is the Lamport timestamp of an event in a space-time diagram?
 
-use faultscope_practice::figure::{Arrow, Item, Lane, Part, Timeline, Tint};
-use faultscope_practice::{Answer, Figure, Generator, OrReject, Question, Rejection, Skill, require, text};
+use faultscope_practice::figure::Arrow;
+use faultscope_practice::prelude::*;
 
 use super::execution::{self, Event, PROCESSES};
 use super::strings;

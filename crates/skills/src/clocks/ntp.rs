@@ -1,9 +1,6 @@
 //! What are the delay and the offset, given NTP's four timestamps?
 
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Figure, Generator, OrReject, Question, Rejection, Simulation, Skill, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, NtpNode, Sample};
 
 use super::strings;

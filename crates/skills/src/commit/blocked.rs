@@ -1,13 +1,7 @@
 //! Which banks are blocked while the coordinator is down (Bernstein, Hadzilacos and Goodman 1987, section 7.4)?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Part, Table};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{State, TransactionId};
-use faultscope_scene::HitTarget;
-use faultscope_sim::Action;
 
 use super::log::{self, Kind};
 use super::{COORDINATOR, Run, bank_ids, begin, boot, machine, node_item, strings};

@@ -1,10 +1,6 @@
 //! How many messages or forced writes do two transactions take?
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::text::Localize;
-use faultscope_practice::{Answer, Figure, Generator, Question, Rejection, Skill, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Message, TransactionId};
 
 use super::{COORDINATOR, Run, bank_ids, begin, boot, finish, node_item, strings};

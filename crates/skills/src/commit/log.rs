@@ -1,7 +1,6 @@
 //! The logs of the coordinator and the banks in one form.
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Tint};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Commit, Decision, Log, Record, Stable, TransactionId};
 use faultscope_sim::TypedWorld;
 

@@ -7,9 +7,7 @@ mod outcome;
 mod restart;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Tint};
-use faultscope_practice::{Generator, OrReject, Rejection, Simulation, Skill};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Commit, TransactionId};
 
 pub(crate) const SKILLS: &[Skill] = &[cost::SKILL, restart::SKILL, outcome::SKILL, blocked::SKILL];

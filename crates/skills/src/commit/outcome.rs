@@ -1,10 +1,6 @@
 //! Can the transaction still commit, and can it still abort?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Message, State, TransactionId};
 
 use super::log::{self, Kind};

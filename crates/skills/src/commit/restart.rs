@@ -1,13 +1,7 @@
 //! What does a node do about a transaction when it restarts with this log?
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Commit, Message, State, TransactionId};
-use faultscope_sim::TypedNode;
 
 use super::log::{self, Entry, Kind};
 use super::{COORDINATOR, Run, bank_ids, begin, boot, finish, machine, node_item, strings};

@@ -1,9 +1,6 @@
 //! Which baseball scores can a read return under a given guarantee?
 
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Simulation, Skill, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Sessions};
 
 use super::strings;

@@ -1,11 +1,6 @@
 //! What does Alice read after she merges Bob's set or counter?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Replay, Simulation, Skill, Text,
-    require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::crdt::{self, Data, Element, REPLICAS, Replica, State, Value, VersionVector};
 
 use super::strings;

@@ -1,9 +1,6 @@
 //! Which peers does a fixed heartbeat timeout suspect?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Lane, Part, Timeline, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, Question, Rejection, Skill, text};
-use faultscope_scene::HitTarget;
+use faultscope_practice::prelude::*;
 
 use super::{OBSERVER, Simulation, new_suspects, start_round, strings};
 

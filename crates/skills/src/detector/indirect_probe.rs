@@ -1,11 +1,6 @@
 //! Which members fail both SWIM's direct and its indirect probe (Das, Gupta and Motivala 2002, section 3.1)?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Skill, Text, require, text,
-};
-use faultscope_scene::HitTarget;
+use faultscope_practice::prelude::*;
 
 use super::{OBSERVER, Simulation, new_suspects, start_round, strings};
 

@@ -4,8 +4,8 @@ mod heartbeat_timeout;
 mod indirect_probe;
 mod strings;
 
-use faultscope_core::{NodeId, Timer as _};
-use faultscope_practice::{OrReject, Rejection, Skill};
+use faultscope_core::Timer as _;
+use faultscope_practice::prelude::*;
 use faultscope_protocol::detector::{Member, Note, Timer};
 use faultscope_sim::TypedStep;
 

@@ -1,11 +1,7 @@
 //! How many messages a bully election sends (Garcia-Molina, 1982, in its textbook form).
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Figure, Generator, Question, Rejection, Skill, Text, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::election::{Message, Note};
-use faultscope_sim::Action;
 
 use super::{ELECTION_US, LATENCY_US, boot, strings};
 
@@ -21,7 +17,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let (down, live): (Vec<_>, Vec<_>) = nodes.iter().partition(|&&id| id == leader || generator.one_in(3));
     let starter = generator.choose(&live[live.len().saturating_sub(5)..live.len().saturating_sub(2)])?;
     simulation.run_for(LATENCY_US)?;
-    down.iter().try_for_each(|&node| simulation.act(Action::Crash { node, keep: 0 }))?;
+    down.iter().try_for_each(|&node| simulation.act(Action::crash(node)))?;
 
     let start = simulation.position();
     simulation.act(Action::Fire { node: starter, index: 0 })?;

@@ -4,8 +4,7 @@ mod bully_messages;
 mod ring_messages;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Generator, Rejection, Simulation, Skill};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::election::Election;
 
 pub(crate) const SKILLS: &[Skill] = &[bully_messages::SKILL, ring_messages::SKILL];

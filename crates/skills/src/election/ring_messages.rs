@@ -1,11 +1,7 @@
 //! How many messages a ring election sends (Chang and Roberts, 1979).
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet, sort};
-use faultscope_practice::figure::{Item, Part, Ring, Tint};
-use faultscope_practice::{
-    Answer, Figure, Generator, OrReject, Question, Rejection, Simulation, Skill, require, text,
-};
+use faultscope_practice::figure::Ring;
+use faultscope_practice::prelude::*;
 use faultscope_protocol::election::{Election, Message, Note};
 
 use super::{ELECTION_US, boot, strings};

@@ -1,7 +1,6 @@
 //! Which writes does asynchronous replication lose in a disaster?
 
-use faultscope_practice::figure::{Item, Lane, Part, Timeline, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::failover::{Note, Reply, SITES};
 use faultscope_protocol::replication::Write;
 

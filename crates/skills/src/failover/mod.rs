@@ -4,10 +4,8 @@ mod data_loss;
 mod recovery_time;
 mod strings;
 
-use faultscope_practice::figure::{Item, Tint};
-use faultscope_practice::{Generator, OrReject, Rejection, Skill};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::failover::{Failover, SITES, Site};
-use faultscope_sim::TypedNode;
 
 type Simulation = faultscope_practice::Simulation<Failover>;
 

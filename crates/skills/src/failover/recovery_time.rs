@@ -1,7 +1,6 @@
 //! How long is a client without service after the active site fails?
 
-use faultscope_practice::figure::{Item, Lane, Part, Table, Timeline, Tint};
-use faultscope_practice::{Answer, Figure, Generator, OrReject, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::failover::{FailoverMilestones, Message, SITES};
 
 use super::{SECOND_US, Simulation, boot, failure, run_to, second_site, strings};

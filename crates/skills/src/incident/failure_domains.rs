@@ -1,11 +1,7 @@
 //! Which replicas and machines are single points of failure?
 
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::incident::{MACHINE_COUNT, Service, machine_of};
-use faultscope_scene::HitTarget;
 
 use super::{Replica, SERVICES, boot, buy, service_name, strings};
 

@@ -4,9 +4,7 @@ mod failure_domains;
 mod root_cause;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Tint};
-use faultscope_practice::{Generator, OrReject, Rejection, Skill, Text, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::incident::{IncidentNode, Message, Note, Service};
 
 type Simulation = faultscope_practice::Simulation<IncidentNode>;

@@ -1,15 +1,8 @@
 //! Which replicas cause the failed requests, and which only share a route with them?
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::detector::monitor::SpanStatus;
 use faultscope_protocol::incident::{BALANCER_ID, IncidentNode};
-use faultscope_scene::HitTarget;
-use faultscope_sim::TypedNode;
 
 use super::{Purchase, Replica, SERVICES, Simulation, boot, buy, strings};
 

@@ -1,7 +1,6 @@
 //! Under strict two-phase locking, does a request succeed, wait, or abort a transaction?
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_practice::{Answer, Choice, Generator, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::isolation::{DeadlockPolicy, Key, Level, LockTable, Note, Params, Statement};
 
 use super::execution::{Execution, Operation, access};

@@ -1,7 +1,6 @@
 //! What does a read return at a given isolation level?
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_practice::{Answer, Generator, OrReject, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::isolation::{Key, Level, Note, Statement};
 
 use super::execution::{Execution, Operation, access, interleave, value_read};

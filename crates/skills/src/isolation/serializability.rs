@@ -1,8 +1,7 @@
 //! Which anomaly does a schedule show, and to which serial orders is it equivalent?
 
-use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_labs::isolation::checker::{Anomaly, Dependency, Edge, Graph, History, Scope};
-use faultscope_practice::{Answer, Choice, Generator, Question, Rejection, Skill, Text, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::isolation::{Key, Level, Note, Statement};
 
 use super::execution::{Execution, access, interleave};

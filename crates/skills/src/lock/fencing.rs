@@ -1,12 +1,8 @@
 //! Which delayed requests does a resource with fencing tokens reject?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::lock::{Lock, Message, Note};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{TypedStep, TypedWorld};
 
 use super::{Run, SETTINGS, strings, tint};
 

@@ -1,13 +1,7 @@
 //! Which clients get a lock that expires, and that may be released late?
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_practice::figure::{Item, Lane, Part, Timeline};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Replay, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::lock::{Message, Note};
-use faultscope_scene::HitTarget;
 
 use super::{Run, SETTINGS, strings, tint};
 

@@ -4,9 +4,7 @@ mod fencing;
 mod lease;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::Tint;
-use faultscope_practice::{Simulation, Skill};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::lock::Lock;
 
 pub(crate) const SKILLS: &[Skill] = &[lease::SKILL, fencing::SKILL];

@@ -4,8 +4,7 @@ mod shuffle;
 mod strings;
 mod worker_failure;
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Generator, Rejection, Simulation, Skill};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::mapreduce::{MapReduce, Master};
 use faultscope_sim::TypedWorld;
 

@@ -1,8 +1,6 @@
 //! How many pairs the shuffle brings to a reduce task (§3.1 and §4.1 of the paper).
 
-use faultscope_core::collections::VecSet;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Figure, Generator, OrReject, Question, Rejection, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::mapreduce::{Lines, MapReduce, ReduceTask, Task, part_name, partition_for};
 use faultscope_sim::TypedWorld;
 

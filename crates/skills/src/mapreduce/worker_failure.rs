@@ -1,8 +1,6 @@
 //! Which tasks run again after a worker fails (§3.3 of the paper).
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, OrReject, Question, Rejection, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::mapreduce::{Master, Task};
 
 use super::{JOB_US, master, start_job, strings};

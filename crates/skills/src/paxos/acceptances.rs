@@ -2,11 +2,8 @@
 
 use std::cmp::Ordering;
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Answer, Choice, Generator, Question, Rejection, Skill, Text, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::paxos::Vote;
-use faultscope_scene::HitTarget;
-use faultscope_sim::Action;
 
 use super::instance::{ACCEPTORS, Instance, LATENCY_US, MAJORITY};
 use super::strings;

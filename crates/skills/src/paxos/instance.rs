@@ -1,11 +1,7 @@
 //! Steers one instance of Paxos through ballots that reach only some acceptors.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Figure, Generator, OrReject, Rejection, Simulation, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::paxos::{Ballot, InstanceState, Message, Paxos, Vote};
-use faultscope_sim::Action;
 
 use super::strings;
 
@@ -65,7 +61,7 @@ impl Instance {
         let (node, _) = self.prepare(acceptors)?;
         self.connect(node, &acceptors[..reach])?;
         self.simulation.run_for(2 * LATENCY_US)?;
-        self.simulation.act(Action::Crash { node, keep: 0 })?;
+        self.simulation.act(Action::crash(node))?;
         self.simulation.act(Action::Restart(node))?;
         self.simulation.act(Action::Heal)
     }

@@ -1,9 +1,6 @@
 //! Which value a proposer sends after phase 1 (§2.2, phase 2a).
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecSet, sort, sort_by_key};
-use faultscope_practice::figure::Part;
-use faultscope_practice::{Answer, Choice, Generator, Question, Rejection, Skill, Text, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::paxos::Vote;
 
 use super::instance::{ACCEPTORS, Instance, LATENCY_US, MAJORITY};

@@ -2,10 +2,7 @@
 
 use std::ops::Range;
 
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 
 use super::{CONSUMER, LEADER, boot, log_end, poll, produce, strings};
 

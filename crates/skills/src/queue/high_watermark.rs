@@ -1,9 +1,6 @@
 //! How many of a partition's records can a consumer read?
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Figure, Generator, OrReject, Question, Rejection, Skill, text};
+use faultscope_practice::prelude::*;
 
 use super::{LEADER, Simulation, boot, log_end, poll, produce, replica, strings};
 

@@ -4,8 +4,7 @@ mod consumer_crash;
 mod high_watermark;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Generator, Rejection, Skill};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::queue::{Note, Queue, Replica};
 
 type Simulation = faultscope_practice::Simulation<Queue>;

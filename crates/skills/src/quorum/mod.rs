@@ -4,8 +4,7 @@ mod partition;
 mod read;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Generator, Rejection, Simulation, Skill};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::quorum::Quorum;
 
 pub(crate) const SKILLS: &[Skill] = &[

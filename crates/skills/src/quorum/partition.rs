@@ -1,10 +1,7 @@
 //! Which operations reach their quorum during a partition.
 
-use faultscope_core::{NodeId, Outcome, Reply};
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Simulation, require, text,
-};
+use faultscope_core::{Outcome, Reply};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::quorum::Quorum;
 
 use super::{Sizes, TIMEOUT_US, cut, strings};

@@ -1,11 +1,6 @@
 //! What a read returns when the replicas disagree.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, sort_by_key};
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Simulation, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::quorum::{Message, Quorum, Reply, items};
 
 use super::{LATENCY_US, Sizes, TIMEOUT_US, cut, strings};

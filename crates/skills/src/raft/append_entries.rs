@@ -1,14 +1,8 @@
 //! A follower's log after an AppendEntries (§5.3 and Figure 2).
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::text::Localize;
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::{Message, Server};
-use faultscope_sim::{Action, MessageId};
+use faultscope_sim::MessageId;
 
 use super::cluster::{Cluster, LATENCY_US, REPAIR_US};
 use super::{entry, log_row, log_table, strings, terms};

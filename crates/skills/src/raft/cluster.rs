@@ -1,10 +1,7 @@
 //! Steers five servers through elections and partial replication.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_practice::{Generator, OrReject, Rejection, Simulation, require};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::{Note, Raft, Server};
-use faultscope_sim::Action;
 
 use super::last_entry;
 
@@ -135,7 +132,7 @@ impl Cluster {
 
     /// Crashes a server and restarts it as a follower.
     pub(super) fn reboot(&mut self, node: NodeId) -> Result<(), Rejection> {
-        self.simulation.act(Action::Crash { node, keep: 0 })?;
+        self.simulation.act(Action::crash(node))?;
         self.simulation.act(Action::Restart(node))
     }
 }

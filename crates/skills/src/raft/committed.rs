@@ -1,8 +1,6 @@
 //! Which entries a leader has committed (§5.3, §5.4.2 and Figure 8).
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Skill, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::Server;
 
 use super::cluster::{Cluster, MAJORITY, REPAIR_US, SERVERS, shuffled_servers};

@@ -8,9 +8,7 @@ mod next_leader;
 mod strings;
 mod votes;
 
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::text::Localize;
-use faultscope_practice::{Skill, Text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::Server;
 
 pub(crate) const SKILLS: &[Skill] =

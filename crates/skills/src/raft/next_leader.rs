@@ -1,13 +1,6 @@
 //! Which servers can win the next election (§5.4.1).
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_practice::figure::{Item, Part, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Replay, Skill, require, text,
-};
-use faultscope_scene::HitTarget;
-use faultscope_sim::Action;
+use faultscope_practice::prelude::*;
 
 use super::cluster::{Cluster, MAJORITY, SERVERS, shuffled_servers};
 use super::{last_entry, log_row, log_table, strings};
@@ -22,7 +15,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let mut servers = shuffled_servers(generator);
     let (down, live) = servers.split_at_mut([0, 0, 0, 1, 1, 1, 2][generator.case(7) as usize]);
     require(generator.case(3) != 0 || lengths_mislead(&cluster, live))?;
-    down.iter().try_for_each(|&node| cluster.simulation.act(Action::Crash { node, keep: 0 }))?;
+    down.iter().try_for_each(|&node| cluster.simulation.act(Action::crash(node)))?;
 
     let (mut rows, mut choices) = (Vec::new(), Vec::new());
     for id in SERVERS {

@@ -2,13 +2,8 @@
 
 use std::cmp::Ordering;
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Skill, Text, require, text,
-};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::Server;
-use faultscope_scene::HitTarget;
 
 use super::cluster::{Cluster, LATENCY_US, SERVERS, shuffled_servers};
 use super::{last_entry, log_row, log_table, strings};

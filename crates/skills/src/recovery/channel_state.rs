@@ -1,8 +1,6 @@
 //! Which transfers does a snapshot record as channel state (Chandy and Lamport 1985, section 3.2)?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::recovery::{Message, Note, RecoveryNode};
 use faultscope_sim::TypedStep;
 

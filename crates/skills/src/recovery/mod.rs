@@ -4,8 +4,8 @@ mod channel_state;
 mod recovery_line;
 mod strings;
 
-use faultscope_core::{NodeId, Timer as _};
-use faultscope_practice::{OrReject, Rejection, Simulation, Skill};
+use faultscope_core::Timer as _;
+use faultscope_practice::prelude::*;
 use faultscope_protocol::recovery::{RecoveryNode, Timer};
 
 pub(crate) const SKILLS: &[Skill] = &[recovery_line::SKILL, channel_state::SKILL];

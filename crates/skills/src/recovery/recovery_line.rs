@@ -1,9 +1,7 @@
 //! To which independent checkpoints do the branches roll back (Elnozahy et al. 2002, section 3.1)?
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_practice::figure::{Arrow, Item, Lane, Part, Timeline, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, Question, Rejection, Skill, require, text};
+use faultscope_practice::figure::Arrow;
+use faultscope_practice::prelude::*;
 use faultscope_protocol::recovery::{Message, Note};
 
 use super::{Run, SETTINGS, checkpoint, index_of, letter, strings};

@@ -1,8 +1,6 @@
 //! How long does the primary wait before it acknowledges a write?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Figure, Generator, OrReject, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::replication::Message;
 
 use super::{PRIMARY, Simulation, boot, policy, standby, strings};

@@ -1,10 +1,7 @@
 //! Which acknowledged writes does a failover lose?
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Skill, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::replication::{Note, Reply, Write};
-use faultscope_sim::TypedNode;
 
 use super::{PRIMARY, Simulation, boot, policy, standby, strings};
 

@@ -4,8 +4,7 @@ mod commit_latency;
 mod lost_writes;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Generator, Rejection, Skill, Text, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::replication::Replication;
 
 type Simulation = faultscope_practice::Simulation<Replication>;

@@ -1,8 +1,6 @@
 //! Runs commands on an otherwise idle cluster, and finds where its keys are stored.
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::Tint;
-use faultscope_practice::{Generator, OrReject, Rejection, Simulation, require};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::ring::Ring;
 
 /// The time in which a message arrives and is stored, in microseconds.

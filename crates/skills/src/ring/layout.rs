@@ -1,9 +1,7 @@
 //! Chooses servers whose hashes are far enough apart to draw. Angles are whole degrees from the top.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort;
-use faultscope_practice::figure::{self, Item};
-use faultscope_practice::{Generator, Rejection, Simulation, Text, require, text};
+use faultscope_practice::figure;
+use faultscope_practice::prelude::*;
 use faultscope_protocol::ring::{Params, Ring, key_name};
 
 use super::cluster::{self, tint};

@@ -1,13 +1,8 @@
 //! Which server owns a key, and which hold its replicas (DeCandia et al., "Dynamo", SOSP 2007, §4.2 and §4.3).
 
-use faultscope_core::NodeId;
-use faultscope_practice::figure::{Item, Part, Ring, Tint};
-use faultscope_practice::text::Localize;
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, OrReject, Question, Rejection, Text, require, text,
-};
+use faultscope_practice::figure::Ring;
+use faultscope_practice::prelude::*;
 use faultscope_protocol::ring::{FIRST_NAMED_KEY, KEY_NAMES, key_name};
-use faultscope_scene::HitTarget;
 
 use super::cluster::{execute, holders, stores, tint};
 use super::layout::{Layout, solution};

@@ -1,12 +1,8 @@
 //! Which keys move when a server joins or leaves.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort;
-use faultscope_practice::figure::{Item, Part, Ring, Tint};
-use faultscope_practice::text::Localize;
-use faultscope_practice::{Answer, Choice, Figure, Generator, Question, Rejection, require, text};
+use faultscope_practice::figure::Ring;
+use faultscope_practice::prelude::*;
 use faultscope_protocol::ring::{FIRST_NAMED_KEY, KEY_NAMES, Note, key_name};
-use faultscope_scene::HitTarget;
 
 use super::cluster::{TIMEOUT_US, finish, holders, tint};
 use super::layout::{Layout, arcs, solution};

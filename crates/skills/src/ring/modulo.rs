@@ -1,9 +1,6 @@
 //! How many keys move under hash mod N when N changes by one.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort;
-use faultscope_practice::figure::{Item, Part, Table};
-use faultscope_practice::{Answer, Figure, Generator, Question, Rejection, text};
+use faultscope_practice::prelude::*;
 
 use super::cluster::{boot, execute, holders, tint};
 use super::strings;

@@ -1,12 +1,7 @@
 //! Which services are asked to compensate?
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Choice, Figure, Generator, Question, Rejection, Skill, Text, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::saga::{Message, StepAction};
-use faultscope_scene::HitTarget;
 
 use super::{Run, SETTINGS, book, strings};
 

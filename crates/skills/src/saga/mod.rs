@@ -4,8 +4,7 @@ mod compensation;
 mod retries;
 mod strings;
 
-use faultscope_core::NodeId;
-use faultscope_practice::{Rejection, Simulation, Skill, require};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::saga::{Message, Saga};
 
 pub(crate) const SKILLS: &[Skill] = &[compensation::SKILL, retries::SKILL];

@@ -1,9 +1,7 @@
 //! What is the balance after retried payments and refunds?
 
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Figure, Generator, OrReject, Question, Rejection, Skill, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::saga::{Message, PAYMENT_SERVICE, Saga, Service, price};
-use faultscope_sim::TypedNode;
 
 use super::{Run, SETTINGS, book, strings};
 

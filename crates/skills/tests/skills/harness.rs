@@ -79,7 +79,7 @@ pub(crate) fn check_lab(id: &str, oracles: &[(&str, Oracle)]) {
     for (skill, (name, oracle)) in skills.iter().zip(oracles) {
         assert!(lab.lessons.iter().any(|lesson| lesson.id == skill.lesson), "{name}: unknown lesson");
         let (mut situations, mut guesses) = (BTreeSet::new(), BTreeMap::<String, u64>::new());
-        for seed in 0..by_tier(SEEDS, SEEDS, 20 * SEEDS) {
+        for seed in 0..by_tier(SEEDS, 20 * SEEDS) {
             let question = skill.generate(lab, seed).unwrap_or_else(|error| panic!("{error}"));
             let Question { prompt, assumptions, figure, answer, replay } = &question;
             let lines = [vec![prompt.clone(), assumptions.clone()], figure.describe()].concat();
@@ -94,7 +94,7 @@ pub(crate) fn check_lab(id: &str, oracles: &[(&str, Oracle)]) {
             };
             assert_eq!(oracle(&shown), answer.key(), "the oracle and the run disagree: {context}");
             check_texts(answer, lines, &context);
-            if seed < by_tier(10, 60, SEEDS) {
+            if seed < by_tier(60, SEEDS) {
                 check_pictures(&question, &context);
                 check_replay(&question, &context);
             }

@@ -1,15 +1,12 @@
 //! The parts of the code panel that offer and describe a compiled program.
 
-use faultscope_controller::intent::{Intent, Overlay};
-use faultscope_controller::view::binary::{BUILD_COMMAND, format_size};
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
+use faultscope_controller::program::binary::{BUILD_COMMAND, format_size};
 
 use super::draft;
 use crate::components::binary_picker::binary_picker;
 use crate::components::panels::PanelProps;
 use crate::platform::binary_store;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the build command and the file picker.
 pub(super) fn offer(PanelProps { lang, on_intent, .. }: &PanelProps) -> Html {

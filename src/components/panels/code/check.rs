@@ -1,20 +1,17 @@
 //! A check of the user's program in a worker of its own, with its progress and result.
+//!
+//! *Stop* terminates the worker. The check outlives the panel, so it continues when the view or tab changes.
 
-use std::cell::{Ref, RefCell};
-use std::rc::Rc;
+use std::cell::Ref;
 
-use faultscope_controller::view::bug_search::{BugSearch, LevelStatus};
-use faultscope_controller::view::efficiency::EfficiencyCheck;
-use faultscope_controller::view::failure::Failure;
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::program::bug_search::{BugSearch, LevelStatus};
+use faultscope_controller::program::efficiency::EfficiencyCheck;
+use faultscope_controller::program::failure::Failure;
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::lab::i18n::Lang;
 use serde_json::Value;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 use crate::worker::JobWorker;
 
 /// What is checked, and the state of that check.

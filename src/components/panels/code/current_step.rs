@@ -1,12 +1,9 @@
 //! What the program did in the step at the cursor.
 
-use faultscope_controller::view::failure::Failure;
+use faultscope_controller::program::failure::Failure;
 use faultscope_framework::lab::coding_task::HandlerCall;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 /// Returns the call of the step at the cursor, or else one that has stopped a server.
 pub(super) fn call(session: &Session, lang: Lang) -> Option<HandlerCall> {
@@ -26,18 +23,17 @@ pub(super) fn view(session: &Session, reported: Option<&Failure>, lang: Lang) ->
     };
     let step = session.step().to_string();
     let content = if session.is_loading() {
-        html! { <p>{ strings::CODE_SIMULATING.fill(lang, &[("count", &session.len().to_string())]) }</p> }
+        html! { <p>{ fill!(strings::CODE_SIMULATING, lang, count = session.len()) }</p> }
     } else if let Some(HandlerCall { node, handler, argument, log, error }) = call(session, lang) {
         let error = error.map(|(message, line)| match line {
             Some(line) => {
-                strings::CODE_ERROR_AT.fill(lang, &[("line", &line.to_string()), ("message", &message)])
+                fill!(strings::CODE_ERROR_AT, lang, line, message)
             }
             None => message,
         });
         let title = if error.is_some() { stopped } else { ran };
         let error = error.filter(|error| !reported.is_some_and(|failure| failure.message.contains(error)));
-        let title = title
-            .fill(lang, &[("step", &step), ("node", &session.node_name(node, lang)), ("handler", handler)]);
+        let title = fill!(title, lang, step, node = session.node_name(node, lang), handler);
         html! {
             <>
                 <p><b>{ title }</b>{ " " }<code>{ argument }</code></p>
@@ -46,7 +42,7 @@ pub(super) fn view(session: &Session, reported: Option<&Failure>, lang: Lang) ->
             </>
         }
     } else {
-        html! { <p class="muted">{ idle.fill(lang, &[("step", &step)]) }</p> }
+        html! { <p class="muted">{ fill!(idle, lang, step) }</p> }
     };
     html! { <div class="code-call" tabindex="0" role="group" aria-label={label.get(lang)}>{ content }</div> }
 }

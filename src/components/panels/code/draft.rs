@@ -1,11 +1,10 @@
 //! The user's own program for a task, kept in local storage. Only the user's edits change it, never a link.
 
-use std::cell::Cell;
-
 use faultscope_framework::lab::{code_setting, text_setting};
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 
 use crate::platform::storage;
+use crate::prelude::*;
 
 /// The storage key for the hashes of the programs that the user has run, oldest first.
 const OWN_RUNS_KEY: &str = "faultscope.code-runs";
@@ -62,7 +61,7 @@ impl Draft {
 }
 
 fn hash(value: &str) -> String {
-    format!("{:x}", stable_hash(&value))
+    format!("{:x}", hash_text(value))
 }
 
 /// Records that the user has run the program with this setting value.

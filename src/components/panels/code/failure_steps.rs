@@ -1,18 +1,14 @@
 //! The steps that led to a program's failure, each of which moves the cursor there.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent};
-use faultscope_controller::view::failure::Failure;
-use faultscope_framework::lab::coding_task::TracedStep;
-use faultscope_framework::run::session::Session;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
+use faultscope_controller::intent::{ErasedValue, HistoryInput};
+use faultscope_controller::program::failure::Failure;
+use faultscope_framework::lab::failure_trace::TracedStep;
 
 use super::current_step;
 use crate::components::history_dialog::HistoryProps;
+use crate::components::lazy_history;
 use crate::components::panels::PanelProps;
-use crate::{lazy, strings};
+use crate::prelude::*;
 
 /// Renders the steps, followed by a button that opens the failing run or, once it is open, by any history that it checks.
 pub(super) fn view(failure: &Failure, session: &Session, props: &PanelProps) -> Html {
@@ -75,10 +71,10 @@ fn FailureHistory(FailureHistoryProps { panel, property, run }: &FailureHistoryP
     let is_loaded = use_state(|| None);
     let set_loaded = is_loaded.setter();
     use_effect_with((), |()| {
-        spawn_local(async move { set_loaded.set(Some(lazy::load_history().await.is_ok())) });
+        spawn_local(async move { set_loaded.set(Some(lazy_history::load_history().await.is_ok())) });
     });
     let (lang, on_intent) = (panel.lang, panel.on_intent.clone());
-    let picture = lazy::history_renderer()
+    let picture = lazy_history::history_renderer()
         .map(|render| render(HistoryProps { input: (*input).clone(), lang, is_inline: true, on_intent }));
     let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::History(Some((*input).clone())));
     html! {

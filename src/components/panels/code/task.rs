@@ -1,15 +1,11 @@
 //! The choice of a coding task, its statement and the node API.
 
-use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::intent::LessonIntent;
 use faultscope_framework::lab::coding_task::CodingTask;
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::run::session::Session;
-use web_sys::HtmlSelectElement;
-use yew::prelude::*;
 
 use super::binary;
 use crate::components::panels::PanelProps;
-use crate::strings;
+use crate::prelude::*;
 
 /// The node API: each signature and its description.
 const API: [(&str, LocalizedText); 14] = [
@@ -44,10 +40,8 @@ fn with_code(text: &'static str) -> Html {
 /// Renders the choice of task, its statement and the API reference.
 pub(super) fn view(session: &Session, task: &CodingTask, props: &PanelProps) -> Html {
     let (lab, current, lang) = (session.lab(), session.variant().info().id, props.lang);
-    let on_intent = props.on_intent.clone();
-    let onchange = Callback::from(move |event: Event| {
-        let select = event.target_dyn_into::<HtmlSelectElement>();
-        if let Some(variant) = select.and_then(|select| lab.variant(&select.value())) {
+    let onchange = callback!([on_intent = props.on_intent.clone()], move |event: Event| {
+        if let Some(variant) = lab.variant(&field_value(&event)) {
             on_intent.emit(Intent::Variant(variant.info().id));
         }
     });

@@ -1,13 +1,8 @@
 //! The item on which a student is working: a generated question, or a run on the lab page.
 
-use std::rc::Rc;
-
 use faultscope_assignment::{Answer, LoadedItem, Place, Points, Scorecard, Status, TaskKind, Visit};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_practice::{Question, Response};
 use faultscope_sim::RunSpec;
-use yew::prelude::*;
 
 use super::{Msg, Student};
 use crate::components::panels::code::claim_editor_text;
@@ -16,7 +11,7 @@ use crate::pages::assignments::lab_frame::LabFrame;
 use crate::pages::assignments::widgets::{button, document, question_page, score};
 use crate::pages::lab::LabState;
 use crate::platform::embed;
-use crate::strings;
+use crate::prelude::*;
 
 /// One attempt at a task of the open item.
 pub(super) struct OpenItem {
@@ -128,8 +123,7 @@ impl OpenItem {
         let is_checked = card.next_attempt(self.task) != Some(self.attempt);
         let response = recorded.filter(|_| is_checked).and_then(|attempt| attempt.answer.response());
         let worth = Points::for_attempt(self.attempt).to_string();
-        let label = strings::STUDENT_QUESTION
-            .fill(lang, &[("number", &number), ("count", &count), ("points", &worth)]);
+        let label = fill!(strings::STUDENT_QUESTION, lang, number, count, points = worth);
         let header = html! { <><span class="label">{ label }</span><span class="item-score">{ item_score(card, item, lang) }</span></> };
         let next_label = match next {
             Some(task) if task == self.task => strings::STUDENT_SECOND_ATTEMPT,
@@ -157,7 +151,7 @@ impl OpenItem {
         let bar = |class, text: &str, action| (class, format!("{score} · {text}"), action);
         match card.list().tasks[self.task].kind {
             TaskKind::Challenge(_, level) => {
-                let task = strings::STUDENT_CHALLENGE.fill(lang, &[("level", level.title().get(lang))]);
+                let task = fill!(strings::STUDENT_CHALLENGE, lang, level = level.title().get(lang));
                 let (label, submit) =
                     (strings::STUDENT_SUBMIT.get(lang), link.callback(|_| Msg::SubmitProgram));
                 let text = if status == Some(Status::Unanswered) { &task } else { result };

@@ -1,13 +1,11 @@
 //! A student's list of items, and the form that asks for a name.
 
 use faultscope_assignment::{LoadedItem, Place, Scorecard, Status};
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
 
 use super::{Msg, Student};
 use crate::pages::assignments::widgets::{alert, button, document, link, rules, score, section, text_form};
 use crate::pages::assignments::{AssignmentProps, files, scorm, store};
-use crate::strings;
+use crate::prelude::*;
 
 impl Student {
     pub(super) fn overview(&self, ctx: &Context<Self>) -> Html {
@@ -31,7 +29,7 @@ fn name_form(ctx: &Context<Student>) -> Html {
     let (lang, on_name, saved) = (ctx.props().page.lang, ctx.link().callback(Msg::SignIn), store::load());
     let known = saved.works().filter(|work| work.assignment == ctx.props().list.assignment).map(|work| {
         let name = work.name.to_string();
-        let label = strings::STUDENT_CONTINUE_AS.fill(lang, &[("name", &name)]);
+        let label = fill!(strings::STUDENT_CONTINUE_AS, lang, name);
         button("btn known-name", &label, on_name.reform(move |_| name.clone()))
     });
     html! {
@@ -50,7 +48,7 @@ fn work_view(ctx: &Context<Student>, card: &Scorecard) -> Html {
     let help = if has_platform { strings::SCORM_HAND_IN_HELP } else { strings::STUDENT_HAND_IN_HELP };
     let hand_in = html! {
         <>
-            <p>{ help.fill(lang, &[("finished", &finished), ("count", &list.tasks.len().to_string())]) }</p>
+            <p>{ fill!(help, lang, finished, count = list.tasks.len()) }</p>
             { button("btn primary download-hand-in", strings::STUDENT_DOWNLOAD.get(lang), ctx.link().callback(|_| Msg::Download)) }
         </>
     };

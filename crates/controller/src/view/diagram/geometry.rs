@@ -1,7 +1,6 @@
 //! Positions and hit targets in a painted diagram.
 
 use faultscope_core::NodeId;
-use faultscope_framework::run::session::Aliases;
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, TextStyle};
 use faultscope_sim::NodePosition;
 
@@ -87,13 +86,13 @@ pub fn draw_partition_line(
     from: Point,
     to: Point,
     nodes: &[(NodeId, Point)],
-    aliases: &Aliases,
+    display_id: &dyn Fn(NodeId) -> String,
 ) {
     let style = Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0);
     let bar = from.direction(to).perpendicular() * 6.0;
     let cut_off = match actions::partition_along(from, to, nodes) {
         Some(faultscope_sim::Action::Partition { from, .. }) => {
-            from.iter().map(|&id| aliases.get(id)).collect::<Vec<_>>().join(" ")
+            from.into_iter().map(display_id).collect::<Vec<_>>().join(" ")
         }
         _ => String::new(),
     };
@@ -192,13 +191,9 @@ mod tests {
     fn partition_line_lists_isolated_nodes() {
         let mut scene = scene();
         let positions = node_centers(&scene);
-        draw_partition_line(
-            &mut scene,
-            Point::new(100.0, 0.0),
-            Point::new(100.0, 99.0),
-            &positions,
-            &Aliases::default(),
-        );
+        draw_partition_line(&mut scene, Point::new(100.0, 0.0), Point::new(100.0, 99.0), &positions, &|id| {
+            id.to_string()
+        });
         let has_label = scene.layer(Layer::Selection).iter().any(
             |mark| matches!(&mark.shape, Shape::Text(text) if text.content == "✂ n1" || text.content == "✂ c1"),
         );

@@ -285,6 +285,12 @@ mod tests {
                     ExportFormat::Mermaid => "sequenceDiagram\n",
                 };
                 assert!(output.text.starts_with(start), "{} {export:?}", lab.id);
+                if start == "<svg " {
+                    let svg = roxmltree::Document::parse(&output.text)
+                        .unwrap_or_else(|error| panic!("{} {export:?}: {error}", lab.id));
+                    let elements = svg.descendants().filter(roxmltree::Node::is_element).count();
+                    assert!(elements > 20, "{} {export:?} has {elements} elements", lab.id);
+                }
                 assert!(export.file_name(&session).starts_with(&format!("{}-", lab.id)));
             }
         }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::run::attempt::{Attempt, AttemptState, Report};
 use faultscope_framework::run::lesson::{ButtonGroup, Exercise};
@@ -82,8 +82,7 @@ impl ExerciseView {
         if let Some((_, status)) = lesson.goal().filter(|_| is_open && state != AttemptState::Missed) {
             let usage = status.usage.iter().filter(|(.., allowed)| *allowed > 0);
             budget.extend(usage.map(|(verb, used, allowed)| {
-                let values = [("used", &*used.to_string()), ("allowed", &allowed.to_string())];
-                (budget_label(exercise, verb, lang), strings::BUDGET_USED.fill(lang, &values))
+                (budget_label(exercise, verb, lang), fill!(strings::BUDGET_USED, lang, used, allowed))
             }));
             let left_us = exercise.deadline_us().saturating_sub(session.now_us());
             budget
@@ -175,7 +174,7 @@ impl Moves<'_> {
                 Action::Pause(node) => (strings::RESUME_NAMED, node, Action::Resume(node)),
                 _ => continue,
             };
-            let name = text.fill(self.lang, &[("node", &self.session.node_name(node, self.lang))]);
+            let name = fill!(text, self.lang, node = self.session.node_name(node, self.lang));
             let button = MoveButton { is_chosen: false, ..self.button(name, &repair) };
             let is_needed = (is_advised || self.exercise.is_solved_with(repair.verb()))
                 && !self.is_offered(repair.verb());

@@ -5,17 +5,20 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use crate::strings;
 use crate::worker::request::{Request, SearchOptions};
 
-/// Each bound's request key, label and default value, where "any" means unbounded.
-pub const BOUNDS: [(&str, LocalizedText, &str); BOUND_COUNT] = [
-    ("crashes", strings::SEARCH_CRASHES, "1"),
-    ("drops", strings::SEARCH_DROPS, "0"),
-    ("duplicates", strings::SEARCH_DUPLICATES, "0"),
-    ("pauses", strings::SEARCH_PAUSES, "0"),
-    ("timers", strings::SEARCH_TIMERS, "6"),
-    ("commands", strings::SEARCH_COMMANDS, "1"),
-    ("depth", strings::SEARCH_DEPTH, "any"),
-    ("states", strings::SEARCH_STATES, "1000000"),
-    ("memory_mb", strings::SEARCH_MEMORY, "512"),
+/// A bound's request key, label, default value, where "any" means unbounded, and the function that relaxes it.
+pub type Bound = (&'static str, LocalizedText, &'static str, fn(u64) -> u64);
+
+/// The bounds, in the order of the form.
+pub const BOUNDS: [Bound; BOUND_COUNT] = [
+    ("crashes", strings::SEARCH_CRASHES, "1", |number| number + 1),
+    ("drops", strings::SEARCH_DROPS, "0", |number| number + 1),
+    ("duplicates", strings::SEARCH_DUPLICATES, "0", |number| number + 1),
+    ("pauses", strings::SEARCH_PAUSES, "0", |number| number + 1),
+    ("timers", strings::SEARCH_TIMERS, "6", |number| number + 1),
+    ("commands", strings::SEARCH_COMMANDS, "1", |number| number + 1),
+    ("depth", strings::SEARCH_DEPTH, "any", |number| number),
+    ("states", strings::SEARCH_STATES, "1000000", |number| number * 2),
+    ("memory_mb", strings::SEARCH_MEMORY, "512", |number| number * 2),
 ];
 
 /// The number of bounds.
@@ -27,11 +30,7 @@ pub type BoundInputs = [String; BOUND_COUNT];
 /// Relaxes the bounds: one more of each event, and twice the states and memory.
 pub fn widened(inputs: &BoundInputs) -> BoundInputs {
     std::array::from_fn(|index| {
-        let widen = |number: u64| match BOUNDS[index].0 {
-            "depth" => number,
-            "states" | "memory_mb" => number * 2,
-            _ => number + 1,
-        };
+        let (.., widen) = BOUNDS[index];
         inputs[index]
             .trim()
             .parse()
@@ -56,7 +55,7 @@ mod tests {
 
     #[test]
     fn request_has_one_argument_per_bound() {
-        let mut inputs = BOUNDS.map(|(_, _, default)| default.to_owned());
+        let mut inputs = BOUNDS.map(|(_, _, default, _)| default.to_owned());
         inputs[0] = " 1 ".to_owned();
         inputs[6] = String::new();
         let Request::OpenSearch(options) = open_request("a:b;r1;s2", &inputs, true, false) else {
@@ -77,7 +76,7 @@ mod tests {
     fn worker_accepts_default_bounds() {
         let lab = faultscope_labs::LABS[0];
         let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
-        let inputs = BOUNDS.map(|(_, _, default)| default.to_owned());
+        let inputs = BOUNDS.map(|(_, _, default, _)| default.to_owned());
         let response =
             crate::worker::handlers::handle_request(open_request(&run, &inputs, false, false)).unwrap();
         assert!(response.starts_with('{'), "{response}");

@@ -2,7 +2,7 @@
 
 use faultscope_core::collections::sort_by;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::render::spacetime::sampled;
 use faultscope_framework::run::session::{BranchId, Session};
@@ -156,8 +156,7 @@ fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMar
                 x: scale.x(scheduled.time.at_us),
                 at_us: scheduled.time.at_us,
                 kind: action_kind(&scheduled.action),
-                label: strings::MARK_ACTION
-                    .fill(lang, &[("time", &at), ("node", &node), ("what", &description)]),
+                label: fill!(strings::MARK_ACTION, lang, time = at, node, what = description),
             }
         })
         .collect()
@@ -214,7 +213,7 @@ fn note_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark>
         };
         if entry.at_us >= *free {
             *free = entry.at_us + spacing_us + 1;
-            let label = text.fill(lang, &[("time", &format_time(entry.at_us))]);
+            let label = fill!(text, lang, time = format_time(entry.at_us));
             notes.push(TimelineMark { x: scale.x(entry.at_us), at_us: entry.at_us, kind, label });
         }
     }
@@ -229,7 +228,7 @@ fn violation_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Timeline
             MonitorStatus::Triggered { at_us, .. } => {
                 let description = session.describe_violation(property, lang)?;
                 let at = format_time(at_us);
-                let label = strings::MARK_VIOLATION.fill(lang, &[("time", &at), ("what", &description)]);
+                let label = fill!(strings::MARK_VIOLATION, lang, time = at, what = description);
                 Some(TimelineMark { x: scale.x(at_us), at_us, kind: MarkKind::Violation, label })
             }
             _ => None,

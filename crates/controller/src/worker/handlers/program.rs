@@ -2,12 +2,11 @@
 
 use std::cell::RefCell;
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::efficiency::Measurement;
-use faultscope_framework::analysis::failure_report::FailureReport;
-use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, FaultLevel};
-use faultscope_framework::lab::coding_task::OperationCost;
+use faultscope_framework::analysis::program::{
+    DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, trials,
+};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::operation_cost::OperationCost;
 use faultscope_labs::catalogue;
 use serde_json::{Value, json};
 
@@ -18,18 +17,10 @@ thread_local! {
 pub(super) fn check(run: &str, level: usize, seed: u64, shrinks: bool, lang: Lang) -> Result<Value, String> {
     let session = catalogue::open_at_start(run).map_err(|error| error.message(lang))?;
     let level = FaultLevel::ALL.get(level).ok_or("unknown fault level")?;
-    let (lab, variant, settings) = (session.lab(), session.variant(), session.settings().clone());
-    let run = level.check(Trial {
-        lab,
-        variant,
-        settings,
-        seed,
-        faults: FaultPlan::None,
-        until_us: DEFAULT_DURATION_US,
-    });
+    let run = level.check(trials(&session, DEFAULT_DURATION_US)(seed));
     let failure = run.violation.as_ref().filter(|_| shrinks).map(|violation| {
         let shrunk = violation.shrink();
-        let report = FailureReport::new(lab, violation.property_id(), &shrunk, lang);
+        let report = FailureReport::new(session.lab(), violation.property_id(), &shrunk, lang);
         let (run, steps) = (shrunk.run.to_string(), report.steps_json());
         json!({"run": run, "property": violation.property_id(), "message": report.message, "steps": steps})
     });

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use faultscope_framework::analysis::explain::{Cause, CauseSearch};
-use faultscope_framework::lab::coding_task::TracedStep;
+use faultscope_framework::lab::failure_trace::TracedStep;
 use faultscope_framework::lab::i18n::Lang;
 use serde_json::{Value, json};
 
@@ -41,7 +41,7 @@ fn advance(analysis: &mut CauseSearch, replays: u32, lang: Lang) -> Value {
     json!({
         "replays": explanation.replays,
         "causes": explanation.causes.iter().map(cause).collect::<Vec<_>>(),
-        "steps": analysis.traced_steps(lang).iter().map(TracedStep::to_json).collect::<Vec<_>>(),
+        "steps": analysis.traced_steps(lang).iter().flatten().map(TracedStep::to_json).collect::<Vec<_>>(),
         "proof": analysis.describe_verification(&explanation, lang),
     })
 }

@@ -4,12 +4,10 @@ use faultscope_core::NodeId;
 use faultscope_sim::{Action, RunSpec, ScheduledAction, Step, StepKind};
 
 use super::{Cause, CauseFactor, CauseSearch, CounterfactualEdit, Explanation, apply_changes};
-use crate::analysis::failure_report::FailureReport;
 use crate::analysis::shrink::repairs;
 use crate::analysis::verdict::{PropertyVerdict, evaluate_property};
 use crate::lab::Correctness;
-use crate::lab::coding_task::TracedStep;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::lab::schema::{SettingValue, Unit};
 use crate::lab::units::{format_millis, format_scaled};
 use crate::strings;
@@ -26,13 +24,6 @@ impl CauseSearch {
         }
     }
 
-    /// Returns the steps that led to the failure of a user's program, with its aliases applied. Other runs have none.
-    pub fn traced_steps(&self, lang: Lang) -> Vec<TracedStep> {
-        let property = self.session.properties().iter().find(|property| property.id == self.id);
-        let report = property.and_then(|property| FailureReport::of_violation(&self.session, property, lang));
-        report.map(|report| report.steps).unwrap_or_default()
-    }
-
     /// Describes how the explanation was verified and whether the search was complete.
     pub fn describe_verification(&self, explanation: &Explanation, lang: Lang) -> String {
         let text = match (explanation.causes.is_empty(), explanation.hit_replay_limit) {
@@ -41,7 +32,7 @@ impl CauseSearch {
             _ if matches!(self.verdict, PropertyVerdict::Unmet { .. }) => strings::EXPLAIN_VERIFIED_LIVENESS,
             _ => strings::EXPLAIN_VERIFIED_SAFETY,
         };
-        text.fill(lang, &[("count", &explanation.replays.to_string())])
+        fill!(text, lang, count = explanation.replays)
     }
 
     /// Returns the counterfactual run spec with `cause` removed.
@@ -51,14 +42,17 @@ impl CauseSearch {
         apply_changes(self.session.lab(), &self.spec, &changes)
     }
 
-    /// Describes a cause in one sentence. The caller replaces its ids by names or aliases.
+    /// Describes a cause in one sentence. The caller replaces its ids by names or display ids.
     pub fn describe_cause(&self, cause: &Cause, lang: Lang) -> String {
         let description: Vec<String> =
             cause.factors.iter().map(|factor| self.describe_factor(factor, lang)).collect();
         let description = match &description[..] {
             [only] => only.clone(),
-            _ => strings::EXPLAIN_ALTERNATIVES
-                .fill(lang, &[("all", &description.join(strings::CLAUSE_SEPARATOR.get(lang)))]),
+            _ => fill!(
+                strings::EXPLAIN_ALTERNATIVES,
+                lang,
+                all = description.join(strings::CLAUSE_SEPARATOR.get(lang))
+            ),
         };
         to_sentence(&description, lang)
     }
@@ -68,7 +62,7 @@ impl CauseSearch {
             CounterfactualEdit::RemoveAction(scheduled) => self.describe_action(factor.step, scheduled, lang),
             CounterfactualEdit::KeepWrites { crash, .. } => {
                 let node = crash.action.node().map(|node| node.to_string()).unwrap_or_default();
-                strings::EXPLAIN_LOST_WRITE.fill(lang, &[("node", &node)])
+                fill!(strings::EXPLAIN_LOST_WRITE, lang, node)
             }
             CounterfactualEdit::DropMessage(_) | CounterfactualEdit::DeliverMessage(_) => {
                 self.describe_step_at(factor.step, lang)
@@ -92,7 +86,7 @@ impl CauseSearch {
             Action::Restart(_) => strings::EXPLAIN_RESTART,
             _ => strings::EXPLAIN_UNTIL,
         };
-        text.fill(lang, &[("what", &detail), ("time", &format_millis(repair.time.at_us))])
+        fill!(text, lang, what = detail, time = format_millis(repair.time.at_us))
     }
 
     /// Describes a step, including its node and incoming message.
@@ -122,7 +116,7 @@ impl CauseSearch {
             StepKind::Fault if step.node.is_some() => strings::EXPLAIN_NODE_EVENT,
             _ => strings::EXPLAIN_NODE_ACTION,
         };
-        let description = text.fill(lang, &[("node", &node), ("what", &detail), ("from", &from)]);
+        let description = fill!(text, lang, node, what = detail, from);
         let includes_notes =
             !matches!(step.kind, StepKind::Deliver | StepKind::Lost | StepKind::Command | StepKind::Timer);
         if includes_notes || step.notes.is_empty() {
@@ -130,7 +124,7 @@ impl CauseSearch {
         }
         let notes: Vec<String> = step.notes.iter().map(|note| variant.describe_note(note, lang)).collect();
         let notes = notes.join(strings::CLAUSE_SEPARATOR.get(lang));
-        strings::EXPLAIN_WITH_NOTES.fill(lang, &[("cause", &description), ("notes", &notes)])
+        fill!(strings::EXPLAIN_WITH_NOTES, lang, cause = description, notes)
     }
 
     fn describe_setting(&self, key: &str, lang: Lang) -> String {
@@ -151,7 +145,7 @@ impl CauseSearch {
         let value = self.session.settings().get(key).map(format).unwrap_or_default();
         let default = schema.map(|setting| format(setting.default_value())).unwrap_or_default();
         let title = schema.map_or(key, |setting| setting.title.get(lang));
-        strings::EXPLAIN_SETTING.fill(lang, &[("title", title), ("value", &value), ("default", &default)])
+        fill!(strings::EXPLAIN_SETTING, lang, title, value, default)
     }
 
     fn describe_missing_rule(&self, variant: &str, lang: Lang) -> String {
@@ -164,7 +158,7 @@ impl CauseSearch {
         let has_rule =
             self.correct_alternatives.iter().any(|other| other.variant == variant && other.has_rule);
         let text = if has_rule { strings::EXPLAIN_MISSING_RULE } else { strings::EXPLAIN_OTHER_DESIGN };
-        text.fill(lang, &[("flaw", flaw), ("title", title)])
+        fill!(text, lang, flaw, title)
     }
 }
 
@@ -190,5 +184,5 @@ fn describe_partition(from: &[NodeId], to: &[NodeId], one_way: bool, lang: Lang)
         (true, true) => strings::EXPLAIN_ONE_WAY_ISOLATION,
         (true, false) => strings::EXPLAIN_ONE_WAY_PARTITION,
     };
-    text.fill(lang, &[("from", &list(from)), ("to", &list(to))])
+    fill!(text, lang, from = list(from), to = list(to))
 }

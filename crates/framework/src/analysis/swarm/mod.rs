@@ -12,18 +12,19 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, ActionTime, ActiveFault, FaultKind, LinkSelector, Nemesis, Run, ScheduledAction, SimConfig,
-    StepKind, sort_by_time, stable_hash,
+    Action, ActiveFault, FaultKind, LinkSelector, Nemesis, Run, ScheduledAction, SimConfig, StepKind,
+    hash_parts, sort_by_time,
 };
 
 use self::settings::MAX_COUNT;
+use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::{AssumptionViolation, drop_crashes_during_recovery, is_excused};
-use crate::analysis::check::{FaultPlan, MAX_TRIAL_STEPS, RunningTrial, Trial, TrialResult};
+use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult, is_required};
 use crate::analysis::random_stream::RandomStream;
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use crate::lab::MIN_SETTLE_TIME_US;
-use crate::lab::config_builder::{build_config, nemesis, validate_actions};
+use crate::lab::config_builder::{at, build_config, nemesis, validate_actions};
 use crate::lab::open_error::OpenError;
 use crate::lab::request_liveness::ANSWERED;
 use crate::lab::schema::{ArgumentKind, CommandSchema, CommandTarget, SettingValue, engine};
@@ -90,17 +91,13 @@ impl SwarmResult {
     }
 }
 
-pub(super) fn is_required(result: &PropertyResult, violated: &[AssumptionViolation]) -> bool {
-    result.is_claimed && !is_excused(violated, result.id)
-}
-
 impl Trial {
     /// Returns a swarm trial for this trial's seed and duration. Settings that differ from their defaults, and
     /// those in `fixed_keys`, are kept.
     #[must_use]
     pub fn swarm(self, fixed_keys: &[&str]) -> Self {
         // Variants of a lab have the same settings, so a common stream would try the same values on each.
-        let seed = stable_hash(&(self.seed, self.variant.info().id));
+        let seed = hash_parts(&[self.seed], &[self.variant.info().id]);
         let draws = &mut RandomStream::new(seed, "swarm");
         let settings = settings::draw(draws, self.variant, &self.settings, fixed_keys);
         let config = build_config(self.variant, &settings, self.seed, false);
@@ -124,11 +121,11 @@ impl Trial {
                 let (gap_us, duration_us) = (1..max_gap_us, 1..BURST_OVERLAP * max_gap_us);
                 Nemesis { gap_us, duration_us, max_faults: u32::MAX, ..nemesis }.actions(&config)
             }
-            Some(strategy) => {
+            strategy @ Some(_) => {
                 let window_us = draws.in_range(start_us..end_us / 2)..end_us;
                 let nemesis = Nemesis { window_us, ..nemesis };
                 let context = (self.variant, &settings);
-                targeted_faults::generate_within(strategy, context, &config, &nemesis, self.max_swarm_steps())
+                targeted_faults::generate(strategy, context, &config, &nemesis, self.max_swarm_steps())
             }
             None => nemesis.actions(&config),
         };
@@ -145,8 +142,7 @@ impl Trial {
             let preferred = earlier.and_then(|earlier| earlier.action.node());
             let command = draws.choose(self.variant.commands());
             let action = command.and_then(|command| draw_command(draws, &command, &config, preferred));
-            let scheduled =
-                action.map(|action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action });
+            let scheduled = action.map(|action| at(at_us, action));
             if validate_actions(&config, scheduled.as_slice()).is_ok() {
                 actions.extend(scheduled);
             }
@@ -216,10 +212,8 @@ impl Trial {
     /// Replaces the setting `loss_ppm` with actions that apply the same loss rate until the trial's end or its
     /// last action, whichever is later.
     fn with_temporary_loss(mut self) -> Self {
-        let loss = |at_us, probability_ppm| ScheduledAction {
-            time: ActionTime { at_us, after_steps: 0 },
-            action: Action::Loss { links: LinkSelector::All, probability_ppm },
-        };
+        let loss =
+            |at_us, probability_ppm| at(at_us, Action::Loss { links: LinkSelector::All, probability_ppm });
         let mut actions = self.actions();
         let end_us = actions.last().map_or(0, |scheduled| scheduled.time.at_us + 1).max(self.until_us);
         actions.insert(0, loss(0, self.settings.read(engine::LOSS_PPM)));
@@ -252,11 +246,10 @@ fn draw_pauses(config: &SimConfig, nemesis: &Nemesis, start_us: u64) -> Vec<Sche
 fn draw_early_crash(draws: &mut RandomStream, config: &SimConfig, nemesis: &Nemesis) -> Vec<ScheduledAction> {
     let may_crash = |node: &NodeId| match node.is_client() {
         true => nemesis.kinds.contains(&FaultKind::CrashClient),
-        false => {
-            nemesis.kinds.contains(&FaultKind::Crash) && nemesis.max_down > 0 && !config.is_service(*node)
-        }
+        false => nemesis.kinds.contains(&FaultKind::Crash) && nemesis.max_down > 0,
     };
-    let nodes: Vec<NodeId> = config.nodes.iter().map(|node| node.id).filter(may_crash).collect();
+    let nodes: Vec<NodeId> =
+        config.servers.iter().chain(&*config.clients).copied().filter(may_crash).collect();
     let Some(node) = draws.choose(&nodes) else { return Vec::new() };
     let mut run = Run::new(Arc::new(SimConfig { properties: Vec::new(), ..config.clone() }), Vec::new());
     let mut durable_us = None;
@@ -271,9 +264,7 @@ fn draw_early_crash(draws: &mut RandomStream, config: &SimConfig, nemesis: &Neme
     };
     let restart_us = crash_us + draws.log_uniform(EARLY_DOWNTIME_US);
     let actions = [(crash_us, Action::Crash { node, keep: 0 }), (restart_us, Action::Restart(node))];
-    actions
-        .map(|(at_us, action)| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action })
-        .into()
+    actions.map(|(at_us, action)| at(at_us, action)).into()
 }
 
 /// Draws a command with valid arguments for a node that accepts it, which is `preferred` if possible.
@@ -284,10 +275,7 @@ fn draw_command(
     preferred: Option<NodeId>,
 ) -> Option<Action> {
     let nodes = |is_client: bool, role: Option<u8>| -> Vec<NodeId> {
-        let specs = config
-            .nodes
-            .iter()
-            .filter(|spec| spec.id.is_client() == is_client && !config.is_service(spec.id));
+        let specs = config.nodes.iter().filter(|spec| spec.id.is_client() == is_client && spec.may_fail());
         specs.filter(|spec| role.is_none_or(|role| spec.role == role)).map(|spec| spec.id).collect()
     };
     let targets = match schema.target {

@@ -7,7 +7,7 @@ use super::protocol::{Params, Player};
 use super::strings::setting;
 use crate::lab::ClusterSpec;
 use crate::lab::model::{LabModel, TypedCluster};
-use crate::lab::schema::{Setting, Settings, engine_settings};
+use crate::lab::schema::{Setting, Settings};
 
 /// A variant with or without retries.
 pub(super) struct BallModel {
@@ -18,14 +18,13 @@ impl LabModel for BallModel {
     type Machine = Player;
 
     fn settings(&self) -> Vec<Setting> {
-        let own = [setting::PLAYERS.schema(), setting::HOLD_US.schema()];
-        own.into_iter().chain(engine_settings((1_000, 5_000), (0, 1_000))).collect()
+        setting::all().with_engine((1_000, 5_000), (0, 1_000))
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Player> {
         let params = Params {
-            hold_us: settings.read(setting::HOLD_US),
             retry_timeout_us: self.retries.then(|| settings.round_trip_us() + 1_000),
+            ..setting::params(settings)
         };
         let factory = TypedFactory::without_commands(params);
         ClusterSpec::new(&[(settings.read(setting::PLAYERS), 0)], 0, factory)

@@ -1,11 +1,11 @@
 //! The protocol: a player holds the ball for a while and then throws it to the next. In a real lab, this file
 //! belongs in the protocol crate.
 
-use faultscope_core::{Effects, Input, Protocol, Uninhabited};
+use faultscope_core::{Effects, Input, Protocol, Uninhabited, params};
 use serde::Serialize;
 
 /// A player's state, which is also its durable state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Player {
     /// The sequence number of the last throw caught, used to discard duplicates.
     pub(super) caught: u64,
@@ -13,45 +13,28 @@ pub(super) struct Player {
     pub(super) has_ball: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub(super) enum Message {
+    /// A throw, with its sequence number.
     Ball { number: u64 },
+    /// Acknowledges a throw.
+    #[message(reply)]
     Thanks { number: u64 },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub(super) struct Throw;
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub(super) enum Note {
     Caught { number: u64 },
 }
 
-/// The protocol's timing parameters, in microseconds.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(super) struct Params {
-    pub(super) hold_us: u64,
-    pub(super) retry_timeout_us: Option<u64>,
-}
-
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        if self.is_reply() { "Thanks" } else { "Ball" }
-    }
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Thanks { .. })
-    }
-}
-
-impl faultscope_core::Timer for Throw {
-    fn name(&self) -> &'static str {
-        "throw"
-    }
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        "caught"
+params! {
+    /// The protocol's timing parameters, in microseconds.
+    pub(super) struct Params {
+        hold_us: u64 = 5_000,
+        retry_timeout_us: Option<u64> = None,
     }
 }
 

@@ -16,7 +16,7 @@ use faultscope_sim::{
 use self::assumptions::ASSUMPTIONS;
 use self::model::LargeClusterModel;
 use self::protocol::{BenchNode, KINDS, Params, SendPattern};
-use crate::lab::{Correctness, Lab, LabFamily, Variant, VariantInfo};
+use crate::lab::{Correctness, Lab, LabFamily, Variant, VariantInfo, VariantTraits};
 use crate::strings;
 
 type World<'a> = TypedWorld<'a, BenchNode>;
@@ -68,7 +68,7 @@ fn sim_config(nodes: u16, params: Params, latency_us: Range<u64>) -> SimConfig {
         has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
-        symmetry: Vec::new(),
+        symmetry: None,
     }
 }
 
@@ -115,5 +115,6 @@ static INFO: VariantInfo = VariantInfo {
     assumptions: ASSUMPTIONS,
     claims: &[],
     is_fair: true,
+    traits: VariantTraits::ORDINARY,
     code: &[],
 };

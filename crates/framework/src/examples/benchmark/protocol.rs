@@ -40,7 +40,8 @@ pub(super) struct Datagram {
     sum: u64,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Timer)]
+#[timer(name = "beat")]
 pub(super) struct SendTimer;
 
 impl Message for Datagram {
@@ -49,12 +50,6 @@ impl Message for Datagram {
     }
     fn is_reply(&self) -> bool {
         false
-    }
-}
-
-impl Timer for SendTimer {
-    fn name(&self) -> &'static str {
-        "beat"
     }
 }
 

@@ -2,8 +2,36 @@
 
 use faultscope_scene::{ColorToken, Identity, Point, Rect, Style};
 
-use super::{TimeAxis, Tint, WidgetPainter, font};
+use super::{Tint, WidgetPainter, font};
 use crate::lab::units::format_thousands;
+use crate::lab::units::round_up;
+
+/// A window of virtual time, laid out from left to right.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TimeAxis {
+    /// The time at the left edge, in microseconds.
+    pub from_us: u64,
+    /// The time at the right edge, in microseconds.
+    pub until_us: u64,
+}
+
+impl TimeAxis {
+    /// Returns the window of length `span_us` that ends at `now_us`. Early in a run, it starts at 0 instead.
+    pub fn sliding(now_us: u64, span_us: u64) -> Self {
+        Self { from_us: now_us.saturating_sub(span_us), until_us: now_us.max(span_us) }
+    }
+
+    /// Returns whether the window contains a time.
+    fn contains(self, at_us: u64) -> bool {
+        (self.from_us..=self.until_us).contains(&at_us)
+    }
+
+    /// Returns the x coordinate of a time, clamped to `rect`.
+    fn x(self, rect: Rect, at_us: u64) -> f64 {
+        let span_us = self.until_us.saturating_sub(self.from_us).max(1);
+        rect.x + rect.width * at_us.saturating_sub(self.from_us).min(span_us) as f64 / span_us as f64
+    }
+}
 
 /// One line of a chart.
 #[derive(Clone, Copy, Debug)]
@@ -31,12 +59,6 @@ pub struct Chart<'a> {
     pub threshold: Option<u64>,
     /// Events to draw as vertical lines, as `(time in microseconds, label)`. Labels that do not fit are omitted.
     pub events: &'a [(u64, &'a str)],
-}
-
-/// Returns the smallest of 1, 2, 5, 10, 20, … that is at least `value`.
-fn round_up(value: u64) -> u64 {
-    let steps = (0..19).flat_map(|exponent| [1, 2, 5].map(|digit| digit * 10_u64.pow(exponent)));
-    steps.into_iter().find(|&step| step >= value).unwrap_or(u64::MAX)
 }
 
 impl WidgetPainter<'_> {

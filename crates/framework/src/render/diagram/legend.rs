@@ -9,7 +9,7 @@ use super::{messages, partitions};
 use crate::lab::Lab;
 use crate::lab::appearance::{LegendSymbol, Outline};
 use crate::lab::diagram::{
-    Chip, ChipState, HashRingArc, NodeStyle, StripWindow, TimeAxis, Tint, Vote, VoteState, WidgetPainter,
+    Chip, ChipState, HashRingArc, Lanes, NodeStyle, StripWindow, Tint, Vote, VoteState, WidgetPainter,
     draw_badge, draw_disc, draw_timer_arc,
 };
 use crate::lab::i18n::{Lang, LocalizedText};
@@ -111,7 +111,9 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
         }
         LegendSymbol::Gauge => widgets.bar(row.inset(0.0, 3.0), 0.6, 0.0, Tint::owner(0)),
         LegendSymbol::Coins => widgets.coins(area.inflated(3.0).centered(24.0, 42.0), 3, 2, 5),
-        LegendSymbol::Pulse => widgets.pulses(row, TimeAxis::sliding(4, 4), 4, &[1, 2], Tint::owner(0)),
+        LegendSymbol::Pulse => {
+            widgets.pulses(&Lanes::rows(row, 1).showing(0, 4), row, 4, &[1, 2], Tint::owner(0));
+        }
         LegendSymbol::HashRing => {
             let arc = |index| HashRingArc {
                 start: index as f64 / 3.0,

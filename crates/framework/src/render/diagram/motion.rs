@@ -7,6 +7,10 @@
 //!
 //! Causes come before effects. While a datum or vote travels to its place, the changes that came with it wait. So do
 //! the messages that a vote has caused, but only while the cursor stands still, so that no part of a flight is hidden.
+//!
+//! Marks are paired by the `Identity` that widgets give them, or else by their look and position. A movement takes 0.45
+//! s. The caller passes the elapsed real time, or none to get the true frame. The controller passes none after a pause
+//! or a seek, and under reduced motion. Hit testing always uses the true frame.
 
 mod entrances;
 mod matching;

@@ -1,5 +1,8 @@
 //! Draws a network partition in red dashes: as a line between its sides, as an outline around the smaller side
 //! if no straight line separates them, or as a bar on each blocked link if it leaves other servers connected.
+//!
+//! A partition avoids only nodes and their fixed panels, or follows the line that the user drew, so it stays in place
+//! while the run plays.
 
 use faultscope_core::NodeId;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Pen, Point, Rect, Style, unit_vector};

@@ -83,17 +83,11 @@ fn detail_decreases_with_cluster_size() {
 
 #[test]
 fn hit_test_finds_nearest_node() {
-    let (scene, _) = render_cluster(1_000, VIEWPORTS[2]);
+    let (mut scene, _) = render_cluster(1_000, VIEWPORTS[2]);
+    scene.retain(&|mark| mark.layer == Layer::Nodes);
     for (code, center, _) in discs(&scene) {
         let beside = Point::new(center.x + 1.0, center.y + 1.0);
-        let nodes_alone = {
-            let mut scene = scene.clone();
-            let mut lengths = [0; Layer::ALL.len()];
-            lengths[Layer::Nodes as usize] = scene.layer(Layer::Nodes).len();
-            scene.truncate_layers(lengths);
-            scene
-        };
-        assert_eq!(nodes_alone.hit_test(beside, 22.0), Some(HitTarget::Node(code)));
+        assert_eq!(scene.hit_test(beside, 22.0), Some(HitTarget::Node(code)));
     }
 }
 

@@ -13,7 +13,7 @@ use faultscope_scene::{
 use super::{svg_options, with_assumption_note};
 use crate::lab::Lab;
 use crate::lab::appearance::RenderOptions;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::lab::units::format_millis;
 use crate::render::diagram::{self, Motion};
 use crate::render::spacetime::TimeWindow;
@@ -71,8 +71,7 @@ impl AnimationError {
     /// Returns a localised message that suggests a remedy.
     pub fn message(&self, lang: Lang) -> String {
         match self {
-            Self::TooLarge => strings::ANIMATION_TOO_LARGE
-                .fill(lang, &[("limit", &(MAX_ANIMATION_BYTES >> 20).to_string())]),
+            Self::TooLarge => fill!(strings::ANIMATION_TOO_LARGE, lang, limit = MAX_ANIMATION_BYTES >> 20),
             Self::Lesson(error) => error.message(lang),
         }
     }

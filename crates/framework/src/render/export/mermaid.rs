@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use faultscope_sim::{Step, StepKind};
 
 use super::try_for_each_step;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 use crate::strings;
@@ -31,8 +31,7 @@ pub fn mermaid(
 ) -> io::Result<u64> {
     let span = span.into().clamp_to(session);
     let sim_state = session.run().state_after(span.last);
-    let aliases = session.aliases();
-    let names: Vec<String> = sim_state.world.nodes().map(|node| aliases.get(node.id)).collect();
+    let names: Vec<String> = sim_state.world.nodes().map(|node| session.display_id(node.id)).collect();
     let mut diagram = String::from("sequenceDiagram\n");
     for name in &names {
         diagram.push_str(&format!("participant {name}\n"));
@@ -65,14 +64,7 @@ pub fn mermaid(
 
 /// Formats the note that a diagram was truncated.
 pub fn ending(written: u64, last: u64, lang: Lang) -> String {
-    strings::MERMAID_TRUNCATED.fill(
-        lang,
-        &[
-            ("written", &written.to_string()),
-            ("last", &last.to_string()),
-            ("limit", &MAX_MERMAID_LEN.to_string()),
-        ],
-    )
+    fill!(strings::MERMAID_TRUNCATED, lang, written, last, limit = MAX_MERMAID_LEN)
 }
 
 fn utf16_len(text: &str) -> usize {
@@ -80,11 +72,11 @@ fn utf16_len(text: &str) -> usize {
 }
 
 fn step_lines(session: &Session, step: &Step, all_participants: &str, lang: Lang) -> String {
-    let (variant, aliases) = (session.variant(), session.aliases());
-    let target = step.node.map_or_else(|| all_participants.to_owned(), |node| aliases.get(node));
+    let variant = session.variant();
+    let target = step.node.map_or_else(|| all_participants.to_owned(), |node| session.display_id(node));
     let mut lines = String::new();
     if let (Some(from), Some(to), Some(body)) = (step.from, step.node, &step.body) {
-        let (from, to) = (aliases.get(from), aliases.get(to));
+        let (from, to) = (session.display_id(from), session.display_id(to));
         let arrow = match (step.kind == StepKind::Lost, body.is_reply()) {
             (true, false) => "-x",
             (true, true) => "--x",
@@ -96,7 +88,7 @@ fn step_lines(session: &Session, step: &Step, all_participants: &str, lang: Lang
         return format!("Note over {target}: {}\n", escape(&session.describe_step(step, lang)));
     }
     for note in &step.notes {
-        let text = aliases.apply(&variant.describe_note(note, lang));
+        let text = session.with_display_ids(&variant.describe_note(note, lang));
         lines.push_str(&format!("Note over {target}: {}\n", escape(&text)));
     }
     lines

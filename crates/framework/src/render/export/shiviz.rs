@@ -31,7 +31,6 @@ pub fn shiviz(
 ) -> io::Result<()> {
     let span = span.into().clamp_to(session);
     writeln!(out, "{SHIVIZ_EXPRESSION}\n")?;
-    let aliases = session.aliases();
     let mut clocks = VectorClocks::default();
     let mut before = VectorClock::new();
     try_for_each_step(session, 1, span.last, |sim_state, step| {
@@ -43,14 +42,14 @@ pub fn shiviz(
         }
         let rebase = |(node, count): (&_, &u64)| {
             let count = count.saturating_sub(before.get(node).copied().unwrap_or(0));
-            (count > 0).then(|| format!("\"{}\":{count}", aliases.get(*node)))
+            (count > 0).then(|| format!("\"{}\":{count}", session.display_id(*node)))
         };
         let counts: Vec<String> = clock.iter().filter_map(rebase).collect();
         writeln!(
             out,
             "{}\n{} {{{}}}",
             sanitize_description(&session.describe_step(step, lang)),
-            aliases.get(node),
+            session.display_id(node),
             counts.join(",")
         )
     })

@@ -2,8 +2,8 @@
 
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Style};
 
+use super::canvas::Canvas;
 use super::cone::CausalCone;
-use super::draw::Canvas;
 use super::labels::Labels;
 use super::model::{MessageArrow, MessageOutcome};
 

@@ -7,7 +7,7 @@ use faultscope_core::collections::VecSet;
 use faultscope_sim::StepKind;
 
 use super::TimeWindow;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::lab::units::format_thousands;
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
@@ -73,15 +73,14 @@ pub fn describe_cone(session: &Session, step: u64, cone: &CausalCone, lang: Lang
         .map(|node| session.node_name(node, lang) + " ")
         .unwrap_or_default();
     let description = row.map(|row| row.description).unwrap_or_default();
-    strings::CAUSAL_CONE.fill(
+    fill!(
+        strings::CAUSAL_CONE,
         lang,
-        &[
-            ("step", &format_thousands(step)),
-            ("node", &node_label),
-            ("what", &description),
-            ("past", &format_thousands(cone.past.len() as u64)),
-            ("future", &format_thousands(cone.future.len() as u64)),
-        ],
+        step = format_thousands(step),
+        node = node_label,
+        what = description,
+        past = format_thousands(cone.past.len() as u64),
+        future = format_thousands(cone.future.len() as u64)
     )
 }
 

@@ -3,19 +3,20 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecSet, sort_by_key};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, Style, TextStyle};
-use faultscope_sim::{NetworkPartition, Status};
+use faultscope_sim::Status;
 
+use super::canvas::Canvas;
 use super::cone::CausalCone;
 use super::frontier::{self, CutFrontier};
 use super::labels::Labels;
-use super::lane_layout::LaneRow;
+use super::lane_layout::{LanePlacement, LaneRow, place_lanes, total_height};
 use super::model::{
-    EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, MessageArrow, SpacetimeChart,
+    EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, SpacetimeChart,
 };
 use super::{SpacetimeOptions, TimeWindow, arrows, x_within};
 use crate::lab::Lab;
 use crate::lab::appearance::Outline;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::lab::units::{format_millis, format_thousands};
 use crate::run::session::Session;
 use crate::strings;
@@ -33,103 +34,6 @@ const ROW_HEIGHT: f64 = 20.0;
 const AXIS_HEIGHT: f64 = 32.0;
 /// The lane count at which lanes are packed more tightly.
 const COMPACT_LANE_COUNT: usize = 8;
-
-/// The scene and coordinate system of a diagram being drawn.
-pub(super) struct Canvas<'a> {
-    pub(super) scene: Scene,
-    pub(super) window: TimeWindow,
-    /// The end of the collected data, in microseconds.
-    pub(super) until_us: u64,
-    pub(super) lab: &'static Lab,
-    pub(super) rows: &'a [LanePlacement],
-    pub(super) partitions: &'a [(NetworkPartition, Option<u64>)],
-    pub(super) left: f64,
-    pub(super) right: f64,
-    pub(super) top: f64,
-}
-
-/// A lane and its vertical position.
-#[derive(Clone, Debug, PartialEq)]
-pub struct LanePlacement {
-    /// The lane being placed.
-    pub row: LaneRow,
-    /// The top edge, in pixels from the top of the first lane.
-    pub top: f64,
-    /// The height, in pixels.
-    pub height: f64,
-}
-
-impl LanePlacement {
-    /// Returns the centre line, in pixels from the top of the first lane.
-    pub fn middle(&self) -> f64 {
-        self.top + self.height / 2.0
-    }
-}
-
-/// The height of a collapsed lane, in pixels.
-pub const THIN_LANE_HEIGHT: f64 = 10.0;
-
-/// Stacks lanes from top to bottom, each `pitch` pixels high, or [`THIN_LANE_HEIGHT`] if collapsed.
-pub fn place_lanes(rows: Vec<LaneRow>, pitch: f64) -> Vec<LanePlacement> {
-    let mut top = 0.0;
-    let place_row = |row: LaneRow| {
-        let height = if row.is_thin { THIN_LANE_HEIGHT.min(pitch) } else { pitch };
-        let placement = LanePlacement { row, top, height };
-        top += height;
-        placement
-    };
-    rows.into_iter().map(place_row).collect()
-}
-
-/// Returns the combined height of the lanes, in pixels.
-pub fn total_height(rows: &[LanePlacement]) -> f64 {
-    rows.last().map_or(0.0, |last| last.top + last.height)
-}
-
-impl Canvas<'_> {
-    /// Maps a virtual time to an x coordinate, extrapolating outside the window.
-    pub(super) fn x(&self, at_us: u64) -> f64 {
-        x_within(self.window, (self.left, self.right), at_us)
-    }
-
-    /// Returns the lane that contains node `id`.
-    pub(super) fn row(&self, id: NodeId) -> Option<&LanePlacement> {
-        self.rows.iter().find(|placement| placement.row.nodes.contains(&id))
-    }
-
-    /// Returns the y coordinate of a node's centre line.
-    pub(super) fn lane_y(&self, id: NodeId) -> Option<f64> {
-        Some(self.top + self.row(id)?.middle())
-    }
-
-    /// Returns the area covered by the lanes.
-    pub(super) fn area(&self) -> Rect {
-        Rect::new(self.left, self.top, self.right - self.left, total_height(self.rows))
-    }
-
-    pub(super) fn message_color(&self, arrow: &MessageArrow) -> u8 {
-        self.lab.message_kind(arrow.body.name()).map_or(7, |kind| kind.ink)
-    }
-
-    /// Returns the y coordinate of a partition's line between two lanes.
-    pub(super) fn partition_y(&self, partition: u32, (from, to): (f64, f64)) -> Option<f64> {
-        let (partition, _) = self.partitions.iter().find(|(known, _)| known.id == partition)?;
-        let (low, high) = (from.min(to), from.max(to));
-        self.partition_boundaries(partition).into_iter().find(|&y| low < y && y < high)
-    }
-
-    /// Returns the boundaries between adjacent lanes that a partition separates.
-    fn partition_boundaries(&self, partition: &NetworkPartition) -> Vec<f64> {
-        let separates = |upper: &LanePlacement, lower: &LanePlacement| {
-            let (Some(&one), Some(&other)) = (upper.row.nodes.last(), lower.row.nodes.first()) else {
-                return false;
-            };
-            partition.blocks(one, other) || partition.blocks(other, one)
-        };
-        let borders = self.rows.windows(2).filter(|pair| separates(&pair[0], &pair[1]));
-        borders.map(|pair| self.top + pair[1].top).collect()
-    }
-}
 
 /// Returns the x coordinate at which the lanes start, after the longest node name.
 pub(super) fn lanes_left(session: &Session, lang: Lang) -> f64 {
@@ -198,14 +102,13 @@ fn title(session: &Session, chart: &SpacetimeChart, options: &SpacetimeOptions) 
 }
 
 pub(super) fn window_title(session: &Session, window: TimeWindow, lang: Lang) -> String {
-    strings::SPACETIME_LABEL.fill(
+    fill!(
+        strings::SPACETIME_LABEL,
         lang,
-        &[
-            ("lab", session.lab().title.get(lang)),
-            ("variant", session.variant().info().id),
-            ("from", &format_millis(window.from_us)),
-            ("until", &format_millis(window.until_us)),
-        ],
+        lab = session.lab().title.get(lang),
+        variant = session.variant().info().id,
+        from = format_millis(window.from_us),
+        until = format_millis(window.until_us)
     )
 }
 

@@ -7,13 +7,12 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Scene, Style};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Style};
 use faultscope_sim::{Payload, StepKind};
 
-use super::draw::{Canvas, LanePlacement};
-use super::panel::PanelOptions;
+use super::canvas::Canvas;
 use crate::lab::ConservedQuantity;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::run::session::Session;
 use crate::strings;
 
@@ -122,19 +121,6 @@ impl CutFrontier {
         cut_state.totals = (!quantities.is_empty()).then(|| sum(&quantities));
         cut_state
     }
-
-    /// Returns the lane whose handle is within `tolerance` pixels of `at`.
-    pub fn handle_at<'a>(
-        &self,
-        options: &'a PanelOptions<'_>,
-        at: Point,
-        tolerance: f64,
-    ) -> Option<&'a LanePlacement> {
-        options.row_at(at.y).filter(|placement| {
-            let node = placement.row.nodes.first();
-            node.is_some_and(|&node| (options.x(self.time_at(node)) - at.x).abs() <= tolerance)
-        })
-    }
 }
 
 /// Sums the held and in-flight amounts. An orphan transfer counts as zero in flight rather than a negative
@@ -161,45 +147,20 @@ impl CutState {
     pub fn describe(&self, session: &Session, lang: Lang) -> String {
         let sum = self.totals.map(|(held, in_flight)| {
             let values = [held, in_flight, held + in_flight].map(|number| number.to_string());
-            strings::CUT_TOTAL
-                .fill(lang, &[("held", &values[0]), ("in_flight", &values[1]), ("sum", &values[2])])
+            fill!(strings::CUT_TOTAL, lang, held = &values[0], in_flight = &values[1], sum = &values[2])
         });
         let consistency = match self.orphans.first() {
             None => strings::CUT_CONSISTENT.get(lang).to_owned(),
-            Some(orphan) => strings::CUT_INCONSISTENT.fill(
+            Some(orphan) => fill!(
+                strings::CUT_INCONSISTENT,
                 lang,
-                &[
-                    ("to", &session.node_name(orphan.to, lang)),
-                    ("from", &session.node_name(orphan.from, lang)),
-                    ("message", &session.variant().describe_message(&orphan.body, true)),
-                ],
+                to = session.node_name(orphan.to, lang),
+                from = session.node_name(orphan.from, lang),
+                message = session.variant().describe_message(&orphan.body, true)
             ),
         };
         sum.unwrap_or_default() + &consistency
     }
-}
-
-/// Draws a frontier over a panel, with a handle on each lane, and highlights orphan messages.
-pub fn draw_frontier(
-    scene: Scene,
-    session: &Session,
-    options: &PanelOptions<'_>,
-    frontier: &CutFrontier,
-    cut_state: &CutState,
-) -> Scene {
-    let mut canvas = Canvas {
-        scene,
-        window: options.window,
-        until_us: options.window.until_us,
-        lab: session.lab(),
-        rows: options.rows,
-        partitions: &[],
-        left: 0.0,
-        right: options.width,
-        top: options.top(),
-    };
-    draw(&mut canvas, frontier, cut_state);
-    canvas.scene
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &CutState) {
@@ -239,7 +200,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &
 
 #[cfg(test)]
 mod tests {
-    use super::super::{LaneLayout, TimeWindow, natural_order, place_lanes};
+    use faultscope_scene::Scene;
+
+    use super::super::{LaneLayout, PanelOptions, TimeWindow, draw_frontier, natural_order, place_lanes};
     use super::*;
     use crate::examples::open;
 

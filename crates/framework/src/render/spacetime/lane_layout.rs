@@ -154,6 +154,44 @@ fn push_tokens<'a>(tokens: &mut Vec<String>, prefix: &str, nodes: impl Iterator<
     }
 }
 
+/// A lane and its vertical position.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LanePlacement {
+    /// The lane being placed.
+    pub row: LaneRow,
+    /// The top edge, in pixels from the top of the first lane.
+    pub top: f64,
+    /// The height, in pixels.
+    pub height: f64,
+}
+
+impl LanePlacement {
+    /// Returns the centre line, in pixels from the top of the first lane.
+    pub fn middle(&self) -> f64 {
+        self.top + self.height / 2.0
+    }
+}
+
+/// The height of a collapsed lane, in pixels.
+pub const THIN_LANE_HEIGHT: f64 = 10.0;
+
+/// Stacks lanes from top to bottom, each `pitch` pixels high, or [`THIN_LANE_HEIGHT`] if collapsed.
+pub fn place_lanes(rows: Vec<LaneRow>, pitch: f64) -> Vec<LanePlacement> {
+    let mut top = 0.0;
+    let place_row = |row: LaneRow| {
+        let height = if row.is_thin { THIN_LANE_HEIGHT.min(pitch) } else { pitch };
+        let placement = LanePlacement { row, top, height };
+        top += height;
+        placement
+    };
+    rows.into_iter().map(place_row).collect()
+}
+
+/// Returns the combined height of the lanes, in pixels.
+pub fn total_height(rows: &[LanePlacement]) -> f64 {
+    rows.last().map_or(0.0, |last| last.top + last.height)
+}
+
 #[cfg(test)]
 mod tests {
     use faultscope_sim::is_panel_id;

@@ -335,7 +335,7 @@ impl<'a> ChartBuilder<'a> {
         }
         let description = i18n::describe_action(action, self.lang);
         let label = step.node.map_or_else(|| description.clone(), |node| format!("{node} {description}"));
-        let label = self.session.aliases().apply(&label);
+        let label = self.session.with_display_ids(&label);
         let effect = effect_of(step.kind, action);
         self.interventions.push(Intervention {
             step: step.number,
@@ -494,10 +494,8 @@ pub(super) fn intervention_for(
         }
         other => effect_of(StepKind::Fault, other),
     };
-    let description = i18n::describe_action(action, lang);
-    let node = action.node();
-    let label = node.map_or_else(|| description.clone(), |node| format!("{node} {description}"));
-    Some(Intervention { step: 0, at_us, node, label: session.aliases().apply(&label), effect })
+    let label = session.with_display_ids(&i18n::describe_action_with_node(action, lang));
+    Some(Intervention { step: 0, at_us, node: action.node(), label, effect })
 }
 
 fn effect_of(kind: StepKind, action: &Action) -> InterventionEffect {

@@ -5,12 +5,15 @@
 use faultscope_core::collections::sort_by_key;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle};
 
+use super::canvas::Canvas;
 use super::cone::CausalCone;
 use super::density::MessageDensity;
-use super::draw::{self, Canvas, LanePlacement, step_time_us, total_height};
+use super::draw::{self, step_time_us};
+use super::frontier::{CutFrontier, CutState};
 use super::labels::Labels;
+use super::lane_layout::{LanePlacement, total_height};
 use super::model::{EventMarker, MarkKind, MessageOutcome, SpacetimeChart};
-use super::{TimeWindow, arrows, x_within};
+use super::{TimeWindow, arrows, frontier, x_within};
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
@@ -105,6 +108,44 @@ pub fn panel(session: &Session, content: PanelContent<'_>, options: &PanelOption
     }
     cover_unsimulated(&mut canvas, session.end_us());
     draw_cause_markers(&mut canvas, session, options.cause_steps);
+    canvas.scene
+}
+
+impl CutFrontier {
+    /// Returns the lane whose handle is within `tolerance` pixels of `at`.
+    pub fn handle_at<'a>(
+        &self,
+        options: &'a PanelOptions<'_>,
+        at: Point,
+        tolerance: f64,
+    ) -> Option<&'a LanePlacement> {
+        options.row_at(at.y).filter(|placement| {
+            let node = placement.row.nodes.first();
+            node.is_some_and(|&node| (options.x(self.time_at(node)) - at.x).abs() <= tolerance)
+        })
+    }
+}
+
+/// Draws a frontier over a panel, with a handle on each lane, and highlights orphan messages.
+pub fn draw_frontier(
+    scene: Scene,
+    session: &Session,
+    options: &PanelOptions<'_>,
+    frontier: &CutFrontier,
+    cut_state: &CutState,
+) -> Scene {
+    let mut canvas = Canvas {
+        scene,
+        window: options.window,
+        until_us: options.window.until_us,
+        lab: session.lab(),
+        rows: options.rows,
+        partitions: &[],
+        left: 0.0,
+        right: options.width,
+        top: options.top(),
+    };
+    frontier::draw(&mut canvas, frontier, cut_state);
     canvas.scene
 }
 

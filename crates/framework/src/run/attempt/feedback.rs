@@ -5,7 +5,7 @@ use faultscope_sim::{Action, IndexEntry, ScheduledAction, Status, World};
 
 use super::forecast::{Outcome, Plan};
 use super::{Attempt, AttemptState};
-use crate::lab::i18n::{Lang, LocalizedString, LocalizedText, describe_action};
+use crate::lab::i18n::{Lang, LocalizedString, LocalizedText, describe_action, fill};
 use crate::lab::units::format_seconds;
 use crate::run::lesson::Exercise;
 use crate::run::session::Session;
@@ -67,12 +67,12 @@ impl Attempt {
             AttemptState::Settled => text(strings::ATTEMPT_SETTLED),
             AttemptState::Missed => match feedback.progress.get(lang) {
                 "" => text(strings::ATTEMPT_MISSED),
-                progress => strings::ATTEMPT_MISSED_WITH_PROGRESS.fill(lang, &[("progress", progress)]),
+                progress => fill!(strings::ATTEMPT_MISSED_WITH_PROGRESS, lang, progress),
             },
             AttemptState::Solved => text(strings::ATTEMPT_SOLVED),
             AttemptState::SolutionShown => {
                 let moves = describe_moves(exercise, &self.moves, session, lang);
-                summary = strings::SOLUTION_MOVES.fill(lang, &[("moves", &moves)]);
+                summary = fill!(strings::SOLUTION_MOVES, lang, moves);
                 text(strings::ATTEMPT_SOLUTION_SHOWN)
             }
         };
@@ -114,15 +114,14 @@ impl Feedback {
         let summarize = |lang: Lang| {
             let mut summary = match moves {
                 [] => strings::NO_MOVES.get(lang).to_owned(),
-                _ => strings::YOUR_MOVES
-                    .fill(lang, &[("moves", &describe_moves(exercise, moves, session, lang))]),
+                _ => fill!(strings::YOUR_MOVES, lang, moves = describe_moves(exercise, moves, session, lang)),
             };
             let changes = before.as_ref().map(|before| describe_changes(before, session, lang));
             if let Some(changes) = changes.filter(|changes| !changes.is_empty()) {
                 let has_waited = moves.is_empty() || waited_step >= moved_step;
                 let template = if has_waited { strings::EFFECTS_OF_WAITING } else { strings::EFFECTS };
                 summary.push_str(sentence_gap(lang));
-                summary.push_str(&template.fill(lang, &[("effects", &changes)]));
+                summary.push_str(&fill!(template, lang, effects = changes));
             }
             if is_pending {
                 summary.push_str(sentence_gap(lang));
@@ -149,7 +148,7 @@ fn describe_wait(node: NodeId, timer: &'static str, session: &Session, lang: Lan
     let label = |lang| session.lab().timer_label(timer, lang);
     let is_timeout = label(Lang::En).ends_with("timeout");
     let text = if is_timeout { strings::WAITING_FOR_TIMEOUT } else { strings::WAITING_FOR_NODE };
-    text.fill(lang, &[("node", &session.node_name(node, lang)), ("timer", label(lang))])
+    fill!(text, lang, node = session.node_name(node, lang), timer = label(lang))
 }
 
 const fn sentence_gap(lang: Lang) -> &'static str {
@@ -178,7 +177,7 @@ fn describe_reason(
         Outcome::Turn | Outcome::Settled => exercise.advice(session, lang),
         Outcome::Invalid => strings::INVALID_ATTEMPT.get(lang).to_owned(),
         Outcome::Expired => {
-            strings::TIME_IS_UP.fill(lang, &[("time", &format_seconds(exercise.goal.within_us))])
+            fill!(strings::TIME_IS_UP, lang, time = format_seconds(exercise.goal.within_us))
         }
         Outcome::Missed => match miss {
             _ if moves.is_empty() => strings::MOMENT_HAS_PASSED,
@@ -205,8 +204,9 @@ fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> Stri
     };
     let (node, path) = field.split_once('.').unwrap_or_default();
     let (node, value, path) = (format!("{{{node}}}"), format!("{{{field}}}"), path.replace('_', " "));
-    let values = [("node", &*node), ("field", &path), ("value", &value), ("requirement", &requirement)];
-    let text = LocalizedString::from_fn(&|lang| strings::UNMET_FIELD.fill(lang, &values));
+    let text = LocalizedString::from_fn(&|lang| {
+        fill!(strings::UNMET_FIELD, lang, node, field = path, value, requirement)
+    });
     exercise.fill_completely(&text, session, lang).unwrap_or_default()
 }
 
@@ -234,7 +234,7 @@ fn describe_move(exercise: &Exercise, action: &Action, session: &Session, lang: 
     if let Some((group, button)) = exercise.button(action).filter(|_| !is_plain) {
         let (label, name) = (exercise.label(group, lang), button.name(session, lang));
         let template = if name.is_empty() { strings::MOVE_BUTTON } else { strings::MOVE_GROUP_BUTTON };
-        return template.fill(lang, &[("label", &label), ("name", &name)]);
+        return fill!(template, lang, label, name);
     }
     let template = match action {
         Action::Crash { .. } => strings::MOVE_CRASH,
@@ -254,10 +254,7 @@ fn describe_move(exercise: &Exercise, action: &Action, session: &Session, lang: 
     };
     let [from, to] = [ids.first(), ids.last()].map(|id| id.map_or("", String::as_str));
     let (nodes, what) = (ids.join(strings::LIST_SEPARATOR.get(lang)), describe_action(action, lang));
-    session.with_node_names(
-        &template.fill(lang, &[("nodes", &nodes), ("from", from), ("to", to), ("what", &what)]),
-        lang,
-    )
+    session.with_node_names(&fill!(template, lang, nodes, from, to, what), lang)
 }
 
 /// Names the running nodes whose role at the cursor differs from that in `before`.
@@ -281,7 +278,7 @@ fn describe_changes(before: &World, session: &Session, lang: Lang) -> String {
     }
     let describe = |(role, names): &(String, Vec<String>)| {
         let nodes = names.join(strings::LIST_SEPARATOR.get(lang));
-        strings::ROLE_CHANGE.fill(lang, &[("nodes", &nodes), ("role", role)])
+        fill!(strings::ROLE_CHANGE, lang, nodes, role)
     };
     let clauses: Vec<String> = changes.iter().take(MAX_CHANGES).map(describe).collect();
     clauses.join(strings::CLAUSE_SEPARATOR.get(lang))

@@ -1,16 +1,18 @@
 //! The rules of an exercise: which moves it offers, on the diagram or as buttons, and what they cost.
+//!
+//! The menus, the buttons and the controller's check of every action all ask the same `Exercise`.
 
 use faultscope_core::NodeId;
 use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, Status, World};
 
+use super::directive::{Directive, DirectiveKind, parse_predicate};
 use super::goal_parser::targets;
 use super::is_free_action;
 use super::miss::{MOVED, Miss, Situation};
-use super::model::{Directive, DirectiveKind, Goal, Offer};
-use super::parser::parse_predicate;
+use super::model::{Goal, Offer};
 use super::placeholders::{self, Placeholder};
 use super::player::{Player, execute_directive};
-use crate::lab::i18n::{Lang, LocalizedString, describe_action};
+use crate::lab::i18n::{Lang, LocalizedString, describe_action, fill};
 use crate::run::predicate::Predicate;
 use crate::run::session::{CursorPosition, Session};
 use crate::strings;
@@ -303,9 +305,7 @@ impl Exercise {
         for key in placeholders::keys(text.get(lang)) {
             match Placeholder::evaluate(key, session, self.player.bindings(), lang) {
                 Placeholder::Lost(node) => {
-                    return Some(
-                        strings::NODE_IS_DOWN.fill(lang, &[("node", &session.node_name(node, lang))]),
-                    );
+                    return Some(fill!(strings::NODE_IS_DOWN, lang, node = session.node_name(node, lang)));
                 }
                 Placeholder::Unknown => return None,
                 Placeholder::Filled(_) | Placeholder::Literal => {}

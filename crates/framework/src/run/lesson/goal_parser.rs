@@ -4,10 +4,9 @@ use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
 use faultscope_sim::{Action, ParseErrorKind};
 
-use super::model::{Directive, DirectiveKind, Goal, Offer};
-use super::parser::{
-    Bindings, EntryExt, build_directive, canonical, parse_predicate, parse_translations, set_once,
-};
+use super::directive::{Bindings, Directive, DirectiveKind, build_directive, parse_predicate};
+use super::model::{Goal, Offer};
+use super::syntax::{EntryExt, canonical, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_US, Miss};
 use crate::lab::units::parse_duration_us;
 

@@ -4,10 +4,10 @@ use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
 use faultscope_sim::{Action, ParseErrorKind, Run, ScheduledAction, SimState};
 
-use super::model::{Directive, DirectiveKind};
-use super::parser::{
-    Bindings, EntryExt, build_directive, parse_predicate, parse_translations, substitute_bindings,
+use super::directive::{
+    Bindings, Directive, DirectiveKind, build_directive, parse_predicate, substitute_bindings,
 };
+use super::syntax::{EntryExt, parse_translations};
 use super::{LessonError, LessonErrorKind};
 use crate::lab::i18n::LocalizedString;
 use crate::run::predicate::PredicateMatcher;

@@ -2,6 +2,7 @@
 
 use faultscope_sim::{Action, NodeAction, RunSpec, SimConfig};
 
+use super::directive::Directive;
 use super::{LessonError, LessonErrorKind, Miss, is_free_action};
 use crate::lab::i18n::LocalizedString;
 use crate::lab::open_error::OpenError;
@@ -81,21 +82,6 @@ impl LessonStep {
         }
         texts
     }
-}
-
-/// An `until`, `do` or `assert` line. It is kept as source text because names are bound only during playback.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Directive {
-    pub(super) line: usize,
-    pub(super) kind: DirectiveKind,
-    pub(super) source: String,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum DirectiveKind {
-    Until,
-    Do,
-    Assert,
 }
 
 /// A multiple-choice question that asks the reader for a prediction.

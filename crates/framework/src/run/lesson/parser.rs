@@ -1,121 +1,18 @@
 //! Parses and validates lesson files.
 
-use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
-use faultscope_sim::Action;
 
+use super::directive::{Bindings, Directive, DirectiveKind, build_directive, resolve_node};
 use super::goal_parser::parse_goal;
-use super::model::{Choice, Directive, DirectiveKind, Lesson, LessonStep, Question};
+use super::model::{Choice, Lesson, LessonStep, Question};
+use super::syntax::{EntryExt, Translations, canonical, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
-use crate::lab::i18n::LocalizedString;
 use crate::lab::open_error::OpenError;
 use crate::run::playback::Pace;
-use crate::run::predicate::Predicate;
 use crate::run::session::NodeName;
 
 /// The id of a lesson that specifies none.
 const DEFAULT_ID: &str = "lesson";
-
-/// Resolves an alias to its keyword.
-pub(super) fn canonical(keyword: &str) -> &str {
-    match keyword {
-        "story" => "lesson",
-        "spot" => "highlight",
-        "veil" => "mask",
-        "dark" => "hide-diagram",
-        "claim" => "assert",
-        "right" => "correct",
-        "why" => "explanation",
-        _ => keyword,
-    }
-}
-
-/// Validation helpers for the entries of a lesson file.
-pub(super) trait EntryExt<'a> {
-    fn expect_no_argument(&self) -> Result<(), LessonError>;
-    fn expect_argument(&self, syntax: &'static str) -> Result<&'a str, LessonError>;
-    fn error(&self, kind: LessonErrorKind) -> LessonError;
-    fn unknown_keyword(&self, known: &'static [&'static str]) -> LessonError;
-}
-
-impl<'a> EntryExt<'a> for Entry<'a> {
-    fn expect_no_argument(&self) -> Result<(), LessonError> {
-        if self.rest.is_empty() { Ok(()) } else { Err(self.error(LessonErrorKind::Syntax("one word"))) }
-    }
-
-    fn expect_argument(&self, syntax: &'static str) -> Result<&'a str, LessonError> {
-        match self.children.first() {
-            Some(child) => Err(child.error(LessonErrorKind::Indentation)),
-            None if self.rest.is_empty() => Err(self.error(LessonErrorKind::Syntax(syntax))),
-            None => Ok(self.rest),
-        }
-    }
-
-    fn error(&self, kind: LessonErrorKind) -> LessonError {
-        LessonError::new(self.line, kind)
-    }
-
-    fn unknown_keyword(&self, known: &'static [&'static str]) -> LessonError {
-        let word: String = self.keyword.chars().take(24).collect();
-        self.error(LessonErrorKind::UnknownKeyword(word, known))
-    }
-}
-
-/// Stores `value`, or fails if the entry already appeared.
-pub(super) fn set_once<T>(slot: &mut Option<T>, value: T, entry: &Entry<'_>) -> Result<(), LessonError> {
-    match slot.replace(value) {
-        None => Ok(()),
-        Some(_) => Err(entry.error(LessonErrorKind::Repeated(entry.keyword.to_owned()))),
-    }
-}
-
-/// The translations collected from a block so far.
-#[derive(Default)]
-struct Translations {
-    en: Option<String>,
-    zh: Option<String>,
-    /// The text for every language that has none of its own.
-    default: Option<String>,
-}
-
-impl Translations {
-    /// Consumes `entry` if it is a translation, and returns whether it was.
-    fn accept(&mut self, entry: &Entry<'_>) -> Result<bool, LessonError> {
-        let slot = match entry.keyword {
-            "en:" => &mut self.en,
-            "zh:" => &mut self.zh,
-            "text:" => &mut self.default,
-            _ => return Ok(false),
-        };
-        let text = entry.text();
-        if text.is_empty() {
-            return Err(entry.error(LessonErrorKind::Syntax("text: TEXT | en: TEXT | zh: TEXT")));
-        }
-        set_once(slot, text, entry)?;
-        Ok(true)
-    }
-
-    fn finish(self, block: &Entry<'_>) -> Result<LocalizedString, LessonError> {
-        let fallback = self.default.or_else(|| self.en.clone()).or_else(|| self.zh.clone());
-        let fallback = fallback.ok_or_else(|| block.error(LessonErrorKind::Missing("text:")))?;
-        Ok(LocalizedString {
-            en: self.en.unwrap_or_else(|| fallback.clone()),
-            zh: self.zh.unwrap_or(fallback),
-        })
-    }
-}
-
-/// Parses a block's text. `inline` is the rest of its first line, which counts as `text:`.
-pub(super) fn parse_translations(block: &Entry<'_>, inline: &str) -> Result<LocalizedString, LessonError> {
-    let default = (!inline.is_empty()).then(|| inline.to_owned());
-    let mut translations = Translations { default, ..Translations::default() };
-    for entry in &block.children {
-        if !translations.accept(entry)? {
-            return Err(entry.unknown_keyword(&["text:", "en:", "zh:"]));
-        }
-    }
-    translations.finish(block)
-}
 
 fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, LessonError> {
     let (id, inline) = entry.rest.split_once(' ').unwrap_or((entry.rest, ""));
@@ -205,9 +102,9 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
             continue;
         }
         match canonical(entry.keyword) {
-            "until" | "do" | "assert" => {
-                step.directives.push(parse_directive(entry.keyword, entry, bindings)?);
-            }
+            "until" => step.directives.push(parse_directive(DirectiveKind::Until, entry, bindings)?),
+            "do" => step.directives.push(parse_directive(DirectiveKind::Do, entry, bindings)?),
+            "assert" => step.directives.push(parse_directive(DirectiveKind::Assert, entry, bindings)?),
             "watch" => {
                 let names = entry.expect_argument("watch TYPE…")?.split_whitespace();
                 step.watched_types.extend(names.map(|name| (entry.line, name.to_owned())));
@@ -260,32 +157,17 @@ fn parse_pace(entry: &Entry<'_>) -> Result<Pace, LessonError> {
     known.map(|(_, pace)| *pace).ok_or_else(|| entry.error(LessonErrorKind::Syntax(SYNTAX)))
 }
 
-/// The names bound so far. During parsing, each maps to a placeholder node.
-#[derive(Default)]
-pub(super) struct Bindings(pub(super) Vec<(String, NodeId)>);
-
-fn parse_directive(kind: &str, entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Directive, LessonError> {
-    let (kind, argument) = match kind {
-        "until" => (DirectiveKind::Until, entry.expect_argument("until PREDICATE")?),
-        "do" => (DirectiveKind::Do, entry.expect_argument("do ACTION")?),
-        _ => (DirectiveKind::Assert, entry.expect_argument("assert PREDICATE")?),
-    };
-    build_directive(kind, argument, entry, bindings)
-}
-
-pub(super) fn build_directive(
+fn parse_directive(
     kind: DirectiveKind,
-    argument: &str,
     entry: &Entry<'_>,
     bindings: &mut Bindings,
 ) -> Result<Directive, LessonError> {
-    let directive = Directive { line: entry.line, kind, source: argument.to_owned() };
-    if kind == DirectiveKind::Do {
-        directive.action(&bindings.0)?;
-    } else if let Some(name) = directive.predicate(&bindings.0)?.binding() {
-        bindings.0.push((name.to_owned(), NodeId::server(1)));
-    }
-    Ok(directive)
+    let argument = entry.expect_argument(match kind {
+        DirectiveKind::Until => "until PREDICATE",
+        DirectiveKind::Do => "do ACTION",
+        DirectiveKind::Assert => "assert PREDICATE",
+    })?;
+    build_directive(kind, argument, entry, bindings)
 }
 
 fn parse_node_list(entry: &Entry<'_>, bindings: &Bindings) -> Result<Vec<String>, LessonError> {
@@ -295,52 +177,6 @@ fn parse_node_list(entry: &Entry<'_>, bindings: &Bindings) -> Result<Vec<String>
         resolve_node(name, &bindings.0, entry.line)?;
     }
     Ok(names)
-}
-
-pub(super) fn resolve_node(
-    name: &str,
-    bindings: &[(String, NodeId)],
-    line: usize,
-) -> Result<NodeId, LessonError> {
-    let word = substitute_bindings(name, bindings).map_err(|kind| LessonError::new(line, kind))?;
-    word.parse().map_err(|_| LessonError::new(line, LessonErrorKind::Syntax("highlight n1")))
-}
-
-/// Replaces each `$NAME` with the id of the bound node.
-pub(super) fn substitute_bindings(
-    source: &str,
-    bindings: &[(String, NodeId)],
-) -> Result<String, LessonErrorKind> {
-    let mut parts = source.split('$');
-    let mut filled = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let end = part.bytes().take_while(u8::is_ascii_alphanumeric).count();
-        let (name, after) = part.split_at(end);
-        let known = bindings.iter().rev().find(|(known, _)| known == name);
-        let (_, node) = known.ok_or_else(|| LessonErrorKind::UnknownName(name.to_owned()))?;
-        filled.push_str(&node.to_string());
-        filled.push_str(after);
-    }
-    Ok(filled)
-}
-
-impl Directive {
-    pub(super) fn predicate(&self, bindings: &[(String, NodeId)]) -> Result<Predicate, LessonError> {
-        parse_predicate(&self.source, bindings).map_err(|kind| LessonError::new(self.line, kind))
-    }
-
-    pub(super) fn action(&self, bindings: &[(String, NodeId)]) -> Result<Action, LessonError> {
-        let to_error = |kind| LessonError::new(self.line, kind);
-        let source = substitute_bindings(&self.source, bindings).map_err(to_error)?;
-        Action::parse(&source).map_err(|kind| to_error(LessonErrorKind::Action(kind)))
-    }
-}
-
-pub(super) fn parse_predicate(
-    source: &str,
-    bindings: &[(String, NodeId)],
-) -> Result<Predicate, LessonErrorKind> {
-    Predicate::parse(&substitute_bindings(source, bindings)?).map_err(LessonErrorKind::Predicate)
 }
 
 fn parse_question(block: &Entry<'_>) -> Result<Question, LessonError> {

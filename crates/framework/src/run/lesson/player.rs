@@ -5,8 +5,8 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction, SimState};
 
-use super::model::{Directive, DirectiveKind, Goal, GoalStatus, Lesson, LessonStep, Question, Referee};
-use super::parser::{parse_predicate, resolve_node};
+use super::directive::{Directive, DirectiveKind, parse_predicate, resolve_node};
+use super::model::{Goal, GoalStatus, Lesson, LessonStep, Question, Referee};
 use super::placeholders::{self, Placeholder};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, Miss, is_free_action};
 use crate::lab::Lab;

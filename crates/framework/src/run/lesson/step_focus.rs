@@ -2,8 +2,8 @@
 
 use faultscope_core::NodeId;
 
-use super::model::{DirectiveKind, LessonStep};
-use super::parser::resolve_node;
+use super::directive::{DirectiveKind, resolve_node};
+use super::model::LessonStep;
 use super::{LessonError, LessonErrorKind};
 use crate::run::focus::{Focus, spells_type};
 use crate::run::session::Session;
@@ -33,8 +33,7 @@ impl LessonStep {
 
     /// Rejects `watch` and `ignore` lines that name a message type that the lab does not have.
     pub(super) fn check_message_types(&self, session: &Session) -> Result<(), LessonError> {
-        // A user's program invents its own message types.
-        if session.variant().coding_task().is_some() {
+        if session.traits().is_untested {
             return Ok(());
         }
         let known: Vec<&'static str> = session.lab().kinds.iter().map(|kind| kind.name).collect();

@@ -1,5 +1,9 @@
 //! Paces playback that has no destination. The future is simulated on a copy of the run, so the timeline does
 //! not reveal it.
+//!
+//! Until the user chooses a speed, continuous playback plans one *passage* at a time. A passage covers the effects of
+//! the action just taken or of starting a user's program, or else the next hundred or so steps. Users' programs and
+//! runs with more than 64 nodes look less far ahead.
 
 use faultscope_sim::Run;
 
@@ -27,10 +31,10 @@ const MAX_GAP_US: u64 = 2_000_000;
 const MAX_UNCROWDED_NODES: usize = 64;
 /// The number of steps in a passage of a crowded run.
 const CROWDED_PASSAGE_STEPS: u64 = 512;
-/// The maximum number of steps searched for an action's effects in a crowded run or a user's program.
+/// The maximum number of steps searched for an action's effects in a run that is crowded or restores by replay.
 const MAX_COSTLY_EFFECT_STEPS: u64 = 1_500;
-/// The most work spent on looking ahead in a user's program, as the sum of the steps' costs.
-const MAX_PROGRAM_COST: u64 = 192_000;
+/// The budget of steps for looking ahead. It limits only runs with slow steps.
+const LOOKAHEAD_BUDGET_STEPS: u64 = 48_000;
 
 /// Returns the position of the last foreground effect after the cursor, or the cursor's own if there is none.
 ///
@@ -42,22 +46,23 @@ pub fn last_effect(session: &Session, limit_us: u64) -> CursorPosition {
     find_last_effect(source(session, &run), session.cursor_position(), horizon)
 }
 
-/// Plans the next few seconds of continuous playback: the effects of the action just taken or of starting a user's
-/// program, if any, and otherwise whatever comes next. Returns `None` if the run has ended or is scheduled manually.
+/// Plans the next few seconds of continuous playback: the effects of the action just taken or of starting an
+/// untested protocol, if any, and otherwise whatever comes next. Returns `None` if the run has ended or is scheduled manually.
 pub(in crate::run) fn next_passage(session: &Session) -> Option<CursorTransition> {
     let (world, from) = (session.world(), session.cursor_position());
     if world.is_manual() {
         return None;
     }
-    let is_program = session.variant().coding_task().is_some();
+    let traits = session.traits();
     let is_crowded = world.nodes().nth(MAX_UNCROWDED_NODES).is_some()
         || world.messages_in_flight().nth(MAX_FOLLOWED_MESSAGES).is_some();
     let mut run = session.run().clone();
     let last_step = from.step.checked_sub(1).and_then(|index| run.index().get(index as usize));
     let has_acted = last_step.is_some_and(|entry| entry.is_action() && entry.at_us == from.now_us);
-    if has_acted || (is_program && from.now_us == 0) {
+    if has_acted || (traits.is_untested && from.now_us == 0) {
         let limit_us = (2 * liveness_timeout_us(session.variant(), session.settings())).min(MAX_EFFECT_US);
-        let max_steps = if is_program || is_crowded { MAX_COSTLY_EFFECT_STEPS } else { MAX_EFFECT_STEPS };
+        let max_steps =
+            if traits.restores_by_replay || is_crowded { MAX_COSTLY_EFFECT_STEPS } else { MAX_EFFECT_STEPS };
         let horizon = look_ahead(session, &mut run, limit_us, max_steps);
         let source = source(session, &run);
         let last = find_last_effect(source, from, horizon);
@@ -95,9 +100,7 @@ fn source<'a>(session: &'a Session, run: &'a Run) -> Source<'a> {
 /// Simulates `run` up to `limit_us` or `max_steps` beyond the cursor, and returns the position reached. Without a
 /// time limit, that is a step.
 fn look_ahead(session: &Session, run: &mut Run, limit_us: u64, max_steps: u64) -> CursorPosition {
-    let step_cost = u64::from(session.variant().step_cost(session.settings()).max(1));
-    let is_program = session.variant().coding_task().is_some();
-    let max_steps = if is_program { max_steps.min(MAX_PROGRAM_COST / step_cost) } else { max_steps };
+    let max_steps = max_steps.min(session.step_budget(LOOKAHEAD_BUDGET_STEPS));
     let (until_us, last_step) = (session.now_us().saturating_add(limit_us), session.step() + max_steps);
     run.play_until(until_us, last_step.saturating_sub(run.len()));
     let source = source(session, run);

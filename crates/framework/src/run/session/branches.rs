@@ -7,6 +7,9 @@
 //!
 //! Actions, forks, deletions and node drags share one undo stack across branches. The point at which two
 //! branches diverge is computed from their actions and never stored.
+//!
+//! Branches share the snapshots from before their fork. A session keeps at most 32 branches, and evicts the oldest
+//! unnamed one first.
 
 mod rewrite;
 

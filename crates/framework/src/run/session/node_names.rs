@@ -1,11 +1,16 @@
 //! Role names, such as "Bank A", in place of node ids in text.
+//!
+//! If a variant [has display ids](crate::lab::VariantTraits::has_display_ids), such as `n0` and `seq-kv`, they also
+//! replace the ids in exports and in the CLI. A display id may be the id of another node, so text must pass through either
+//! [`Session::with_display_ids`] or [`Session::with_node_names`], exactly once. Links, arguments and the id fields of JSON
+//! keep the simulator's ids.
 
 use faultscope_core::NodeId;
-use faultscope_sim::{MonitorStatus, Property, World};
+use faultscope_sim::{MonitorStatus, Property, RunSpec, World};
 
 use super::{BranchInfo, Session};
-use crate::lab::Variant;
 use crate::lab::i18n::{Lang, LocalizedString};
+use crate::lab::{Lab, Variant};
 
 /// A custom name that a lesson's author gave to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,9 +46,33 @@ impl Session {
     }
 
     /// Replaces the node ids in generated text by [`Session::node_name`]. Ids within longer identifiers, such as
-    /// `c1.2` and `/lock/n1`, are kept. In a coding task, so is quoted text; see [`Aliases`](super::Aliases).
+    /// `c1.2` and `/lock/n1`, are kept. If there are display ids, so is quoted text.
     pub fn with_node_names(&self, text: &str, lang: Lang) -> String {
-        replace_ids(text, self.variant.coding_task().is_some(), &|id| self.node_name(id, lang))
+        replace_ids(text, self.traits().has_display_ids, &|id| self.node_name(id, lang))
+    }
+
+    /// Returns the id by which the protocol knows a node. Unless the variant has display ids, that is the simulator's.
+    pub fn display_id(&self, id: NodeId) -> String {
+        let world = &self.run().head().world;
+        let node = world.node(id).filter(|_| self.traits().has_display_ids && !id.is_client());
+        let name = node.map(|node| self.variant.node_name(world, node, Lang::En));
+        name.filter(|name| !name.is_empty()).unwrap_or_else(|| id.to_string())
+    }
+
+    /// Replaces the ids in generated text by display ids. Quoted text is kept, because the protocol wrote it.
+    pub fn with_display_ids(&self, text: &str) -> String {
+        replace_ids(text, true, &|id| self.display_id(id))
+    }
+
+    /// Returns whether the servers' display ids differ from their ids in the run spec.
+    pub fn renumbers_servers(&self) -> bool {
+        self.run().config().servers.iter().any(|&id| self.display_id(id) != id.to_string())
+    }
+
+    /// Opens a run only to ask for display ids. Returns `None` if its variant has none, or its settings are invalid.
+    pub(super) fn for_display_ids(lab: &'static Lab, spec: &RunSpec) -> Option<Self> {
+        lab.variant(&spec.variant).filter(|variant| variant.info().traits.has_display_ids)?;
+        Self::create(lab, &RunSpec { actions: Vec::new(), cursor: None, ..spec.clone() }).ok()
     }
 
     /// Returns a branch's name, or else a description in which nodes are called by their names.
@@ -58,6 +87,11 @@ impl Session {
             property.is_violated().then(|| self.lab.describe_evidence(property.id, evidence, lang))?;
         Some(self.with_node_names(&sentence, lang))
     }
+}
+
+/// Like [`Session::with_display_ids`], for a run that is not open.
+pub fn with_display_ids(lab: &'static Lab, spec: &RunSpec, text: &str) -> String {
+    Session::for_display_ids(lab, spec).map_or_else(|| text.to_owned(), |it| it.with_display_ids(text))
 }
 
 /// Returns the name that a lab gives a node. See [`Session::node_name`].
@@ -98,11 +132,11 @@ fn rename_message(word: &str, name: &dyn Fn(NodeId) -> String) -> Option<String>
     Some(format!("{}-{}.{ordinal}", end(from)?, end(to)?))
 }
 
-/// Replaces whole ids. If the names `are_aliases`, quotations are kept and message ids are replaced too.
-pub(super) fn replace_ids(mut rest: &str, are_aliases: bool, name: &dyn Fn(NodeId) -> String) -> String {
+/// Replaces whole ids. If the names `are_display_ids`, quotations are kept and message ids are replaced too.
+fn replace_ids(mut rest: &str, are_display_ids: bool, name: &dyn Fn(NodeId) -> String) -> String {
     let is_part = |ch: char| ch.is_ascii_alphanumeric() || "._-/#=@".contains(ch);
     let mut text = String::with_capacity(rest.len());
-    while let Some(start) = rest.find(|ch| is_part(ch) || (are_aliases && matches!(ch, '"' | '“'))) {
+    while let Some(start) = rest.find(|ch| is_part(ch) || (are_display_ids && matches!(ch, '"' | '“'))) {
         let (before, from_word) = rest.split_at(start);
         let len = from_word.find(|ch| !is_part(ch)).unwrap_or(from_word.len());
         let len = if len == 0 { quotation_len(from_word) } else { len };
@@ -111,7 +145,7 @@ pub(super) fn replace_ids(mut rest: &str, are_aliases: bool, name: &dyn Fn(NodeI
         text.push_str(before);
         rest = &from_word[word.len()..];
         let Ok(id) = word.parse::<NodeId>() else {
-            let message = if are_aliases { rename_message(word, name) } else { None };
+            let message = if are_display_ids { rename_message(word, name) } else { None };
             text.push_str(message.as_deref().unwrap_or(word));
             continue;
         };
@@ -153,5 +187,20 @@ mod tests {
         let identifiers = "c1.2 /lock/n1 n1-n2.7 fn1 n1x ... n";
         assert_eq!(replace_ids(identifiers, false, &english), identifiers);
         assert_eq!(replace_ids("收到 n1 的 ACK", false, &|_| "协调者".to_owned()), "收到协调者的 ACK");
+    }
+
+    #[test]
+    fn only_unquoted_ids_are_replaced_by_display_ids() {
+        for (text, expected) in [
+            ("n2→n1, c1: drops n1-n2.7.", "n1→n0, c1: drops n0-n1.7."),
+            (r#"n1 gets {"n1":"a\" n2 “"} from n2"#, r#"n0 gets {"n1":"a\" n2 “"} from n1"#),
+            (r#"["n1","n2… from n2"#, r#"["n1","n2… from n1"#),
+            (r#"["a\… from n2"#, r#"["a\… from n1"#),
+            (r#"logs “n1 “n2” " n2…” at n2 “n1"#, r#"logs “n1 “n2” " n2…” at n1 “n1"#),
+        ] {
+            let from_zero =
+                |id: NodeId| if id.is_client() { id.to_string() } else { format!("n{}", id.number() - 1) };
+            assert_eq!(replace_ids(text, true, &from_zero), expected);
+        }
     }
 }

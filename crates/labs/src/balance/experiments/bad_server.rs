@@ -1,17 +1,11 @@
 //! The cost of a faulty server that passes health checks because it fails fast or flaps.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::Message;
-use faultscope_sim::{Action, KeyedRandom, Run};
 use strings::{experiment, setting};
 
 use super::products::{FLAPPING, HAPROXY, HAPROXY_LEASTCONN, NGINX_LEAST_CONN, run_from_preset};
-use super::{at, command, crash, mean_with_reference, request_counts, set_load, strings};
+use super::{crash, request_counts, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 
@@ -29,7 +23,7 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
     let latency_ms = settings.read(setting::WAY);
     let series =
         |name: &str, formula, measured, source, trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| {
-            let mut statistics = mean_with_reference(formula, strings::FORMULA);
+            let mut statistics = vec![ReportedStatistic::mean(formula, strings::FORMULA)];
             statistics.push(ReportedStatistic::with_reference(Statistic::MEDIAN, measured, source));
             TrialSeries { name: name.to_owned(), measure: SampleUnit::Fraction, statistics, trial }
         };
@@ -76,8 +70,10 @@ fn fail_fast_trial(seed: u64, product: ProductPreset, latency_ms: u64) -> TrialS
         lab_setting::CONNECT_TIMEOUT_US.preset(1_000_000),
         lab_setting::SERVER_TIMEOUT_US.preset(1_000_000),
     ];
-    let actions =
-        vec![at(50_000, command(NodeId::server(3), "answer errors")), at(100_000, set_load("users", 30))];
+    let actions = vec![
+        at(50_000, Action::command(NodeId::server(3), "answer.errors")),
+        at(100_000, set_load("users", 30)),
+    ];
     failure_rate(&mut run_from_preset(product, &overrides, seed, actions), 500_000, 1_300_000)
 }
 
@@ -95,12 +91,9 @@ pub(super) fn flapping_run(seed: u64, fall: u64, until_us: u64) -> (Run, u64) {
     let flapper = NodeId::server(3);
     let new_run =
         |actions| run_from_preset(FLAPPING, &[lab_setting::FALL.preset(fall as u32)], seed, actions);
-    let mut first_us = None;
-    new_run(Vec::new()).play_with_observer(PASSED_CHECK_US, u64::MAX, |_, step| {
-        let is_check = |body: &Message| matches!(body, Message::Check { .. });
-        if Step::from(step).sent().any(|sent| sent.to == flapper && is_check(sent.body)) {
-            first_us.get_or_insert(step.at_us);
-        }
+    let is_check = |body: &Message| matches!(body, Message::Check { .. });
+    let first_us = new_run(Vec::new()).play_until_found(PASSED_CHECK_US, |_, step| {
+        Step::from(step).sent().any(|sent| sent.to == flapper && is_check(sent.body)).then_some(step.at_us)
     });
     // The server is up for a window around each successful check, at a random offset.
     let up_us = (FLAP_PERIOD_US as f64 * UPTIME_FRACTION) as u64;

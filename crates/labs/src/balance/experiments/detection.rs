@@ -1,18 +1,12 @@
 //! The time to detect a faulty server, by kind of fault and kind of health check.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::Note;
-use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction};
 use strings::{experiment, setting};
 
 use super::bad_server::flapping_run;
 use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_from_preset};
-use super::{at, command, crash, mean_with_reference, set_load, strings};
+use super::{crash, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 
@@ -34,8 +28,9 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
                   formula_s: Option<f64>,
                   measured_s: Option<f64>,
                   trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| {
-        let mut statistics = formula_s
-            .map_or_else(Vec::new, |formula_s| mean_with_reference(formula_s * SECOND_US, strings::FORMULA));
+        let mut statistics = formula_s.map_or_else(Vec::new, |formula_s| {
+            vec![ReportedStatistic::mean(formula_s * SECOND_US, strings::FORMULA)]
+        });
         if let Some(measured_s) = measured_s.filter(|_| fall == 3) {
             statistics.push(ReportedStatistic::with_reference(
                 Statistic::MEDIAN,
@@ -80,22 +75,11 @@ const FAULT_US: u64 = 3_000_000;
 /// Returns the time from the fault until n3 is marked down.
 fn detection_time(mut run: Run, fault_us: u64) -> TrialSample {
     let server = NodeId::server(3);
-    let mut marked_us = None;
-    for until_us in (fault_us..=fault_us + OBSERVATION_LIMIT_US).step_by(1_000_000) {
-        run.play_with_observer(until_us, u64::MAX, |_, step| {
-            let is_marked_down =
-                |note: &Note| matches!(note, Note::MarkedDown { server: down } if *down == server);
-            if Step::from(step).notes().any(is_marked_down) {
-                marked_us.get_or_insert(step.at_us);
-            }
-        });
-        if marked_us.is_some() {
-            break;
-        }
-    }
-    marked_us.map_or(TrialSample::Censored(OBSERVATION_LIMIT_US as f64), |at_us| {
-        TrialSample::Value(at_us.saturating_sub(fault_us) as f64)
-    })
+    let is_marked_down = |note: &Note| matches!(note, Note::MarkedDown { server: down } if *down == server);
+    let waited_us = run.play_until_found(fault_us + OBSERVATION_LIMIT_US, |_, step| {
+        Step::from(step).notes().any(is_marked_down).then(|| step.at_us.saturating_sub(fault_us) as f64)
+    });
+    waited_us.map_or(TrialSample::Censored(OBSERVATION_LIMIT_US as f64), TrialSample::Value)
 }
 
 fn trial(
@@ -127,7 +111,7 @@ fn never_seen_trial(seed: u64, fall: u64) -> TrialSample {
 
 /// Measures detection of a hung process on a live host.
 fn hang_trial(seed: u64, product: ProductPreset, fall: u64, rate: u64) -> TrialSample {
-    let hang = command(NodeId::server(3), "answer never");
+    let hang = Action::command(NodeId::server(3), "answer.never");
     trial(seed, product, fall, hang, vec![at(1_000_000, set_load("rate", rate))])
 }
 

@@ -7,17 +7,8 @@ mod new_server;
 mod outage;
 mod products;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample,
-    TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Algorithm, Backend, Balance, HealthChecking, Message, pick};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 use strings::{experiment, setting};
 
 use self::products::{HAPROXY, NGINX, REDISPATCH, run_from_preset};
@@ -40,10 +31,6 @@ mod strings {
 const ALGORITHMS: [(&str, Algorithm, u32); 2] =
     [("random", Algorithm::Random, 1), ("two-choices", Algorithm::TwoChoices, 2)];
 
-fn mean_with_reference(value: f64, source: LocalizedText) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(ReferenceValue { value, source }) }]
-}
-
 /// Measures the maximum load when n requests are assigned to n servers and none completes.
 pub(super) static MAX_LOAD: Experiment =
     experiment::BALANCE_MAX_LOAD.build(100, || vec![setting::MOST.schema()], max_load_series);
@@ -51,11 +38,11 @@ pub(super) static MAX_LOAD: Experiment =
 fn max_load_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let max = settings.read(setting::MOST);
     let sizes = [10, 100].into_iter().filter(|&servers| servers < max).chain([max]);
-    let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| TrialSeries {
-        name: format!("n = {servers}, {name}"),
-        measure: SampleUnit::Count,
-        statistics: mean_with_reference(expected_max_load(servers, choices), strings::FLUID_LIMIT),
-        trial: Box::new(move |seed| max_load(seed, servers, algorithm)),
+    let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| {
+        let statistics = [ReportedStatistic::mean(expected_max_load(servers, choices), strings::FLUID_LIMIT)];
+        TrialSeries::new(format!("n = {servers}, {name}"), SampleUnit::Count, statistics, move |seed| {
+            max_load(seed, servers, algorithm)
+        })
     };
     Ok(sizes.flat_map(|servers| ALGORITHMS.map(|choice| series(servers, choice))).collect())
 }
@@ -128,7 +115,7 @@ fn sojourn_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     let series = |(name, algorithm, choices): (&'static str, Algorithm, u32)| TrialSeries {
         name: format!("λ = {utilization}, {name}"),
         measure: SampleUnit::Count,
-        statistics: mean_with_reference(expected_sojourn(choices), strings::SUPERMARKET),
+        statistics: vec![ReportedStatistic::mean(expected_sojourn(choices), strings::SUPERMARKET)],
         // Each server processes ten requests per second.
         trial: Box::new(move |seed| sojourn(seed, algorithm, load * servers / 10, servers)),
     };
@@ -175,21 +162,13 @@ fn with_base_settings(overrides: &[Preset]) -> Vec<Preset> {
     [&base, overrides].concat()
 }
 
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
 fn crash(server: u16) -> Action {
-    Action::Crash { node: NodeId::server(server), keep: 0 }
-}
-
-fn command(node: NodeId, text: &str) -> Action {
-    Action::Command { node, tokens: text.split(' ').map(str::to_owned).collect() }
+    Action::crash(NodeId::server(server))
 }
 
 /// Returns the command that sets the single client's user count or request rate.
 fn set_load(kind: &str, count: u64) -> Action {
-    command(NodeId::client(1), &format!("{kind} {count}"))
+    Action::command(NodeId::client(1), &format!("{kind}.{count}"))
 }
 
 /// Measures failed requests when one of three servers crashes, under HAProxy and nginx settings.
@@ -210,14 +189,13 @@ fn failover_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
     };
     let measured =
         |value: f64, source: LocalizedText| ReferenceValue { value: value * rate as f64 / 200.0, source };
-    let series = |name: &str, statistics, product, command, count| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Count,
-        statistics,
-        trial: Box::new(move |seed| count_failed_requests(seed, product, set_load(command, count))),
+    let series = |name: &str, statistics, product, command, count| {
+        TrialSeries::new(name, SampleUnit::Count, statistics, move |seed| {
+            count_failed_requests(seed, product, set_load(command, count))
+        })
     };
     let median = |reference| ReportedStatistic { statistic: Statistic::MEDIAN, reference: Some(reference) };
-    let mut lossy = mean_with_reference(rate as f64 / 3.0 * MEAN_DETECTION_S, strings::FORMULA);
+    let mut lossy = vec![ReportedStatistic::mean(rate as f64 / 3.0 * MEAN_DETECTION_S, strings::FORMULA)];
     lossy.push(median(measured(337.0, haproxy)));
     let closed_loop = ReferenceValue { value: 2.0, source: strings::HAPROXY };
     Ok(vec![

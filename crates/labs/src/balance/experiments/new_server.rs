@@ -1,17 +1,11 @@
 //! The burst of consecutive requests that a recovered server receives.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::Note;
-use faultscope_sim::{Action, KeyedRandom};
 use strings::{experiment, setting};
 
 use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};
-use super::{at, crash, mean_with_reference, set_load, strings};
+use super::{crash, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 
@@ -37,7 +31,8 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
         trial: Box::new(move |seed| longest_streak(seed, product, rate)),
     };
     // The server receives every request until it has a third of those outstanding.
-    let mut without_slow_start = mean_with_reference(rate as f64 * SERVICE_S / 3.0, strings::FORMULA);
+    let mut without_slow_start =
+        vec![ReportedStatistic::mean(rate as f64 * SERVICE_S / 3.0, strings::FORMULA)];
     without_slow_start.extend(measured(31.0));
     Ok(vec![
         series("HAProxy, leastconn", without_slow_start, HAPROXY_LEASTCONN),

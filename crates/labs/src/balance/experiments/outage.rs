@@ -1,17 +1,11 @@
 //! Outages in which nginx has ejected every server although all are healthy.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Note, Status};
-use faultscope_sim::{Action, KeyedRandom, ScheduledAction};
 use strings::experiment;
 
 use super::products::{NGINX, run_from_preset};
-use super::{at, command, crash, mean_with_reference, set_load, strings};
+use super::{crash, set_load, strings};
 use crate::balance::Step;
 
 /// Measures how long all requests fail while every server is healthy.
@@ -20,7 +14,7 @@ pub(in crate::balance) static OUTAGE: Experiment =
 
 fn build_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = |name: &str, formula_us, worst_us, actions: fn(u64) -> (Vec<ScheduledAction>, u64)| {
-        let mut statistics = mean_with_reference(formula_us, strings::FORMULA);
+        let mut statistics = vec![ReportedStatistic::mean(formula_us, strings::FORMULA)];
         statistics.push(ReportedStatistic::with_reference(Statistic::Max, worst_us, strings::NGINX));
         let trial = Box::new(move |seed| {
             let (actions, healthy_at_us) = actions(seed);
@@ -40,14 +34,17 @@ fn build_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
 /// Schedules one request that exceeds nginx's timeout.
 fn slow_request(seed: u64) -> (Vec<ScheduledAction>, u64) {
     let slow_us = 1_000_000 + KeyedRandom::new(seed, "slow", 0, 0).in_range(&(0..1_000_000));
-    (vec![at(500_000, set_load("rate", 20)), at(slow_us, command(NodeId::client(1), "get slow"))], slow_us)
+    (
+        vec![at(500_000, set_load("rate", 20)), at(slow_us, Action::command(NodeId::client(1), "get.slow"))],
+        slow_us,
+    )
 }
 
 /// Schedules overlapping restarts of all servers within one second, and one request while all are down.
 fn restarts(seed: u64) -> (Vec<ScheduledAction>, u64) {
     let request_us = 1_000_000;
     let draw = |index| KeyedRandom::new(seed, "restart", index, 0);
-    let mut actions = vec![at(request_us, command(NodeId::client(1), "get usual"))];
+    let mut actions = vec![at(request_us, Action::command(NodeId::client(1), "get.usual"))];
     let mut healthy_at_us = 0;
     for server in 2..=4 {
         let restart_us = request_us + draw(server.into()).in_range(&(100_000..900_000));

@@ -1,9 +1,6 @@
 //! Presets that model HAProxy and nginx, each with a run that demonstrates the measured behaviour.
 
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::ProductPreset;
-use faultscope_framework::lab::schema::Preset;
-use faultscope_sim::{Run, ScheduledAction};
+use faultscope_framework::lab::prelude::*;
 
 use super::experiment::{
     BALANCE_BAD_SERVER, BALANCE_DETECTION, BALANCE_FAILOVER, BALANCE_NEWCOMER, BALANCE_OUTAGE,

@@ -1,18 +1,13 @@
 //! The summary of each node for the space-time diagram, the inspector and screen readers.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Balancer, Server};
 
 use crate::balance::{Node, World, query, strings};
 
 /// Returns an appearance whose remark may contain a count.
 pub(super) fn counted(remark: LocalizedText, count: u64, severity: Severity, lang: Lang) -> NodeAppearance {
-    NodeAppearance {
-        remark: remark.fill(lang, &[("count", &count.to_string())]),
-        severity,
-        ..NodeAppearance::default()
-    }
+    NodeAppearance { remark: fill!(remark, lang, count), severity, ..NodeAppearance::default() }
 }
 
 pub(super) fn balancer_appearance(balancer: &Balancer, lang: Lang) -> NodeAppearance {
@@ -26,7 +21,7 @@ pub(super) fn balancer_appearance(balancer: &Balancer, lang: Lang) -> NodeAppear
         };
     }
     let (up, total) = (query::available_count(balancer), balancer.backends.len() as u64);
-    let remark = strings::AVAILABLE.fill(lang, &[("up", &up.to_string()), ("all", &total.to_string())]);
+    let remark = fill!(strings::AVAILABLE, lang, up, all = total);
     let severity = match up {
         0 => Severity::Danger,
         _ if up < total => Severity::Warn,

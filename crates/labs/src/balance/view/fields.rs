@@ -1,8 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client, REGISTRY, SERVER, Server};
-use serde_json::{Map, Value, json};
 
 use super::history::BalanceHistory;
 use crate::balance::query::{self, available_count};

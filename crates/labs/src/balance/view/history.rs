@@ -1,10 +1,8 @@
 //! The history that the diagram needs: throughput and latency over time, recent picks, and retries.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
 use faultscope_framework::lab::diagram::RecentOutcomes;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Balance, Message, Note, Status};
-use faultscope_sim::{History, StepKind};
 
 use crate::balance::{Step, World};
 
@@ -63,13 +61,6 @@ pub(in crate::balance) struct BalanceHistory {
     pub(super) faults: Vec<(u64, NodeId, bool)>,
 }
 
-fn push_bounded<T>(items: &mut Vec<T>, item: T, limit: usize) {
-    items.push(item);
-    if items.len() > limit {
-        items.remove(0);
-    }
-}
-
 impl BalanceHistory {
     /// Returns the percentage of recent requests that went to `server`, or `None` if there are too few samples.
     pub(in crate::balance) fn share_percent(&self, server: NodeId, now_us: u64) -> Option<usize> {
@@ -112,7 +103,7 @@ impl BalanceHistory {
         let index = at_us / INTERVAL_US;
         if self.intervals.last().is_none_or(|last| last.index != index) {
             let limit = (MAX_SPAN_US / INTERVAL_US + AVERAGED_INTERVALS + 1) as usize;
-            push_bounded(&mut self.intervals, IntervalCounts { index, ..IntervalCounts::default() }, limit);
+            self.intervals.push_bounded(IntervalCounts { index, ..IntervalCounts::default() }, limit);
         }
         self.intervals.last_mut().into_iter().for_each(update);
     }
@@ -122,7 +113,7 @@ impl History<Balance> for BalanceHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         let (Some(id), at_us) = (step.node, step.at_us) else { return };
         if matches!(step.kind, StepKind::Crash | StepKind::Restart) {
-            push_bounded(&mut self.faults, (at_us, id, step.kind == StepKind::Crash), MAX_FAULTS);
+            self.faults.push_bounded((at_us, id, step.kind == StepKind::Crash), MAX_FAULTS);
         }
         for sent in step.sent() {
             let Message::Request { number, .. } = *sent.body else { continue };
@@ -132,15 +123,15 @@ impl History<Balance> for BalanceHistory {
                     // No request outlives the client timeout, so at this spacing none is evicted unfinished.
                     let spacing_us = world.params().map_or(0, |params| params.client_timeout_us / MAX_TIMED);
                     self.next_timed_us = at_us.saturating_add(spacing_us);
-                    push_bounded(&mut self.timed, (id, number, at_us), MAX_TIMED as usize + 1);
+                    self.timed.push_bounded((id, number, at_us), MAX_TIMED as usize + 1);
                 }
                 continue;
             }
             self.picks.drain(..self.expired_picks(at_us));
-            push_bounded(&mut self.picks, ((at_us / INTERVAL_US) as u32, sent.to), MAX_PICKS);
+            self.picks.push_bounded(((at_us / INTERVAL_US) as u32, sent.to), MAX_PICKS);
             if step.notes().any(|note| matches!(note, Note::Retried { .. })) {
                 self.update_interval(at_us, &|interval| interval.retries += 1);
-                push_bounded(&mut self.retries, (id, number), MAX_RETRIES);
+                self.retries.push_bounded((id, number), MAX_RETRIES);
             }
         }
         for note in step.notes() {

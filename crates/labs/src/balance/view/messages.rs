@@ -1,9 +1,7 @@
 //! The presentation of messages. Under load, requests are a background stream of dots, and the foreground is what
 //! changes the balancer's view of a server: deciding health checks, a changed list, or a slow request.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Balance, HealthChecking, Message, Status};
 
 use super::{FIRST_ATTEMPT, RETRY, SLOW};
@@ -12,12 +10,8 @@ use crate::balance::{Node, World, query, strings};
 /// The largest number of clients whose requests can be followed one by one.
 const MAX_FOLLOWED_CLIENTS: usize = 2;
 
-pub(super) fn style(
-    world: World<'_>,
-    (from, to): (NodeId, NodeId),
-    message: &Message,
-    lang: Lang,
-) -> MessageStyle {
+pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    let (from, to) = (sent.from, sent.to);
     let chip = |label: &str, tint, is_notable: bool| {
         MessageStyle { is_background: !is_notable && is_under_load(world), ..MessageStyle::default() }
             .with_payload(Chip::new(label, tint))
@@ -31,7 +25,7 @@ pub(super) fn style(
         |server| world.node(server).is_some_and(query::is_responsive) && !world.is_partitioned(from, server);
     // Without health checks, retries are the only sign of a failed server.
     let is_unchecked = world.params().is_some_and(|params| params.checks == HealthChecking::None);
-    match *message {
+    match *sent.body {
         Message::Request { is_slow: true, .. } => chip(strings::SLOW_REQUEST.get(lang), SLOW, true),
         Message::Request { number, .. } => {
             match query::pending_request(world, from, number).map(|call| &call.servers[..]) {

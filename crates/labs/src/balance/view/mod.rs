@@ -11,28 +11,19 @@ mod messages;
 mod proxy;
 mod server;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::layout::{self, Tier};
-use faultscope_framework::lab::diagram::{
-    Chart, Diagram, MessageStyle, NodeShape, Series, TimeAxis, Tint, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::diagram::layout::Tier;
+use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Message, REGISTRY, SERVER};
-use faultscope_scene::{ColorToken, Point, Rect, Style};
 use faultscope_sim::Status as NodeStatus;
-use serde_json::{Map, Value};
 
 use self::appearance::{balancer_appearance, counted, server_appearance};
 use self::history::{BalanceHistory, MAX_SPAN_US};
 use self::proxy::{BREAKER_HEIGHT, draw_proxy};
 use self::server::{draw_server, draw_server_grid};
-use super::model::{BalanceModel, MAX_LOAD};
+use super::model::BalanceModel;
 use super::strings::{self, command};
-use super::{Node, World, query};
+use super::{MAX_LOAD, Node, World, query};
 
 const FIRST_ATTEMPT: Tint = Tint::owner(0);
 const RETRY: Tint = Tint::owner(1);
@@ -172,14 +163,8 @@ impl LabView for BalanceModel {
         }
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        messages::style(world, ends, message, lang)
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        messages::style(world, sent, lang)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -213,8 +198,7 @@ fn draw_charts(history: &BalanceHistory, diagram: &mut Diagram<'_>, mut rect: Re
     let traffic = history.traffic(now_us);
     let axis = TimeAxis::sliding(now_us, now_us.clamp(2_000_000, MAX_SPAN_US));
     let label = |&(_, id, is_crash): &(u64, NodeId, bool)| {
-        (if is_crash { strings::CRASHED } else { strings::RESTARTED })
-            .fill(lang, &[("node", &id.to_string())])
+        fill!(if is_crash { strings::CRASHED } else { strings::RESTARTED }, lang, node = id)
     };
     let has_labels = rect.height >= 80.0;
     let labels: Vec<String> =
@@ -264,7 +248,7 @@ fn draw_client(
     }
     let lang = diagram.lang();
     let mut widgets = diagram.widgets(node.id);
-    let count = |text: LocalizedText, count: u64| text.fill(lang, &[("count", &count.to_string())]);
+    let count = |text: LocalizedText, count: u64| fill!(text, lang, count);
     let load = match (client.rate, client.users) {
         (0, 0) => count(strings::SUCCEEDED, client.ok),
         (0, users) => count(strings::USERS, users.into()),

@@ -2,15 +2,10 @@
 
 use std::ops::Range;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{
-    Chip, Diagram, NodeShape, Tint, Vote, VoteState, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{
     BALANCER, BREAKER_THRESHOLD_PERCENT, Backend, Balance, Balancer, Breaker, HealthChecking, Params,
 };
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
 
 use crate::balance::{Node, query, strings};
 
@@ -96,9 +91,8 @@ fn draw_breaker(breaker: Breaker, widgets: &mut WidgetPainter<'_>, mut rect: Rec
         true => (strings::BREAKER_OPEN, Tint::Danger, ColorToken::Danger),
         false => (strings::BREAKER_CLOSED, Tint::Warn, ColorToken::InkSoft),
     };
-    let counts =
-        [("state", state.get(lang)), ("failures", &failures.to_string()), ("samples", &samples.to_string())];
-    let captions = [&strings::BREAKER_COUNTS.fill(lang, &counts), state.get(lang)];
+    let captions =
+        [&fill!(strings::BREAKER_COUNTS, lang, state = state.get(lang), failures, samples), state.get(lang)];
     widgets.first_fitting(rect.take_top(14.0), &captions, font::CAPTION.bold(), color);
     let bar = rect.inset(0.0, 3.0);
     widgets.bar(bar, f64::from(failures) / f64::from(samples.max(1)), 0.0, tint);

@@ -1,10 +1,7 @@
 //! The servers, each with its queue and workers.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Backend, Balance, Job};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::Status as NodeStatus;
 
 use super::history::BalanceHistory;
@@ -45,7 +42,7 @@ pub(super) fn draw_server(
         let jobs = server.working.iter().chain(&server.queue);
         let abandoned = jobs.filter(|job| query::is_abandoned(world, job)).count();
         if abandoned > 0 {
-            style.status = strings::ABANDONED.fill(lang, &[("count", &abandoned.to_string())]);
+            style.status = fill!(strings::ABANDONED, lang, count = abandoned);
             style.status_tint = Tint::Danger;
         }
     }
@@ -55,7 +52,7 @@ pub(super) fn draw_server(
         .then(|| (style.status.clone(), style.status_tint.text()));
     let percent = history.share_percent(node.id, diagram.now_us()).map(|percent| percent.to_string());
     let share = percent.as_ref().map_or_else(String::new, |percent| format!("{percent}%"));
-    let full_share = percent.as_ref().map(|percent| strings::SHARE.fill(lang, &[("percent", percent)]));
+    let full_share = percent.as_ref().map(|percent| fill!(strings::SHARE, lang, percent));
     // The balancer's table refers to servers by id, so omit the role to make room for the request share.
     if is_low || rect.width < 130.0 {
         style.name.clear();
@@ -143,12 +140,12 @@ pub(super) fn draw_server(
     let queue = draw_caption(
         &mut widgets,
         queue,
-        &[&strings::WAITING.fill(lang, &[("count", &waiting)]), &waiting],
+        &[&fill!(strings::WAITING, lang, count = waiting), &waiting],
         color,
     );
     let captions = [
-        strings::BUSY_OF.fill(lang, &[("count", &busy), ("all", &params.workers.to_string())]),
-        strings::BUSY.fill(lang, &[("count", &busy)]),
+        fill!(strings::BUSY_OF, lang, count = busy, all = params.workers),
+        fill!(strings::BUSY, lang, count = busy),
         format!("{busy}/{}", params.workers),
     ];
     let pool = match warning.filter(|_| is_stacked) {
@@ -186,7 +183,7 @@ fn draw_lost_requests(
     mut rect: Rect,
     lang: Lang,
 ) {
-    let text = strings::STILL_IN_ROTATION.fill(lang, &[("share", share)]);
+    let text = fill!(strings::STILL_IN_ROTATION, lang, share);
     let used = widgets.paragraph(rect, &text, font::BODY.bold(), ColorToken::Danger);
     rect.take_top(used);
     let row = rect.take_top(22.0);
@@ -201,7 +198,7 @@ fn draw_lost_requests(
             stroke,
         );
     }
-    let caption = strings::WILL_TIME_OUT.fill(lang, &[("count", &backend.open.to_string())]);
+    let caption = fill!(strings::WILL_TIME_OUT, lang, count = backend.open);
     widgets.first_fitting(rect, &[&caption], font::CAPTION, ColorToken::InkSoft);
 }
 

@@ -1,6 +1,6 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use serde_json::{Map, Value, json};
+use faultscope_framework::lab::prelude::*;
 
 use crate::broadcast::Node;
 use crate::broadcast::query::current_state;

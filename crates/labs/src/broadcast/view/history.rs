@@ -3,10 +3,8 @@
 //! The protocol's messages have no content. A message gets its text from what its sender had delivered, so an answer
 //! always depends causally on its question.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Note, Process};
-use faultscope_sim::History;
 
 use crate::broadcast::query::{Causality, Delivery, process_index};
 use crate::broadcast::{MAX_PROCESSES, Step, World, strings};
@@ -122,10 +120,7 @@ impl Chat {
         {
             member.unsent_answer = Some(Content::Answer(topic, id));
         }
-        if member.bubbles.len() == MAX_BUBBLES {
-            member.bubbles.remove(0);
-        }
-        member.bubbles.push(bubble);
+        member.bubbles.push_bounded(bubble, MAX_BUBBLES);
     }
 }
 

@@ -1,7 +1,6 @@
 //! The labels and colours of messages, which are the same everywhere in the diagram.
 
-use faultscope_framework::lab::diagram::{Chip, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Dependency, Stamp};
 
 use crate::broadcast::query::process_index;

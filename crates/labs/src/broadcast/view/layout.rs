@@ -1,7 +1,6 @@
 //! The positions of the phones, their queues, and the links below them.
 
-use faultscope_framework::lab::diagram::Diagram;
-use faultscope_scene::{Point, Rect};
+use faultscope_framework::lab::prelude::*;
 
 pub(super) struct Layout {
     phones: Rect,

@@ -8,18 +8,8 @@ mod layout;
 mod phone;
 mod queue;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{Dependency, Message, Order, Process, SEQUENCER};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::Action;
 
 use self::history::Chat;
 use self::layout::Layout;
@@ -43,7 +33,7 @@ impl LabView for BroadcastModel {
         let role = if is_sequencer { strings::VIEW_SEQUENCER } else { strings::VIEW_MEMBER }.get(lang);
         let remark = match node.machine().map_or(0, |process| process.queue.held_back().count()) {
             0 => String::new(),
-            count => strings::VIEW_HELD_BACK.fill(lang, &[("count", &count.to_string())]),
+            count => fill!(strings::VIEW_HELD_BACK, lang, count),
         };
         NodeAppearance { role: role.to_owned(), remark, ..NodeAppearance::default() }
     }
@@ -75,14 +65,14 @@ impl LabView for BroadcastModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        let text = match message {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let text = match sent.body {
             Message::Data { stamp, .. } => label::stamp(stamp).unwrap_or_else(|| "Data".to_owned()),
             Message::Propose { priority, .. } => format!("Propose {}", strings::priority_pair(priority)),
             Message::Agreed { priority, .. } => format!("Agreed {}", strings::priority_pair(priority)),
             Message::Ack { .. } => return MessageStyle::background(),
         };
-        MessageStyle::labeled(text).with_payload(label::chip(message.id()))
+        MessageStyle::labeled(text).with_payload(label::chip(sent.body.id()))
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -137,9 +127,12 @@ fn draw_hint(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
         || hint.to_owned(),
         |message| {
             let name = strings::message_name(&message.body.id());
-            strings::VIEW_ON_ITS_WAY.fill(
+            fill!(
+                strings::VIEW_ON_ITS_WAY,
                 lang,
-                &[("message", &name), ("name", strings::process_name(message.to)), ("hint", hint)],
+                message = name,
+                name = strings::process_name(message.to),
+                hint
             )
         },
     );

@@ -1,13 +1,7 @@
 //! A phone's screen, which shows the messages that its process has delivered.
 
-use faultscope_framework::lab::diagram::{
-    ChipState, Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Order, SEQUENCER};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Segment, Style, TextStyle};
-use faultscope_sim::Status;
 
 use super::history::{Bubble, Chat, Content};
 use super::label;
@@ -76,8 +70,8 @@ fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, i
     let text = bubble.content.map_or("", |content| content.text().get(lang));
     let mut chip = label::chip(bubble.id);
     if let Some(missing) = bubble.overtaken {
-        let values = [("message", &*chip.label), ("missing", &*message_name(&missing))];
-        let explained = strings::VIEW_BEFORE.fill(lang, &values);
+        let explained =
+            fill!(strings::VIEW_BEFORE, lang, message = chip.label, missing = message_name(&missing));
         chip = label::relabeled(chip, &[explained], row.width - 10.0).with_state(ChipState::Lost);
     }
     let width = TextStyle::sans(14.0).width_of(text).max(chip.width()) + 16.0;
@@ -103,8 +97,11 @@ fn draw_verdict(
                 true => (strings::VIEW_EARLY_ANSWER, strings::VIEW_EARLY_ANSWER_DETAIL),
                 false => (strings::VIEW_OUT_OF_ORDER, strings::VIEW_OUT_OF_ORDER_DETAIL),
             };
-            let values = [("message", &*message_name(&bubble.id)), ("missing", &*message_name(&missing))];
-            ([title, strings::VIEW_OUT_OF_ORDER], detail.fill(lang, &values), ColorToken::Danger)
+            (
+                [title, strings::VIEW_OUT_OF_ORDER],
+                fill!(detail, lang, message = message_name(&bubble.id), missing = message_name(&missing)),
+                ColorToken::Danger,
+            )
         }
         None if is_holding => {
             let detail = strings::VIEW_IN_ORDER_DETAIL.get(lang).to_owned();
@@ -135,7 +132,7 @@ fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &C
     widgets.first_fitting(field, &[draft, send], font::BODY, ColorToken::Quiet);
     widgets.reserve(rect);
     if is_up {
-        let label = strings::VIEW_SEND_FROM.fill(lang, &[("name", strings::process_name(node.id))]);
+        let label = fill!(strings::VIEW_SEND_FROM, lang, name = strings::process_name(node.id));
         let hotspot = Hotspot::new(label, Interaction::command(node.id, command_name::BROADCAST));
         diagram.hotspot(node.id, rect, hotspot);
     }

@@ -1,10 +1,7 @@
 //! A process's hold-back queue, in which each message names what it waits for.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::HoldBackQueue;
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::history::Chat;
 use super::label;
@@ -53,7 +50,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
             widgets.text(side.row(0, 2, 0.0), caption, font::CAPTION.bold(), ColorToken::Warn);
             widgets.text(side.row(1, 2, 0.0), reason, font::BODY.bold(), ColorToken::Ink);
         } else if shows_reasons {
-            let needs = strings::VIEW_NEEDS.fill(lang, &[("what", reason)]);
+            let needs = fill!(strings::VIEW_NEEDS, lang, what = reason);
             widgets.first_fitting(
                 side,
                 &[&needs, &format!("← {reason}"), reason],

@@ -1,11 +1,7 @@
 //! What PBFT assumes: at most f traitors and, for liveness only, timely messages.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, Correctness, LabFault, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{MAX_DOUBLINGS, PbftNode};
-use faultscope_sim::FaultKind;
 
 use super::model::{PbftModel, build_params};
 use super::strings::{self, command_name, setting};

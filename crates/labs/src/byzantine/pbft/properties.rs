@@ -1,9 +1,7 @@
 //! The safety monitors. They read notes that only loyal nodes emit.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Note, PbftNode, Proposal, Request, Sale};
-use faultscope_sim::{Observation, Property};
 
 use super::strings::digest;
 use super::{Step, World};

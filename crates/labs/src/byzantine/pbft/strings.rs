@@ -1,7 +1,8 @@
 //! Localised strings generated from `pbft.i18n`.
 
 use faultscope_protocol::byzantine::pbft::{
-    Command, Message, Note, PeerTactic, ProofTactic, Proposal, Reply, ReplyTactic, Request, VoteTactic,
+    Command, Message, Note, Params, PeerTactic, ProofTactic, Proposal, Reply, ReplyTactic, Request,
+    VoteTactic,
 };
 
 include!(concat!(env!("OUT_DIR"), "/byzantine/pbft/pbft.rs"));

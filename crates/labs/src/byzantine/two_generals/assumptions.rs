@@ -1,8 +1,6 @@
 //! The fault model of the two generals problem: reliable generals and clocks, and an unreliable link.
 
-use faultscope_framework::lab::Assumptions;
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::TwoGeneralsModel;
 

@@ -6,9 +6,8 @@ mod properties;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::General;
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::TwoGeneralsModel;

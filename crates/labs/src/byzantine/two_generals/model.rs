@@ -1,11 +1,8 @@
 //! The model: settings and cluster.
 
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::engine::LATENCY_US;
-use faultscope_framework::lab::schema::{Setting, Settings, disabled_rules_setting, engine_settings};
 use faultscope_protocol::byzantine::two_generals::{General, Params, Rule};
-use faultscope_sim::{Property, TypedFactory};
 
 use super::properties;
 use super::strings::setting;
@@ -20,17 +17,12 @@ impl LabModel for TwoGeneralsModel {
     type Machine = General;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![setting::ACKNOWLEDGEMENTS.schema(), disabled_rules_setting(Rule::SWITCHABLE)];
-        settings.extend(engine_settings((SLOT_US, SLOT_US), (0, 0)));
-        settings
+        setting::all().with_rules(Rule::SWITCHABLE).with_engine((SLOT_US, SLOT_US), (0, 0))
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<General> {
-        let params = Params {
-            without: settings.disabled_rule_mask(),
-            acknowledgements: settings.read(setting::ACKNOWLEDGEMENTS),
-            slot_us: settings.read(LATENCY_US).1.max(SLOT_US),
-        };
+        let params =
+            Params { slot_us: settings.read(LATENCY_US).1.max(SLOT_US), ..setting::params(settings) };
         ClusterSpec::new(&[(2, 0)], 0, TypedFactory::without_commands(params))
     }
 

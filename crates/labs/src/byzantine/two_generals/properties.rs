@@ -1,7 +1,7 @@
 //! The monitor of coordinated attack.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::{Note, sender};
-use faultscope_sim::{Observation, Property};
 
 use super::{Step, World};
 use crate::byzantine::strings::{evidence, property};

@@ -1,5 +1,5 @@
 //! Localised strings generated from `two_generals.i18n`.
 
-use faultscope_protocol::byzantine::two_generals::{Message, Note};
+use faultscope_protocol::byzantine::two_generals::{Message, Note, Params};
 
 include!(concat!(env!("OUT_DIR"), "/byzantine/two_generals/two_generals.rs"));

@@ -1,6 +1,6 @@
 //! A general's state as JSON fields, for traces and the inspector.
 
-use serde_json::{Map, Value, json};
+use faultscope_framework::lab::prelude::*;
 
 use crate::byzantine::{Node, strings};
 

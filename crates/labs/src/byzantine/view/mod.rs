@@ -8,16 +8,8 @@ mod situation;
 mod triangle;
 mod verdict;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{General, Message};
-use serde_json::{Map, Value};
 
 use self::history::Attempts;
 use self::situation::Situation;
@@ -33,9 +25,7 @@ impl LabView for GeneralsModel {
     const STATE: StateFn<General> = fields::state;
 
     fn summary(&self, _: World<'_>, attempts: &Attempts, _: &Settings) -> Map<String, Value> {
-        let mut summary = Map::new();
-        summary.insert("messages".to_owned(), attempts.messages.into());
-        summary
+        merge_fields([json!({ "messages": attempts.messages })])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -64,14 +54,8 @@ impl LabView for GeneralsModel {
         }
     }
 
-    fn message_style(
-        &self,
-        _: World<'_>,
-        _: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let report = message.report();
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let report = sent.body.report();
         let signature = if report.is_forged { strings::VIEW_FORGED } else { strings::VIEW_SIGNED };
         MessageStyle::labeled(if self.is_signed { signature.get(lang) } else { "" })
             .with_payload(Chip::new(strings::order_name(&report.order, lang), parts::tint(report.order)))

@@ -1,12 +1,7 @@
 //! What both layouts draw: orders, a lieutenant's values and decision, and a traitor's switches.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, Order};
-use faultscope_scene::{ColorToken, Icon, Rect, Style, TextStyle};
-use faultscope_sim::Action;
 
 use super::situation::Situation;
 use crate::byzantine::strings;
@@ -41,7 +36,7 @@ pub(super) fn letter(id: NodeId) -> String {
 pub(super) fn name(id: NodeId, lang: Lang) -> String {
     match id {
         COMMANDER => strings::VIEW_COMMANDER.get(lang).to_owned(),
-        _ => strings::VIEW_GENERAL.fill(lang, &[("letter", &letter(id))]),
+        _ => fill!(strings::VIEW_GENERAL, lang, letter = letter(id)),
     }
 }
 
@@ -58,8 +53,7 @@ pub(super) fn decision_text(situation: Situation<'_>, id: NodeId, lang: Lang) ->
         return action.to_owned();
     }
     let (votes, against) = situation.votes(id, order);
-    strings::VIEW_VOTES
-        .fill(lang, &[("action", action), ("votes", &votes.to_string()), ("against", &against.to_string())])
+    fill!(strings::VIEW_VOTES, lang, action, votes, against)
 }
 
 /// Draws an order's icon, followed by `text` if that fits.
@@ -109,7 +103,7 @@ pub(super) fn draw_values(diagram: &mut Diagram<'_>, rect: Rect, situation: Situ
                 COMMANDER => strings::VIEW_THE_COMMANDER.get(lang).to_owned(),
                 _ => letter(from),
             };
-            let full = strings::VIEW_FROM.fill(lang, &[("source", &source)]);
+            let full = fill!(strings::VIEW_FROM, lang, source);
             let choices = [&*full, &source, &short_name(from, lang)];
             let line = cell.take_top((cell.height / 3.0).max(13.0));
             widgets.first_fitting(line, &choices, font, ColorToken::Quiet);
@@ -138,12 +132,8 @@ fn selected_order(situation: Situation<'_>, traitor: NodeId, to: NodeId) -> Opti
     general.tactic(to).apply(given.unwrap_or(Order::Attack))
 }
 
-fn command(node: NodeId, tokens: &[&str]) -> Action {
-    Action::Command { node, tokens: tokens.iter().map(|&token| token.to_owned()).collect() }
-}
-
 fn tell(traitor: NodeId, to: NodeId, order: Order) -> Action {
-    command(traitor, &["tell", &to.to_string(), order.name()])
+    Action::command(traitor, &format!("tell.{to}.{}", order.name()))
 }
 
 /// Returns the actions that fix any random switches as shown, apply `change`, and start an instance.
@@ -158,7 +148,10 @@ pub(super) fn send_again(situation: Situation<'_>, change: Option<Action>) -> Ve
     }
     actions.extend(change);
     actions.extend(situation.general(COMMANDER).map(|commander| {
-        command(COMMANDER, &["order", commander.chosen_order.unwrap_or(Order::Attack).name()])
+        Action::command(
+            COMMANDER,
+            &format!("order.{}", commander.chosen_order.unwrap_or(Order::Attack).name()),
+        )
     }));
     actions
 }
@@ -197,8 +190,13 @@ pub(super) fn draw_switch(
             // A move in an exercise is a single action.
             let is_move = diagram.options.exercise_verbs.is_some();
             let actions = if is_move { vec![change] } else { send_again(situation, Some(change)) };
-            let label = strings::VIEW_TELL
-                .fill(lang, &[("traitor", &name(traitor, lang)), ("to", &name(to, lang)), ("order", text)]);
+            let label = fill!(
+                strings::VIEW_TELL,
+                lang,
+                traitor = name(traitor, lang),
+                to = name(to, lang),
+                order = text
+            );
             diagram.hotspot(None, half, Hotspot::new(label, Interaction::Act(actions)));
         }
     }

@@ -1,10 +1,8 @@
 //! The layout for phones and large settings: a row per general, with the traitors' switches, its values and its
 //! decision. Traitors' messages travel on the left, and loyal ones on the right.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::COMMANDER;
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
 
 use super::history::Attempts;
 use super::situation::Situation;

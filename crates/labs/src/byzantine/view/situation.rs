@@ -1,8 +1,7 @@
 //! The latest instance as an observer sees it: who heard what, and whether the loyal generals agree.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, General, Instance, InstanceId, Order, Params};
-use faultscope_sim::Status;
 
 use crate::byzantine::World;
 

@@ -1,9 +1,7 @@
 //! The large layout for one traitor: three generals form a triangle, and with four the traitor is in its centre.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::COMMANDER;
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Segment, Style, TextStyle};
 
 use super::history::Attempts;
 use super::situation::Situation;

@@ -1,10 +1,7 @@
 //! The result of the latest instance, its explanation, and the table of the user's attempts.
 
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, Order};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
 
 use super::history::{Attempts, combination};
 use super::parts;
@@ -30,8 +27,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situati
     };
     let state = match outcome {
         Some(Outcome::Agreed(..=2)) => strings::VIEW_AGREE.get(lang).to_owned(),
-        Some(Outcome::Agreed(count)) => strings::VIEW_ALL_AGREE.fill(lang, &[("count", &count.to_string())]),
-        Some(Outcome::Disobeyed(id)) => strings::VIEW_DISOBEYS.fill(lang, &[("letter", &parts::letter(id))]),
+        Some(Outcome::Agreed(count)) => fill!(strings::VIEW_ALL_AGREE, lang, count),
+        Some(Outcome::Disobeyed(id)) => fill!(strings::VIEW_DISOBEYS, lang, letter = parts::letter(id)),
         Some(Outcome::Split) => strings::VIEW_SPLIT.get(lang).to_owned(),
         None if situation.latest.number == 0 => strings::VIEW_NO_ORDER.get(lang).to_owned(),
         None => strings::VIEW_RUNNING.get(lang).to_owned(),
@@ -130,8 +127,7 @@ pub(super) fn draw_attempts(
         return;
     }
     let total = 1_usize << rows;
-    let tried = strings::VIEW_TRIED
-        .fill(lang, &[("count", &attempts.tried.len().to_string()), ("total", &total.to_string())]);
+    let tried = fill!(strings::VIEW_TRIED, lang, count = attempts.tried.len(), total);
     widgets.text(title, &tried, font::CAPTION.bold().end(), ColorToken::Quiet);
     let mut band = rect.take_top(21.0 * rows as f64);
     let (table, letters) = (band.take_right(24.0 * total as f64), band.take_right(16.0));

@@ -1,8 +1,6 @@
 //! What commit wait assumes: every clock is within ε of the true time.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::CommitWaitModel;
 use super::strings::{CLOCKS_WITHIN_BOUND, setting};

@@ -6,10 +6,8 @@ mod properties;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::{Rule, Server};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::CommitWaitModel;

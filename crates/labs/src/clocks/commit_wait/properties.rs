@@ -1,7 +1,7 @@
 //! The monitor of external consistency.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::Note;
-use faultscope_sim::{Observation, Property};
 
 use super::strings::millis;
 use super::{Step, World};

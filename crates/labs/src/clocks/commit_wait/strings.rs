@@ -1,7 +1,7 @@
 //! Localised strings generated from `commit_wait.i18n`.
 
 use faultscope_framework::lab::units::format_scaled;
-use faultscope_protocol::clocks::commit_wait::{Message, Note};
+use faultscope_protocol::clocks::commit_wait::{Message, Note, Params};
 
 include!(concat!(env!("OUT_DIR"), "/clocks/commit_wait/commit_wait.rs"));
 

@@ -1,10 +1,7 @@
 //! What the variants assume of faults.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, LabFault};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::SERVER;
-use faultscope_sim::FaultKind;
 
 use super::model::NtpModel;
 use super::{Node, strings};

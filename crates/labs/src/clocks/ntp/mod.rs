@@ -7,11 +7,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::engine;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{NtpNode, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::NtpModel;
@@ -21,6 +18,10 @@ use super::strings::property;
 type World<'a> = TypedWorld<'a, NtpNode>;
 type Node<'a> = TypedNode<'a, NtpNode>;
 type Step<'a> = TypedStep<'a, NtpNode>;
+
+const CLIENT_ROLE: u8 = 1;
+/// The most by which one command moves a clock: a day.
+const MAX_ADJUSTMENT_MS: u64 = 86_400_000;
 
 /// A run in which a latency spike makes a reply take longer than its request.
 const SLOW_REPLY_RUN: &str =

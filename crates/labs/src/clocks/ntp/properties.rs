@@ -1,7 +1,7 @@
 //! The monitors, which judge each completed exchange.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::SERVER;
-use faultscope_sim::{Observation, Property};
 
 use super::strings::millis;
 use super::{Step, World, query};

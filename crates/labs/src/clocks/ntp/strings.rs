@@ -1,7 +1,8 @@
 //! Localised strings generated from `ntp.i18n`.
 
+use faultscope_framework::fill;
 use faultscope_framework::lab::units::format_scaled;
-use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Reply};
+use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Params, Reply};
 
 include!(concat!(env!("OUT_DIR"), "/clocks/ntp/ntp.rs"));
 
@@ -23,5 +24,5 @@ pub(super) fn with_millis(
     time_us: i64,
     lang: faultscope_framework::lab::i18n::Lang,
 ) -> String {
-    text.fill(lang, &[("ms", &millis(time_us))])
+    fill!(text, lang, ms = millis(time_us))
 }

@@ -1,9 +1,7 @@
 //! The cards below the timelines, which compare two events and explain the timestamp of a receipt.
 
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Comparison, Params, Rule, Timestamp, Vector};
-use faultscope_scene::{ColorToken, Rect, Style, TextStyle};
 
 use super::focus::{Focus, is_violation};
 use super::history::Entry;
@@ -97,7 +95,7 @@ pub(super) fn draw_comparison(
         _ => (strings::ANSWER_CONCURRENT, CONCURRENT),
     };
     let answer = answer.fill(lang, &names);
-    let flagged = strings::WRONG_TIMESTAMPS.fill(lang, &[("answer", &answer)]);
+    let flagged = fill!(strings::WRONG_TIMESTAMPS, lang, answer);
     let (implied, verdict) = match (diagram.options.is_question_open, is_wrong) {
         (true, _) => ("", Verdict("?", ColorToken::InkSoft)),
         (_, true) => (implied.get(lang), Verdict(&flagged, ColorToken::Danger)),

@@ -1,7 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::Timestamp;
-use serde_json::{Map, Value, json};
 
 use crate::clocks::Node;
 

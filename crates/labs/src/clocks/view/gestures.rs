@@ -1,11 +1,8 @@
 //! Hotspots that select events, add events and send messages.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{EventKind, Vector};
-use faultscope_scene::{ColorToken, Rect, Style};
-use faultscope_sim::{Action, Latency, LinkSelector, Status};
+use faultscope_sim::LinkSelector;
 
 use super::focus::EVENTS;
 use super::history::{Entry, EventHistory};
@@ -78,10 +75,7 @@ fn slots(layout: &Layout<'_>, world: World<'_>, now_us: u64) -> Vec<Slot> {
 
 /// Returns the interaction that sends a message. One in the past gets the latency that takes it to `to`.
 fn send(world: World<'_>, history: &EventHistory, from: &Slot, to: &Slot) -> Interaction {
-    let command = Action::Command {
-        node: from.process,
-        tokens: vec![command_name::SEND.to_owned(), to.process.to_string()],
-    };
+    let command = Action::command(from.process, &format!("{}.{}", command_name::SEND, to.process));
     if from.is_present() {
         return from.apply(vec![command]);
     }
@@ -129,8 +123,7 @@ pub(super) fn add_slots(
             Some(_) => continue,
             None if is_sending(diagram) => (strings::SEND_FROM, Interaction::Select(slot.selection())),
             None => {
-                let tokens = vec![command_name::EVENT.to_owned()];
-                (strings::ADD_EVENT, slot.apply(vec![Action::Command { node: slot.process, tokens }]))
+                (strings::ADD_EVENT, slot.apply(vec![Action::command(slot.process, command_name::EVENT)]))
             }
         };
         let time = if slot.is_present() {
@@ -138,7 +131,7 @@ pub(super) fn add_slots(
         } else {
             format!("{}.{:03} ms", slot.at_us / 1000, slot.at_us % 1000)
         };
-        let label = label.fill(lang, &[("process", process_name(slot.process)), ("time", &time)]);
+        let label = fill!(label, lang, process = process_name(slot.process), time);
         diagram.hotspot(None, slot.bounds, Hotspot::new(label, interaction).draggable(slot.selection()));
         if diagram.is_hovered(slot.bounds) {
             target = Some(*slot);
@@ -197,10 +190,7 @@ pub(super) fn add_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, world: 
             }
             _ => (strings::SELECT_EVENT, vec![EVENTS, entry.id]),
         };
-        let label = label.fill(
-            diagram.lang(),
-            &[("event", &entry.name()), ("timestamp", &entry.event.timestamp.to_string())],
-        );
+        let label = fill!(label, diagram.lang(), event = entry.name(), timestamp = entry.event.timestamp);
         let process = entry.event.process;
         let is_latest = !layout.events().any(|(other, at)| other.event.process == process && at > offset);
         let drag_selection = slots

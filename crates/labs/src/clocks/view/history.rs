@@ -1,8 +1,7 @@
 //! The latest events of a run.
 
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{MAX_PROCESSES, Note, Process, Timestamp, Vector, process_index};
-use faultscope_sim::{Action, History, StepKind};
 
 use crate::clocks::query::{Causality, Event};
 use crate::clocks::{Step, World, strings};
@@ -83,11 +82,11 @@ impl History<Process> for EventHistory {
             let event = if rejection.is_none() { events.next() } else { None }.unwrap_or(attempt);
             *clock = Some(event.timestamp);
             let id = self.entries.last().map_or(1, |last| last.id.wrapping_add(1));
-            if self.entries.len() == MAX_ENTRIES {
-                self.entries.remove(0);
-            }
             let wall_us = node.clock.wall_us(step.at_us);
-            self.entries.push(Entry { id, event, rejection, previous, at_us: step.at_us, wall_us });
+            self.entries.push_bounded(
+                Entry { id, event, rejection, previous, at_us: step.at_us, wall_us },
+                MAX_ENTRIES,
+            );
         }
     }
 }

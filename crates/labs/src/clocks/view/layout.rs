@@ -3,10 +3,8 @@
 //! Events keep their order in time, but are spaced by the size of their timestamps, so neither a burst nor a pause
 //! hides any. An offset is a distance in pixels along the timelines.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::font;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Timestamp, Vector, process_index};
-use faultscope_scene::{Point, Rect};
 
 use super::history::Entry;
 use super::stamp::{scalar, vector_width};
@@ -102,13 +100,14 @@ impl<'a> Layout<'a> {
 
     /// Returns the point at `offset` on the timeline of `process`.
     pub(super) fn on_line(&self, process: NodeId, offset: f64) -> Point {
-        let (before, after) = match (self.is_vertical, self.is_spacious) {
+        let margins = match (self.is_vertical, self.is_spacious) {
             (true, _) => (self.lane_width() / 2.0, self.lane_width() / 2.0),
             (false, true) => (94.0, 54.0),
             (false, false) => (58.0, 30.0),
         };
-        let pitch = (self.breadth - before - after) / (self.processes.max(2) - 1) as f64;
-        self.point(offset, before + pitch * process_index(process) as f64)
+        // `point` turns the lanes if time runs downwards.
+        let lanes = Lanes::arrows(Rect::new(0.0, 0.0, self.length, self.breadth), self.processes, margins);
+        self.point(offset, lanes.lane(process_index(process)).y)
     }
 
     pub(super) fn lane_width(&self) -> f64 {

@@ -10,18 +10,9 @@ mod regions;
 mod stamp;
 mod timelines;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings};
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_protocol::clocks::logical::{ClockKind, Process, Rule};
-use faultscope_scene::{ColorToken, Rect, Style};
-use faultscope_sim::Action;
-use serde_json::{Map, Value};
 
 use self::focus::Focus;
 use self::history::EventHistory;
@@ -75,7 +66,7 @@ impl LabView for LogicalModel {
             regions::draw(diagram, &layout, focus.selected, key);
         }
         timelines::draw_processes(diagram, &layout, world, shows_time);
-        timelines::draw_messages(diagram, &layout, world);
+        timelines::draw_messages(diagram, &layout);
         timelines::draw_events(diagram, &layout, focus);
         let preview = gestures::add_slots(diagram, &layout, world, history);
         gestures::add_events(diagram, &layout, world);
@@ -123,10 +114,7 @@ impl LabView for LogicalModel {
                 rules.is_enabled(Rule::Maximum as u8),
             )
         } else {
-            Control::button(
-                strings::CONTROL_RESTART,
-                [Action::Crash { node, keep: 0 }, Action::Restart(node)],
-            )
+            Control::button(strings::CONTROL_RESTART, [Action::crash(node), Action::Restart(node)])
         };
         vec![
             Control::switch(

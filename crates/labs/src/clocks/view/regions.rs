@@ -1,8 +1,6 @@
 //! The past and future of the selected event, and the region that is concurrent with it.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_scene::{ColorToken, Point, Rect, Style};
+use faultscope_framework::lab::prelude::*;
 
 use super::layout::{Layout, Placed};
 use crate::clocks::strings;
@@ -82,14 +80,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, selected: Pla
             rect = key.column(index, 3, 2.0);
             widgets.pen().rect(rect, 3.0, fill);
         }
-        widgets.text(
-            rect.take_top(18.0),
-            &title.fill(lang, &[("count", &count.to_string())]),
-            font::TITLE.middle(),
-            color,
-        );
+        widgets.text(rect.take_top(18.0), &fill!(title, lang, count), font::TITLE.middle(), color);
         if layout.is_spacious {
-            let detail = detail.fill(lang, &[("event", &selected.0.name())]);
+            let detail = fill!(detail, lang, event = selected.0.name());
             widgets.first_fitting(rect, &[&detail], font::BODY.middle(), ColorToken::InkSoft);
         }
     }

@@ -1,8 +1,7 @@
 //! The drawing of one timestamp.
 
-use faultscope_framework::lab::diagram::{Tint, WidgetPainter, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Timestamp, Vector};
-use faultscope_scene::{ColorToken, Rect, Style};
 
 pub(super) const CELL_HEIGHT: f64 = 20.0;
 

@@ -1,8 +1,7 @@
 //! The processes' timelines, with their events and messages.
 
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{EventKind, process_index};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::focus::{Focus, is_violation};
 use super::layout::{Layout, Placed};
@@ -55,7 +54,7 @@ fn detour(layout: &Layout<'_>, start: Rect, end: Rect) -> Option<Point> {
 }
 
 /// Draws an arrow for each receipt, and sets the paths of the messages that have not arrived.
-pub(super) fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>, world: World<'_>) {
+pub(super) fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
     for &(entry, offset) in &layout.entries {
         let EventKind::Receive { from, .. } = entry.event.kind else { continue };
         let send = layout.events().find(|(other, _)| other.is_send_of(&entry.event));
@@ -78,16 +77,15 @@ pub(super) fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>, worl
         }
         widgets.arrow(tail, edge(end, tail), color);
     }
-    let untyped: &faultscope_sim::World = &world;
-    for message in untyped.messages_in_flight().chain(world.recently_dropped().map(|lost| &lost.message)) {
+    diagram.message_paths(&|message| {
         let send = layout.events().find(|(entry, _)| {
             (entry.event.process, entry.event.kind, entry.at_us)
                 == (message.from, EventKind::Send { to: message.to }, message.sent_us)
         });
         let end = layout.on_line(message.to, layout.next_offset());
         let start = send.map_or(layout.on_line(message.from, 0.0), |send| edge(layout.marker(send), end));
-        diagram.message_path(message.id, start, end);
-    }
+        Some((start, end))
+    });
 }
 
 pub(super) fn draw_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, focus: Option<Focus<'_>>) {
@@ -162,7 +160,7 @@ fn draw_event(
             vector,
         );
     } else if timestamp.hybrid().is_some() {
-        let text = strings::CLOCK_READING.fill(lang, &[("time", &(entry.wall_us / 1000).to_string())]);
+        let text = fill!(strings::CLOCK_READING, lang, time = entry.wall_us / 1000);
         widgets.text(
             Rect::from_center(center, 70.0, 14.0),
             &text,

@@ -14,17 +14,13 @@
 use std::io::Write;
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError};
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, BeginRecipient, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params,
     TransactionId, TransferPart, Variant,
 };
-use faultscope_sim::{
-    Action, ActionTime, DiskConfig, Latency, LatencyDistribution, NetworkConfig, NodeSpec, ParseCommandError,
-    Run, ScheduledAction, SimConfig, SimState, StepKind, TypedFactory,
-};
+use faultscope_sim::{DiskConfig, LatencyDistribution, NetworkConfig, NodeSpec, SimConfig, SimState};
 use serde::Serialize;
 
 use crate::commit::strings::COSTS;
@@ -334,14 +330,14 @@ fn run_config(variant: Variant, accounting: CostModel, n: u16, f: u16) -> SimCon
         has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
-        symmetry: Vec::new(),
+        symmetry: None,
     }
 }
 
 /// Schedules a transfer involving `n` participants.
 fn schedule_transfer(n: u16) -> ScheduledAction {
     let action = Action::Command { node: TRANSACTION.client, tokens: vec![n.to_string()] };
-    ScheduledAction { time: ActionTime { at_us: 10, after_steps: 0 }, action }
+    at(10, action)
 }
 
 /// Parses a participant count into a transfer in which the first participant pays 1 to each of the others.

@@ -2,11 +2,7 @@
 
 pub(super) mod costs;
 
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use strings::{experiment, setting};
 
 use self::costs::{CostLine, costs};
@@ -29,13 +25,10 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
     let series = |(index, cost): (usize, CostLine)| TrialSeries {
         name: format!("{}, {}: {}", cost.protocol, cost.accounting, cost.measure),
         measure: SampleUnit::Count,
-        statistics: vec![ReportedStatistic {
-            statistic: Statistic::Mean,
-            reference: Some(ReferenceValue {
-                value: cost.formula as f64,
-                source: LocalizedText::new(cost.formula_text, cost.formula_text),
-            }),
-        }],
+        statistics: vec![ReportedStatistic::mean(
+            cost.formula as f64,
+            LocalizedText::new(cost.formula_text, cost.formula_text),
+        )],
         trial: Box::new(move |_| {
             let counted = costs(participants, faults).ok().and_then(|lines| Some(lines.get(index)?.counted));
             counted.map_or(TrialSample::Discarded, |counted| TrialSample::Value(counted as f64))

@@ -3,13 +3,11 @@
 
 mod transaction_tracker;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     Commit, Decision, Note, Params, Participant, Rule, Stable, TransactionId, Variant,
 };
-use faultscope_sim::{Action, ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::TypedMonitor;
 use serde::Serialize;
 
 use self::transaction_tracker::{TRACKER_BYTES, TransactionEvent, TransactionHistory, TransactionTracker};

@@ -7,13 +7,11 @@
 //! stop the retries. Nor is losing a record in a crash: the coordinator decides ABORT only when it answers an
 //! inquiry.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     COORDINATOR, Decision, Log, Message, Note, ParticipantRecord, Record, Reply, Stable, TransactionId,
     Variant,
 };
-use faultscope_sim::StepKind;
 use serde::Serialize;
 
 use crate::commit::{Node, Step, World};

@@ -1,10 +1,7 @@
 //! A bank: its money, its locks and pending change, and its vote or decision.
 
-use faultscope_framework::lab::appearance::Outline;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Decision};
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
 use super::MONEY;
 use super::history::Transfer;
@@ -94,7 +91,7 @@ pub(super) fn draw(
         color,
     );
     if has_caption {
-        let caption = strings::IN_ACCOUNTS.fill(lang, &[("count", &money.accounts.to_string())]);
+        let caption = fill!(strings::IN_ACCOUNTS, lang, count = money.accounts);
         widgets.first_fitting(text.take_top(16.0), &[&caption], small, ColorToken::Quiet);
     }
     let mut row = text.take_top(Chip::HEIGHT.min(text.height - if has_coins { 0.0 } else { 10.0 }));
@@ -113,19 +110,14 @@ pub(super) fn draw(
     } else if let (Some(TransactionStatus::Committed), Some(&before)) =
         (status, transfer.and_then(|transfer| transfer.yes_votes.get(&node.id)))
     {
-        let was = strings::WAS.fill(lang, &[("amount", &dollars(before))]);
+        let was = fill!(strings::WAS, lang, amount = dollars(before));
         // The earlier balance is that of one account, and could not be compared with the sum of several.
         let choices = [was.as_str(), &signed_dollars(amount)];
         widgets.first_fitting(row, &choices[usize::from(has_several_accounts)..], small, ColorToken::InkSoft);
     }
     if is_locked && has_coins {
         let label = if has_several_accounts { strings::SOME_LOCKED } else { strings::LOCKED };
-        widgets.first_fitting(
-            text,
-            &[&label.fill(lang, &[("count", &locks.to_string())])],
-            small,
-            lock_color,
-        );
+        widgets.first_fitting(text, &[&fill!(label, lang, count = locks)], small, lock_color);
     } else if is_locked {
         widgets.icon(text.centered(16.0, 16.0), Icon::Lock, lock_color);
     }

@@ -1,15 +1,10 @@
 //! The box of a coordinator or acceptor: the votes that it holds and its decision.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, sort};
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, Vote as TallyVote, VoteState, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::diagram::Vote as TallyVote;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, State, TransactionId, Variant, Vote,
 };
-use faultscope_scene::{ColorToken, Icon, Rect};
 
 use super::history::Transfer;
 use crate::commit::Node;
@@ -129,7 +124,7 @@ fn status(node: Node<'_>, transaction: TransactionId, lang: Lang) -> Option<Stri
         Phase::Recovering => strings::RECOVERING,
         _ => return None,
     };
-    Some(text.fill(lang, &[("acked", &txn.acks.len().to_string()), ("all", &txn.votes.len().to_string())]))
+    Some(fill!(text, lang, acked = txn.acks.len(), all = txn.votes.len()))
 }
 
 /// Returns the votes in the node's memory or, if it is down, those that its disk implies.
@@ -212,7 +207,7 @@ fn summarize_votes(
         }
         _ => (strings::YES_VOTES, strings::YES_VOTES),
     });
-    let fill = |text: LocalizedText| text.fill(lang, &[("yes", &yes), ("all", &all)]);
+    let fill = |text: LocalizedText| fill!(text, lang, yes, all);
     (fill(long), fill(short))
 }
 

@@ -6,12 +6,11 @@
 //! received from the coordinator is not forced, so a crash can revert it to `prepared`, after which the
 //! participant inquires again.
 
-use faultscope_core::{NodeId, collections};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     self, AcceptorSlot, Client, Commit, Coordinator, CoordinatorTransaction, Params, Participant, Stable,
     TransactionId, Vote,
 };
-use serde_json::{Map, Value, json};
 
 use crate::commit::Node;
 use crate::commit::query::{self, EntryKind};
@@ -163,7 +162,7 @@ fn transactions(node: Node<'_>) -> Value {
 /// Infers a participant's votes from its visible records. Its own abort with no prepared record is a NO; an
 /// abort received before voting is not a vote.
 fn own_votes(node: Node<'_>) -> Value {
-    let mut votes: collections::VecMap<TransactionId, &str> = collections::VecMap::new();
+    let mut votes: VecMap<TransactionId, &str> = VecMap::new();
     for entry in query::entries(node).iter().filter(|entry| entry.is_visible) {
         match entry.kind {
             EntryKind::Prepared => {
@@ -178,7 +177,7 @@ fn own_votes(node: Node<'_>) -> Value {
     votes.into_iter().map(|(id, vote)| (id.to_string(), json!(vote))).collect::<Map<_, _>>().into()
 }
 
-fn locks(locks: &collections::VecMap<u32, TransactionId>) -> Value {
+fn locks(locks: &VecMap<u32, TransactionId>) -> Value {
     let locks = locks.iter().map(|(account, holder)| (account.to_string(), json!(holder.to_string())));
     locks.collect::<Map<_, _>>().into()
 }

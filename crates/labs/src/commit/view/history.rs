@@ -1,12 +1,10 @@
 //! The recent transfers that the diagram shows. Nodes discard finished transactions and lose state in crashes,
 //! so what was requested, voted and decided is taken from the run's steps.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     Commit, Decision, Message, NoVoteReason, Note, ParticipantTransaction, Reply, TransactionId, TransferPart,
 };
-use faultscope_sim::{History, Status, StepKind};
 
 use crate::commit::{Node, Step, World, query};
 

@@ -7,21 +7,12 @@ mod fields;
 mod history;
 mod money;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::units::format_time;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
     TransactionId, Variant, Vote,
 };
-use faultscope_scene::{ColorToken, Rect};
-use serde_json::{Map, Value};
 
 use self::history::{Transfer, TransferHistory, followed_client};
 use self::money::Money;
@@ -98,9 +89,9 @@ impl LabView for CommitModel {
             COORDINATOR => strings::COORDINATOR.get(lang).to_owned(),
             ACCEPTOR => {
                 let earlier = world.servers().filter(|other| other.role() == ACCEPTOR && other.id < node.id);
-                strings::ACCEPTOR.fill(lang, &[("number", &(earlier.count() + 2).to_string())])
+                fill!(strings::ACCEPTOR, lang, number = earlier.count() + 2)
             }
-            _ => strings::BANK.fill(lang, &[("letter", &bank_letter(node.id))]),
+            _ => fill!(strings::BANK, lang, letter = bank_letter(node.id)),
         }
     }
 
@@ -137,8 +128,7 @@ impl LabView for CommitModel {
                 let text = if account.is_some() { strings::ACCOUNT_LOCKED } else { strings::ACCOUNT_BALANCE };
                 let account = account.unwrap_or(1);
                 let balance = dollars(query::durable_balance(node, account));
-                appearance.remark =
-                    text.fill(lang, &[("account", &account.to_string()), ("balance", &balance)]);
+                appearance.remark = fill!(text, lang, account, balance);
             }
             Some(Commit::Client(client)) => {
                 if let Some(open) = client.open.values().next() {
@@ -246,13 +236,8 @@ impl LabView for CommitModel {
 
     /// Labels a message and adds the amount or vote that it carries. Transfers of clients that the diagram does
     /// not follow are drawn as background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        _: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let message = sent.body;
         let style = MessageStyle::labeled(strings::message(message, false));
         let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);
         let amount = |amount| Chip::new(signed_dollars(amount), MONEY);
@@ -378,10 +363,10 @@ fn draw_phases(
     let names_in = |template: LocalizedText| {
         let mut names = phases.map(|(number, name)| match number {
             0 => name.get(lang).to_owned(),
-            _ => template.fill(lang, &[("number", &number.to_string()), ("name", name.get(lang))]),
+            _ => fill!(template, lang, number, name = name.get(lang)),
         });
         if let Some(index) = skipped {
-            names[index] = strings::PHASE_SKIPPED.fill(lang, &[("name", &names[index])]);
+            names[index] = fill!(strings::PHASE_SKIPPED, lang, name = &names[index]);
         }
         names
     };
@@ -458,13 +443,13 @@ fn describe(diagram: &Diagram<'_>, transfer: &Transfer) -> String {
     let [payer, payees @ ..] = &transfer.parts[..] else { return String::new() };
     if transfer.is_overdraft {
         let amount = dollars(payer.amount.saturating_neg());
-        return strings::OVERDRAWS.fill(lang, &[("from", &name(payer.participant)), ("amount", &amount)]);
+        return fill!(strings::OVERDRAWS, lang, from = name(payer.participant), amount);
     }
     let amount = dollars(payees.first().map_or(0, |part| part.amount));
     let banks: VecSet<NodeId> = payees.iter().map(|part| part.participant).collect();
     let to = strings::list(banks.iter().copied().map(name), lang);
     let text = if payees.len() == 1 { strings::PAYS } else { strings::PAYS_EACH };
-    text.fill(lang, &[("from", &name(payer.participant)), ("amount", &amount), ("to", &to)])
+    fill!(text, lang, from = name(payer.participant), amount, to)
 }
 
 /// Returns the headline, caption and colour that report a violation or blocked banks.
@@ -487,8 +472,8 @@ fn headline(
     let since_us = history.oldest_blocked(world)?.blocked_us?;
     let figure = if count == 1 { strings::ONE_BANK_BLOCKED } else { strings::BANKS_BLOCKED };
     Some((
-        figure.fill(lang, &[("count", &count.to_string())]),
-        strings::BLOCKED_FOR.fill(lang, &[("time", &format_time(diagram.now_us().saturating_sub(since_us)))]),
+        fill!(figure, lang, count),
+        fill!(strings::BLOCKED_FOR, lang, time = format_time(diagram.now_us().saturating_sub(since_us))),
         Tint::Warn,
     ))
 }
@@ -516,9 +501,13 @@ fn progress(
         Phase::PreCommitting | Phase::Committing | Phase::Aborting => strings::ACKS,
         Phase::Recovering | Phase::Ended | Phase::Aborted => return None,
     };
-    let [voted, acked, all] = [txn.votes.values().flatten().count(), txn.acks.len(), txn.votes.len()]
-        .map(|count| count.to_string());
-    Some(text.fill(lang, &[("voted", &voted), ("acked", &acked), ("all", &all)]))
+    Some(fill!(
+        text,
+        lang,
+        voted = txn.votes.values().flatten().count(),
+        acked = txn.acks.len(),
+        all = txn.votes.len()
+    ))
 }
 
 /// Returns a command in which the richest bank pays all the others, so that it can be repeated indefinitely.

@@ -1,9 +1,7 @@
 //! The money in all banks: the scale of their coins and their total.
 
-use faultscope_framework::lab::diagram::Diagram;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{Decision, PARTICIPANT};
-use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
 
 use super::history::TransferHistory;
 use crate::commit::strings::{self, dollars, setting};
@@ -67,19 +65,19 @@ impl Money {
         let (lang, pending) = (diagram.lang(), self.pending);
         let mut rest = String::new();
         if pending != 0 {
-            let amount = strings::AMOUNT_PENDING.fill(lang, &[("amount", &dollars(pending.abs()))]);
+            let amount = fill!(strings::AMOUNT_PENDING, lang, amount = dollars(pending.abs()));
             rest = format!(" {} {amount}", if pending < 0 { '−' } else { '+' });
         }
         let (sum, expected) = (dollars(self.total()), dollars(self.expected()));
         let (total, icon, color, ink) = match self.total() == self.expected() {
             true => (sum, Icon::Tick, ColorToken::Ok, ColorToken::Ink),
             false => {
-                let total = strings::WRONG_TOTAL.fill(lang, &[("sum", &sum), ("expected", &expected)]);
+                let total = fill!(strings::WRONG_TOTAL, lang, sum, expected);
                 (total, Icon::Cross, ColorToken::Danger, ColorToken::Danger)
             }
         };
         let terms = self.balances.iter().map(|&balance| dollars(balance)).collect::<Vec<_>>().join(" + ");
-        let line = |sum: &str| strings::TOTAL.fill(lang, &[("sum", sum)]);
+        let line = |sum: &str| fill!(strings::TOTAL, lang, sum);
         let choices = [
             Some(line(&format!("{terms}{rest} = {total}"))),
             (pending != 0).then(|| line(&format!("{}{rest} = {total}", dollars(self.total() - pending)))),

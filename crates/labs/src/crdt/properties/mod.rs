@@ -4,14 +4,10 @@
 
 mod specification;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
     Character, Command, Data, REPLICAS, Replica, Rule, Tag, VersionVector, WINDOW,
 };
-use faultscope_sim::{Observation, Property};
 
 use self::specification::{EditLog, Specification};
 use super::query::{current_state, durable_state, durable_version, edits};

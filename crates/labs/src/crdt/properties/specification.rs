@@ -3,7 +3,7 @@
 //! Source: Burckhardt, Gotsman, Yang and Zawirski, "Replicated Data Types: Specification, Verification, Optimality"
 //! (2014).
 
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
     Command, Item, Message, Operation, REPLICAS, Tag, Value, VersionVector, WINDOW, Write,
 };

@@ -1,12 +1,7 @@
 //! What the guarantees assume: disks survive crashes. Only bounded staleness depends on time.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{
-    Assumptions, CommandConstraint, Correctness, MIN_SETTLE_TIME_US, SettingConstraint,
-};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::Guarantee;
-use faultscope_sim::FaultKind;
 
 use super::model::{SessionsModel, retry_us};
 use super::strings::{self, command_name, setting};

@@ -7,10 +7,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{Guarantee, Rule, Sessions};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::SessionsModel;
@@ -20,6 +18,13 @@ use super::strings::property;
 type World<'a> = TypedWorld<'a, Sessions>;
 type Node<'a> = TypedNode<'a, Sessions>;
 type Step<'a> = TypedStep<'a, Sessions>;
+
+const REPLICA_ROLE: u8 = 0;
+const CLIENT_ROLE: u8 = 1;
+/// The names of `Guarantee::ALL` in run specs.
+const GUARANTEE_IDS: [&str; 7] = ["session", "eventual", "prefix", "monotonic", "own", "bounded", "strong"];
+/// The names of `Key::ALL` in each scenario, and in traces. Commands accept all, so that scenarios can be switched.
+const KEY_IDS: [&str; 9] = ["photo", "album", "reply", "visitors", "home", "report", "x", "y", "z"];
 
 const CLAIMS: &[PropertyId] = &[
     property::READ_YOUR_WRITES,

@@ -1,39 +1,16 @@
 //! The model: settings, cluster and commands.
 
-use std::sync::Arc;
-
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
-};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{
     Command, Guarantee, Key, Operation, Params, REPLICAS, Rule, Sessions,
 };
-use faultscope_sim::{ParseCommandError, Property, PropertyId, TypedFactory};
 
-use super::properties;
-use super::strings::{argument, command, command_name, setting};
+use super::strings::command::Parsed;
+use super::strings::{command, setting};
+use super::{CLIENT_ROLE, REPLICA_ROLE, properties};
 use crate::crdt::strings::property;
 
 const MIN_RETRY_US: u64 = 200_000;
-
-const REPLICA_ROLE: u8 = 0;
-const CLIENT_ROLE: u8 = 1;
-
-/// The names of [`Guarantee::ALL`] in run specs.
-pub(super) const GUARANTEE_IDS: [&str; 7] =
-    ["session", "eventual", "prefix", "monotonic", "own", "bounded", "strong"];
-/// The names of [`Key::ALL`] in each scenario, and in traces. Commands accept all, so that scenarios can be switched.
-pub(super) const KEY_IDS: [&str; 9] =
-    ["photo", "album", "reply", "visitors", "home", "report", "x", "y", "z"];
-
-const REPLICA: Argument = argument::REPLICA.argument(ArgumentKind::Choice(&["n1", "n2", "n3"]));
-const KEY: Argument = argument::KEY.argument(ArgumentKind::Choice(&KEY_IDS));
-const GUARANTEE: Argument = argument::GUARANTEE.argument(ArgumentKind::Choice(&GUARANTEE_IDS));
-const VERSION: Argument =
-    argument::VERSION.argument(ArgumentKind::Number { min: 1, max: u32::MAX as u64, default: 1 });
 
 /// The model of three replicas and three clients.
 pub(in crate::crdt) struct SessionsModel {
@@ -43,16 +20,16 @@ pub(in crate::crdt) struct SessionsModel {
 }
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    let parsed = ParsedCommand::parse(SessionsModel::COMMANDS, tokens)?;
-    let choice = |index| parsed.number(index) as usize;
-    let key = |index| Key::ALL[choice(index) % Key::ALL.len()];
-    let request = |index, operation| Command::Request { replica: REPLICAS[choice(index)], operation };
-    Ok(match parsed.name {
-        command_name::READ => request(0, Operation::Read(None)),
-        command_name::GET => request(1, Operation::Read(Some(Guarantee::ALL[choice(0)]))),
-        command_name::WRITE => request(0, Operation::Write(key(1))),
-        command_name::FETCH => Command::Fetch { key: key(0), version: parsed.number(1) as u32 },
-        _ => Command::Sync,
+    let key_at = |index: usize| Key::ALL[index % Key::ALL.len()];
+    let request = |index: usize, operation| Command::Request { replica: REPLICAS[index], operation };
+    Ok(match command::parse(command::ALL, tokens)? {
+        Parsed::Read { replica } => request(replica, Operation::Read(None)),
+        Parsed::Get { guarantee, replica } => {
+            request(replica, Operation::Read(Some(Guarantee::ALL[guarantee])))
+        }
+        Parsed::Write { replica, key } => request(replica, Operation::Write(key_at(key))),
+        Parsed::Fetch { key, version } => Command::Fetch { key: key_at(key), version },
+        Parsed::Sync => Command::Sync,
     })
 }
 
@@ -63,36 +40,16 @@ pub(super) fn retry_us(settings: &Settings) -> u64 {
 impl LabModel for SessionsModel {
     type Machine = Sessions;
 
-    const COMMANDS: &'static [CommandSchema] = &[
-        command::READ.targeting(CommandTarget::Role(CLIENT_ROLE), &[REPLICA]),
-        command::GET.targeting(CommandTarget::Role(CLIENT_ROLE), &[GUARANTEE, REPLICA]),
-        command::WRITE.targeting(CommandTarget::Role(CLIENT_ROLE), &[REPLICA, KEY]),
-        command::FETCH.targeting(CommandTarget::Role(REPLICA_ROLE), &[KEY, VERSION]),
-        command::SYNC.targeting(CommandTarget::Role(REPLICA_ROLE), &[]),
-    ];
+    const COMMANDS: &'static [CommandSchema] = command::ALL;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![
-            setting::AUTOMATIC.schema(),
-            setting::SCENARIO.schema(),
-            setting::GUARANTEE.schema(),
-            setting::STALENESS_US.schema(),
-            disabled_rules_setting(Rule::SWITCHABLE),
-        ];
-        settings.extend(engine_settings((8_000, 12_000), (0, 0)));
-        settings
+        setting::all().with_rules(Rule::SWITCHABLE).with_engine((8_000, 12_000), (0, 0))
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Sessions> {
-        let params = Arc::new(Params {
-            without: settings.disabled_rule_mask(),
-            is_automatic: settings.read(setting::AUTOMATIC),
-            is_sticky: self.is_sticky,
-            guarantee: settings.read(setting::GUARANTEE),
-            staleness_us: settings.read(setting::STALENESS_US),
-            retry_us: retry_us(settings),
-        });
-        let factory = TypedFactory { params, workload: None, parse_command };
+        let params =
+            Params { is_sticky: self.is_sticky, retry_us: retry_us(settings), ..setting::params(settings) };
+        let factory = TypedFactory::new(params, parse_command);
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(3, REPLICA_ROLE), (3, CLIENT_ROLE)], 0, factory)

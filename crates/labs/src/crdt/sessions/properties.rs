@@ -1,9 +1,7 @@
 //! The monitors of the four session guarantees, freshness and termination. They trust no vector that a client sends.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Key, Note, REPLICAS, Versions};
-use faultscope_sim::{Action, Observation, Property};
 
 use super::{Step, World, query};
 use crate::crdt::strings::{evidence, property};
@@ -45,10 +43,7 @@ impl Past {
             Note::WriteDone { key, version } if kind == Guarantee::Own => session.raise(key, version),
             Note::ReadDone { versions, .. } if kind == Guarantee::Monotonic => session.merge(versions),
             Note::WriteStarted { key, version } => {
-                if self.writes.len() == REMEMBERED_WRITES {
-                    self.writes.remove(0);
-                }
-                self.writes.push((key, version, *session));
+                self.writes.push_bounded((key, version, *session), REMEMBERED_WRITES);
             }
             _ => {}
         }

@@ -1,7 +1,7 @@
 //! Localised strings generated from `sessions.i18n`.
 
 use faultscope_protocol::crdt::sessions::{
-    Command, Guarantee, Key, Message, Note, Operation, Reply, Versions,
+    Command, Guarantee, Key, Message, Note, Operation, Params, Reply, Versions,
 };
 
 include!(concat!(env!("OUT_DIR"), "/crdt/sessions/sessions.rs"));

@@ -1,14 +1,8 @@
 //! The controls below the diagram, and the toggles within it.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_protocol::crdt::{DataType, Kind, Message, REPLICAS, Rule};
-use faultscope_scene::{ColorToken, Rect, Style};
-use faultscope_sim::{Action, Status};
 
 use super::frame::Frame;
 use crate::crdt::World;
@@ -101,13 +95,13 @@ pub(super) fn set_automatic(frame: &Frame<'_>, is_on: bool) -> Vec<Action> {
     let running = frame.world.servers().filter(|node| node.status == Status::Up);
     running
         .filter(|node| frame.replica(node.id).is_automatic(frame.params) != is_on)
-        .map(|node| Action::Command { node: node.id, tokens: vec![name.to_owned()] })
+        .map(|node| Action::command(node.id, name))
         .collect()
 }
 
 /// Creates a hotspot whose label names the device.
 pub(super) fn on_device(frame: &Frame<'_>, id: NodeId, action: &str, interaction: Interaction) -> Hotspot {
-    let label = text::ON_DEVICE.fill(frame.lang, &[("name", strings::replica_name(id)), ("action", action)]);
+    let label = fill!(text::ON_DEVICE, frame.lang, name = strings::replica_name(id), action);
     Hotspot::new(label, interaction)
 }
 

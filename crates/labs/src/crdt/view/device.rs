@@ -3,14 +3,11 @@
 //! For a set, the selection is the device that is choosing an item to add. For text, it holds each device's cursor as
 //! the tag of the character on its right, so that the cursor keeps its place when the text changes.
 
-use faultscope_core::{Command as _, NodeId};
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_core::Command as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
     Character, Command, Data, Item, Kind, MAX_TEXT_LENGTH, Rule, State, Text, WINDOW,
 };
-use faultscope_scene::{Anchor, ColorToken, Rect, Style, TextStyle};
-use faultscope_sim::{Action, Status};
 
 use super::frame::Frame;
 use super::label::short_command;
@@ -104,7 +101,7 @@ impl Screen<'_> {
             }
             _ => return None,
         };
-        Some(template.fill(self.frame.lang, &[("count", &count.to_string())]))
+        Some(fill!(template, self.frame.lang, count))
     }
 
     /// Draws a limit that has been reached, an operation that has arrived too early, or else the name of the data.
@@ -118,8 +115,7 @@ impl Screen<'_> {
         {
             let template =
                 if params.is_enabled(Rule::CausalDelivery) { text::HELD_BACK } else { text::OVERTOOK };
-            let notice =
-                template.fill(lang, &[("tag", &early.tag.to_string()), ("missing", &missing.to_string())]);
+            let notice = fill!(template, lang, tag = early.tag, missing);
             widgets.text(rect, &notice, font::TITLE, ColorToken::Warn);
         } else if self.is_inline && matches!(self.state.data, Data::PlainSet(_)) {
             stored::draw(&mut widgets, rect, self.frame, self.state);
@@ -271,7 +267,7 @@ impl Screen<'_> {
                 );
             }
             cursors[device] = key;
-            let label = text::PLACE_CURSOR.fill(lang, &[("index", &at.to_string())]);
+            let label = fill!(text::PLACE_CURSOR, lang, index = at);
             if let Some(hotspot) = self.hotspot(&label, Interaction::Select(cursors.clone())) {
                 let width = if character.is_some() { cell.width } else { field.right() - cell.x };
                 diagram.hotspot(self.id, Rect { width, ..cell }, hotspot);

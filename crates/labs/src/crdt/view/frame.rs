@@ -1,7 +1,6 @@
 //! What all parts of one frame read from the run.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{Command, Params, REPLICAS, Replica, Tag};
 
 use super::history::Edits;

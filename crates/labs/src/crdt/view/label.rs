@@ -1,8 +1,7 @@
 //! Short labels of edits, values and messages.
 
-use faultscope_core::{Message as _, NodeId};
-use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_core::Message as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{Command, Data, Message, Tag, TaggedSet};
 
 use crate::crdt::query::replica_index;
@@ -20,14 +19,10 @@ pub(super) fn short_command(command: Command, lang: Lang) -> String {
 }
 
 /// Labels a message with the edits that it brings. Anti-entropy that brings none is routine traffic.
-pub(super) fn message_style(
-    world: World<'_>,
-    (from, to): (NodeId, NodeId),
-    message: &Message,
-    lang: Lang,
-) -> MessageStyle {
-    let mut label = message.name().to_owned();
-    let tags: Vec<Tag> = match message {
+pub(super) fn message_style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    let (from, to) = (sent.from, sent.to);
+    let mut label = sent.body.name().to_owned();
+    let tags: Vec<Tag> = match sent.body {
         Message::Update { state } => {
             let tag = Tag { replica: from, sequence: state.version.get(from) };
             if let Data::TaggedSet(set) = &state.data {

@@ -1,7 +1,6 @@
 //! The positions of the devices and their links: side by side, or stacked on a narrow screen.
 
-use faultscope_framework::lab::diagram::Diagram;
-use faultscope_scene::{Point, Rect};
+use faultscope_framework::lab::prelude::*;
 
 /// The parts of the picture. One for which there is no room has no height.
 pub(super) struct Layout {

@@ -10,15 +10,8 @@ mod layout;
 mod stored;
 mod verdict;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{Kind, Message, REPLICAS, Replica};
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use self::frame::Frame;
 use self::history::Edits;
@@ -76,14 +69,8 @@ impl LabView for CrdtModel {
         }
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        label::message_style(world, ends, message, lang)
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        label::message_style(world, sent, lang)
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {

@@ -1,11 +1,9 @@
 //! What a replica stores behind its value: tags, tombstones, counts and timestamps.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, Tint, WidgetPainter, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
     Character, Data, DataType, Item, POSITION_SCALE, REPLICAS, Rule, State, Tag, Timestamp, VersionVector,
 };
-use faultscope_scene::{ColorToken, Point, Rect, Segment, Style, TextStyle};
 
 use super::frame::Frame;
 use super::label::short_command;
@@ -76,7 +74,7 @@ pub(super) fn draw(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Fram
     let write = |label, Timestamp { time, tag }| {
         let remark = match frame.params.data_type {
             DataType::MvRegister => String::new(),
-            _ => text::TIME.fill(lang, &[("time", &time.to_string())]),
+            _ => fill!(text::TIME, lang, time),
         };
         (label, vec![Entry::tag(tag, false)], remark)
     };
@@ -164,10 +162,9 @@ pub(super) fn draw_panel(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_
     edits.retain(|(tag, _)| tag.replica == id);
     let omitted = edits.len().saturating_sub(4);
     let latest = edits[omitted..].iter().map(|(_, command)| short_command(*command, lang));
-    let join =
-        |first: String, second: String| text::SEPARATOR.fill(lang, &[("first", &first), ("second", &second)]);
+    let join = |first: String, second: String| fill!(text::SEPARATOR, lang, first, second);
     if let Some(list) = (omitted > 0).then(|| "…".to_owned()).into_iter().chain(latest).reduce(join) {
-        let sentence = text::UNSENT.fill(lang, &[("edits", &list)]);
+        let sentence = fill!(text::UNSENT, lang, edits = list);
         widgets.paragraph(caption, &sentence, TextStyle::serif(12.0), ColorToken::InkSoft);
     }
 }

@@ -1,11 +1,9 @@
 //! Whether the replicas agree, and a preview of their merge.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Tint, WidgetPainter, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
     Command, Data, Item, Kind, REPLICAS, Replica, Rule, State, Tag, VersionVector,
 };
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style, TextStyle};
 
 use super::frame::Frame;
 use super::stored;
@@ -34,9 +32,7 @@ pub(super) fn draw_headline(
         (true, 1) => (text::CONVERGED, text::ALL_EQUAL.get(lang).to_owned(), Tint::Ok),
         (true, _) => (text::DIVERGED, text::SAME_EDITS.get(lang).to_owned(), Tint::Danger),
         (false, 1) => (text::DIVERGED, text::SAME_VALUE.get(lang).to_owned(), Tint::Warn),
-        (false, _) => {
-            (text::DIVERGED, text::DISTINCT_VALUES.fill(lang, &[("count", &count.to_string())]), Tint::Warn)
-        }
+        (false, _) => (text::DIVERGED, fill!(text::DISTINCT_VALUES, lang, count), Tint::Warn),
     };
     let badge = rect.take_left(28.0).centered(18.0, 18.0);
     widgets.pen().circle(badge.center(), 10.0, Style::fill(tint.stroke()));
@@ -63,8 +59,7 @@ fn describe_backlog(frame: &Frame<'_>, id: NodeId, summary: &str) -> String {
     let (own, others) =
         (version(id), peers.map(version).fold(VersionVector::default(), VersionVector::union));
     let [send, receive] = [others, own].map(|known| (own.union(others).total() - known.total()).to_string());
-    let values = [("summary", summary), ("name", replica_name(id)), ("send", &send), ("receive", &receive)];
-    text::TO_EXCHANGE.fill(frame.lang, &values)
+    fill!(text::TO_EXCHANGE, frame.lang, summary, name = replica_name(id), send, receive)
 }
 
 /// Compares the values of device `left` and the next one, in the `gap` between them.
@@ -138,7 +133,7 @@ pub(super) fn draw_preview(widgets: &mut WidgetPainter<'_>, rect: Rect, frame: &
             stored::draw(widgets, if is_text { body } else { body.take_left(190.0) }, frame, state);
         }
         match frame.only_offline().filter(|_| frame.params.is_enabled(Rule::AntiEntropy)) {
-            Some(id) => text::ON_RECONNECT.fill(lang, &[("name", replica_name(id))]),
+            Some(id) => fill!(text::ON_RECONNECT, lang, name = replica_name(id)),
             None => text::ON_MERGE.get(lang).to_owned(),
         }
     };
@@ -200,13 +195,13 @@ fn explain(frame: &Frame<'_>, merged: &State, item: Item) -> (String, bool) {
             match (set.and_then(|set| set.live_tags(item).find(|&tag| !seen.contains(tag))), unseen_add) {
                 (Some(tag), _) => text::STAYS_UNSEEN.fill(lang, &[name, ("tag", &tag.to_string())]),
                 (None, Some((tag, _))) => {
-                    text::STAYS_ADDED.fill(lang, &[("name", replica_name(tag.replica))])
+                    fill!(text::STAYS_ADDED, lang, name = replica_name(tag.replica))
                 }
                 (None, None) => text::RETURNS.fill(lang, &[name]),
             }
         }
         (None, []) => text::UNCHANGED.get(lang).to_owned(),
-        (None, &[id]) => text::NEW_TO.fill(lang, &[("name", replica_name(id))]),
+        (None, &[id]) => fill!(text::NEW_TO, lang, name = replica_name(id)),
         (None, _) => text::NEW_TO_OTHERS.get(lang).to_owned(),
     };
     (reason, remove.is_some())

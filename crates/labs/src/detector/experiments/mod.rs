@@ -2,17 +2,9 @@
 
 mod products;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{Member, Message, Note, Rule};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
+use faultscope_sim::Step;
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -31,15 +23,6 @@ const SECOND_US: u64 = 1_000_000;
 /// The time by which every member has received a message from every other.
 const WARM_UP_US: u64 = 10 * SECOND_US;
 
-fn new_series(
-    name: String,
-    measure: SampleUnit,
-    statistic: ReportedStatistic,
-    trial: impl Fn(u64) -> TrialSample + Send + Sync + 'static,
-) -> TrialSeries {
-    TrialSeries { name, measure, statistics: vec![statistic], trial: Box::new(trial) }
-}
-
 fn with_base_settings(overrides: &[Preset]) -> Vec<Preset> {
     [&[engine::DISK_US.preset((0, 0))], overrides].concat()
 }
@@ -51,10 +34,7 @@ fn random_fault_time_us(seed: u64) -> u64 {
 
 /// Returns actions that crash the given members simultaneously.
 fn crash_all(at_us: u64, numbers: std::ops::RangeInclusive<u16>) -> Vec<ScheduledAction> {
-    let crash = |number| Action::Crash { node: NodeId::server(number), keep: 0 };
-    numbers
-        .map(|number| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action: crash(number) })
-        .collect()
+    numbers.map(|number| at(at_us, Action::crash(NodeId::server(number)))).collect()
 }
 
 /// Returns the time from `from_us` to the first step that satisfies `predicate`.
@@ -67,19 +47,10 @@ fn time_until(
 ) -> TrialSample {
     let end_us = from_us + 400 * SECOND_US;
     let mut run = trial_run(variant, &with_base_settings(overrides), seed, actions);
-    let mut found_us = None;
-    // Advance in slices so that the run can stop at the first match.
-    for until_us in (from_us..=end_us).step_by(2 * SECOND_US as usize) {
-        run.play_with_observer(until_us, u64::MAX, |_, step| {
-            if step.at_us >= from_us && predicate(step) {
-                found_us.get_or_insert(step.at_us);
-            }
-        });
-        if let Some(found_us) = found_us {
-            return TrialSample::Value((found_us - from_us) as f64);
-        }
-    }
-    TrialSample::Censored((end_us - from_us) as f64)
+    let waited_us = run.play_until_found(end_us, |_, step| {
+        (step.at_us >= from_us && predicate(step)).then(|| (step.at_us - from_us) as f64)
+    });
+    waited_us.map_or(TrialSample::Censored((end_us - from_us) as f64), TrialSample::Value)
 }
 
 fn has_suspicion(step: &Step) -> bool {
@@ -118,21 +89,21 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<TrialSeries> {
     // Each of the two members expects 300 heartbeats per minute.
     let loss_rate = loss as f64 / 100.0;
     let mistakes = 600.0 * (1.0 - loss_rate) * loss_rate.powi(missing as i32);
-    let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, strings::FORMULA);
+    let mean = |value| ReportedStatistic::mean(value, strings::FORMULA);
     let lossy_overrides = move || overrides(loss * 10_000);
     let mut series = vec![
-        new_series(name("crash"), SampleUnit::Time, mean(mean_us), detection),
-        new_series(name("false positives/min"), SampleUnit::Count, mean(mistakes), move |seed| {
+        TrialSeries::new(name("crash"), SampleUnit::Time, [mean(mean_us)], detection),
+        TrialSeries::new(name("false positives/min"), SampleUnit::Count, [mean(mistakes)], move |seed| {
             TrialSample::Value(f64::from(false_suspicions(&lossy_overrides(), seed).0))
         }),
     ];
     if missing == 1 {
         // A false suspicion ends with the next heartbeat that is not lost.
         let expected_us = INTERVAL_US as f64 * (0.5 + loss_rate / (1.0 - loss_rate));
-        series.push(new_series(
+        series.push(TrialSeries::new(
             name("false positive duration"),
             SampleUnit::Time,
-            mean(expected_us),
+            [mean(expected_us)],
             move |seed| match false_suspicions(&lossy_overrides(), seed) {
                 (0, _) => TrialSample::Discarded,
                 (count, total_us) => TrialSample::Value(total_us as f64 / f64::from(count)),
@@ -180,8 +151,8 @@ fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
             engine::LATENCY_US.preset((1_000, 1_000)),
         ];
         let mean_us = SECOND_US as f64 + deviations * deviation_ms as f64 * 1_000.0;
-        let statistic = ReportedStatistic::with_reference(Statistic::Mean, mean_us, strings::NORMAL);
-        new_series(format!("φ = {phi}"), SampleUnit::Time, statistic, move |seed| {
+        let statistic = ReportedStatistic::mean(mean_us, strings::NORMAL);
+        TrialSeries::new(format!("φ = {phi}"), SampleUnit::Time, [statistic], move |seed| {
             // Crash n2 just after a heartbeat, since the silence is measured from there.
             let mut run = trial_run(&PHI, &with_base_settings(&overrides), seed, Vec::new());
             let mut sent_us = 0;
@@ -208,16 +179,16 @@ fn swim_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = sizes.flat_map(|members| {
         let others = members as f64 - 1.0;
         let periods = 1.0 / (1.0 - (1.0 - 1.0 / others).powf(others));
-        let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, strings::FORMULA);
+        let mean = |value| ReportedStatistic::mean(value, strings::FORMULA);
         let name = |label: &str| format!("n = {members}, {label}");
         [
-            new_series(name("periods"), SampleUnit::Count, mean(periods), move |seed| {
+            TrialSeries::new(name("periods"), SampleUnit::Count, [mean(periods)], move |seed| {
                 periods_until_probed(seed, members)
             }),
-            new_series(name("SWIM: messages"), SampleUnit::Count, mean(2.0), move |seed| {
+            TrialSeries::new(name("SWIM: messages"), SampleUnit::Count, [mean(2.0)], move |seed| {
                 message_load(&SWIM, seed, members)
             }),
-            new_series(name("heartbeats: messages"), SampleUnit::Count, mean(others), move |seed| {
+            TrialSeries::new(name("heartbeats: messages"), SampleUnit::Count, [mean(others)], move |seed| {
                 message_load(&HEARTBEAT, seed, members)
             }),
         ]

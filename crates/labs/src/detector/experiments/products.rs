@@ -1,23 +1,15 @@
 //! Experiments that compare measurements of serf, Prometheus and Alertmanager with simulations of their
 //! settings.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Alert, AlertKind, Message, MonitoringNode, Note as MonitorNote,
 };
 use faultscope_protocol::detector::{Member, Note};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
+use faultscope_sim::Step;
 
 use super::strings::{self, experiment, setting};
-use super::{
-    SECOND_US, WARM_UP_US, crash_all, new_series, random_fault_time_us, time_until, with_base_settings,
-};
+use super::{SECOND_US, WARM_UP_US, crash_all, random_fault_time_us, time_until, with_base_settings};
 use crate::detector::SWIM;
 use crate::detector::monitor::SCRAPE;
 use crate::detector::monitor::strings::setting as monitor_setting;
@@ -72,20 +64,12 @@ fn preset_settings(product: ProductPreset, overrides: &[Preset]) -> Vec<Preset> 
     quiet.into_iter().chain(product.overrides()).chain(overrides.iter().copied()).collect()
 }
 
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
-const fn crash(node: NodeId) -> Action {
-    Action::Crash { node, keep: 0 }
-}
-
 fn measured_median(measured_s: f64, source: LocalizedText) -> ReportedStatistic {
     ReportedStatistic::with_reference(Statistic::MEDIAN, measured_s * SECOND_US as f64, source)
 }
 
 fn measured_zero(source: LocalizedText) -> ReportedStatistic {
-    ReportedStatistic::with_reference(Statistic::Mean, 0.0, source)
+    ReportedStatistic::mean(0.0, source)
 }
 
 /// Measures the time to declare a member faulty by the number of simultaneous crashes, and whether short
@@ -98,12 +82,12 @@ fn correlated_failure_series(settings: &Settings) -> Result<Vec<TrialSeries>, Lo
     let crashes = [(SERF, 5, 1, 5.8), (SERF, 5, 3, 15.1), (SERF, 5, 4, 32.0), (SERF_30_MEMBERS, 30, 1, 7.9)];
     let crashes = crashes.map(|(product, members, dead, measured_s)| {
         let name = format!("serf, {dead} / {members}");
-        new_series(name, SampleUnit::Time, measured_median(measured_s, strings::SERF), move |seed| {
+        TrialSeries::new(name, SampleUnit::Time, [measured_median(measured_s, strings::SERF)], move |seed| {
             correlated_failure_trial(seed, product, helpers, dead)
         })
     });
     let outages = [("serf, SIGSTOP 3 s", true), ("serf, SIGKILL 3 s", false)].map(|(name, is_paused)| {
-        new_series(name.to_owned(), SampleUnit::Fraction, measured_zero(strings::SERF), move |seed| {
+        TrialSeries::new(name, SampleUnit::Fraction, [measured_zero(strings::SERF)], move |seed| {
             is_reported(seed, is_paused, 3 * SECOND_US)
         })
     });
@@ -129,7 +113,7 @@ fn is_reported(seed: u64, is_paused: bool, outage_us: u64) -> TrialSample {
     let (fault, recovery) = if is_paused {
         (Action::Pause(victim), Action::Resume(victim))
     } else {
-        (crash(victim), Action::Restart(victim))
+        (Action::crash(victim), Action::Restart(victim))
     };
     let actions = vec![at(from_us, fault), at(from_us + outage_us, recovery)];
     let mut run = trial_run(&SWIM, &with_base_settings(&preset_settings(SERF, &[])), seed, actions);
@@ -148,10 +132,6 @@ const TARGET: NodeId = NodeId::server(3);
 const SECOND_TARGET: NodeId = NodeId::server(4);
 const MONITOR: NodeId = NodeId::server(1);
 
-fn monitor_command(tokens: &[&str]) -> Action {
-    Action::Command { node: MONITOR, tokens: tokens.iter().map(|&token| token.to_owned()).collect() }
-}
-
 /// Measures how long the monitor takes to notice a target that crashed, hung or was removed.
 pub(in crate::detector) static MISSING_TARGET: Experiment =
     experiment::DETECTOR_ABSENCE.build(60, Vec::new, |_| Ok(missing_target_series()));
@@ -166,7 +146,7 @@ fn missing_target_series() -> Vec<TrialSeries> {
                        settings: Vec<Preset>,
                        action: Action,
                        predicate: fn(&MonitorNote) -> bool| {
-        new_series(name.to_owned(), SampleUnit::Time, statistic, move |seed| {
+        TrialSeries::new(name, SampleUnit::Time, [statistic], move |seed| {
             // Choose a time that is independent of the scrape phase.
             let from_us = WARM_UP_US + KeyedRandom::new(seed, "moment", 0, 0).in_range(&(0..5 * SECOND_US));
             let predicate = |step: &Step| TypedStep::<MonitoringNode>::from(step).notes().any(predicate);
@@ -177,25 +157,24 @@ fn missing_target_series() -> Vec<TrialSeries> {
     // A scrape of a hung target waits for the full timeout.
     let hang = preset_settings(PROMETHEUS, &[monitor_setting::SCRAPE_TIMEOUT_US.preset(1_000_000)]);
     let slow = || preset_settings(PROMETHEUS_ABSENCE, &[]);
-    let next_scrape =
-        ReportedStatistic::with_reference(Statistic::Mean, 2.5 * SECOND_US as f64, strings::FORMULA);
-    let remove = monitor_command(&["remove", &TARGET.to_string()]);
+    let next_scrape = ReportedStatistic::mean(2.5 * SECOND_US as f64, strings::FORMULA);
+    let remove = Action::command(MONITOR, &format!("remove.{TARGET}"));
     vec![
         make_series(
             "Prometheus, for: 5s, crash",
             measured(6.4),
             preset_settings(PROMETHEUS, &[]),
-            crash(TARGET),
+            Action::crash(TARGET),
             fires,
         ),
         make_series("Prometheus, for: 5s, hang", measured(7.4), hang, Action::Pause(TARGET), fires),
-        make_series("Prometheus, 5 s, crash", next_scrape, slow(), crash(TARGET), is_silent),
+        make_series("Prometheus, 5 s, crash", next_scrape, slow(), Action::crash(TARGET), is_silent),
         make_series("Prometheus, 5 s, target deleted", measured(12.0), slow(), remove, is_expired),
         make_series(
             "Prometheus, 5 s, job deleted",
             measured(297.0),
             slow(),
-            monitor_command(&["delete"]),
+            Action::command(MONITOR, "delete"),
             is_expired,
         ),
     ]
@@ -207,7 +186,7 @@ pub(in crate::detector) static PAGE_DELAY: Experiment =
 
 fn page_delay_series() -> Vec<TrialSeries> {
     let make_series = |name: &str, measure, statistic, trial: fn(u64) -> TrialSample| {
-        new_series(name.to_owned(), measure, statistic, trial)
+        TrialSeries::new(name, measure, [statistic], trial)
     };
     let measured = |measured_s| measured_median(measured_s, strings::ALERTMANAGER);
     vec![
@@ -216,7 +195,8 @@ fn page_delay_series() -> Vec<TrialSeries> {
                 .delay_until(|firing| firing.contains(&(AlertKind::Down, TARGET)))
         }),
         make_series("Alertmanager, alert 2, + 40 s", SampleUnit::Time, measured(330.0), |seed| {
-            let second_crash = vec![at(random_fault_time_us(seed) + 40 * SECOND_US, crash(SECOND_TARGET))];
+            let second_crash =
+                vec![at(random_fault_time_us(seed) + 40 * SECOND_US, Action::crash(SECOND_TARGET))];
             OnCallPages::record(seed, second_crash)
                 .delay_until(|firing| firing.contains(&(AlertKind::Down, SECOND_TARGET)))
         }),
@@ -247,7 +227,7 @@ impl OnCallPages {
     /// Crashes the target, applies `actions` and records pages until the second group flush.
     fn record(seed: u64, mut actions: Vec<ScheduledAction>) -> Self {
         let from_us = random_fault_time_us(seed);
-        actions.insert(0, at(from_us, crash(TARGET)));
+        actions.insert(0, at(from_us, Action::crash(TARGET)));
         let mut run =
             trial_run(&SCRAPE, &with_base_settings(&preset_settings(ALERTMANAGER, &[])), seed, actions);
         let mut log = Self { first_alert_us: None, pages: Vec::new() };
@@ -285,7 +265,7 @@ fn all_clear(seed: u64, uptime_us: Option<u64>) -> TrialSample {
     let restart_us = random_fault_time_us(seed)
         + KeyedRandom::new(seed, "back", 0, 0).in_range(&(60 * SECOND_US..200 * SECOND_US));
     let mut actions = vec![at(restart_us, Action::Restart(TARGET))];
-    actions.extend(uptime_us.map(|uptime_us| at(restart_us + uptime_us, crash(TARGET))));
+    actions.extend(uptime_us.map(|uptime_us| at(restart_us + uptime_us, Action::crash(TARGET))));
     let log = OnCallPages::record(seed, actions);
     let is_resolved = log.pages.iter().any(|(_, firing)| !firing.contains(&(AlertKind::Down, TARGET)));
     if log.pages.is_empty() {
@@ -298,7 +278,7 @@ fn all_clear(seed: u64, uptime_us: Option<u64>) -> TrialSample {
 /// Returns the time until a false all-clear when the monitor crashes while an alert is firing.
 fn false_all_clear(seed: u64) -> TrialSample {
     let from_us = random_fault_time_us(seed) + 10 * SECOND_US;
-    let actions = vec![at(WARM_UP_US, crash(TARGET)), at(from_us, crash(MONITOR))];
+    let actions = vec![at(WARM_UP_US, Action::crash(TARGET)), at(from_us, Action::crash(MONITOR))];
     let is_resolved = |step: &Step| pages(step).any(Vec::is_empty);
     time_until(&SCRAPE, &preset_settings(PROMETHEUS, &[]), seed, (from_us, actions), is_resolved)
 }

@@ -1,10 +1,7 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, LabFault, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::MonitoringNode;
-use faultscope_sim::FaultKind;
 
 use super::Node;
 use super::model::MonitorModel;

@@ -6,10 +6,8 @@ mod properties;
 pub(super) mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{Localization, MonitoringNode, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::MonitorModel;

@@ -1,9 +1,7 @@
 //! Monitoring properties, checked against the global state.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{AlertKind, Localization, Message, MonitoringNode, Note};
-use faultscope_sim::{ActiveFault, Observation, Property, Status};
 
 use super::super::properties::LastFault;
 use super::strings::{setting, timer_name};

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_protocol::detector::monitor::{
-    AlertKind, Command, Localization, Message, Note, Params, Reply, SpanStatus, Trace,
+    self as protocol, AlertKind, Command, Localization, Message, Note, Params, Reply, SpanStatus, Trace,
 };
 
 include!(concat!(env!("OUT_DIR"), "/detector/monitor/monitor.rs"));

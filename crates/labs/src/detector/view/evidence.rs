@@ -1,11 +1,8 @@
 //! The evidence on which the observer judges one peer: a heartbeat trace, ping results or a φ curve.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, TimeAxis, Tint, Vote, VoteState, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::units::{format_millis, format_scaled};
 use faultscope_protocol::detector::{DetectionMethod, Params, Peer, PeerStatus};
-use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle};
 
 use super::history::{MAX_ARRIVALS, MAX_PHI_SAMPLES, OBSERVER, Observations, SECOND_OBSERVER};
 use crate::detector::{Node, World, strings};
@@ -24,26 +21,9 @@ pub(super) struct PeerEvidence<'a> {
     pub(super) view: &'a Peer,
 }
 
-/// A time axis on which the current time has a fixed position, even at the start of a run.
-struct ScrollingAxis {
-    rect: Rect,
-    axis: TimeAxis,
-    /// The length of the visible past, which is added to every time to keep the axis positive.
-    past_us: u64,
-}
-
-impl ScrollingAxis {
-    fn new(rect: Rect, now_us: u64, past_us: u64, future_us: u64) -> Self {
-        Self { rect, axis: TimeAxis { from_us: now_us, until_us: now_us + past_us + future_us }, past_us }
-    }
-
-    fn x(&self, at_us: u64) -> f64 {
-        self.axis.x(self.rect, at_us + self.past_us)
-    }
-
-    fn contains(&self, at_us: u64) -> bool {
-        self.axis.contains(at_us + self.past_us)
-    }
+/// Returns a lane on which the current time has a fixed position, even at the start of a run.
+fn scrolling_lane(rect: Rect, now_us: u64, past_us: u64, future_us: u64) -> Lanes {
+    Lanes::rows(rect, 1).showing(now_us as i64 - past_us as i64, now_us + future_us)
 }
 
 /// Returns the part of `row` between two x coordinates.
@@ -80,34 +60,26 @@ impl PeerEvidence<'_> {
     fn draw_heartbeats(&self, widgets: &mut WidgetPainter<'_>, lane: Rect, now_us: u64, lang: Lang) -> Rect {
         let mut trace = lane.centered(lane.width, 84.0);
         let past_us = (5 * self.params.timeout_us / 2).min(MAX_ARRIVALS as u64 * self.params.interval_us);
-        let scroll = ScrollingAxis::new(trace, now_us, past_us, 3 * past_us / 5);
+        let scroll = scrolling_lane(trace, now_us, past_us, 3 * past_us / 5);
         let labels = trace.take_bottom(if trace.height >= 42.0 { 15.0 } else { 0.0 });
         let bar = trace.take_bottom((trace.height / 4.0).min(16.0));
         let now_x = scroll.x(now_us);
-        let arrivals: Vec<u64> = self.history.arrivals_us(self.peer).map(|at_us| at_us + past_us).collect();
-        widgets.pulses(
-            trace.inset(0.0, trace.height / 10.0),
-            scroll.axis,
-            now_us + past_us,
-            &arrivals,
-            OBSERVER_TINT,
-        );
-        let (top, bottom) = (Point::new(now_x, trace.y), Point::new(now_x, bar.bottom()));
-        widgets.pen().line(top, bottom, Style::stroke(ColorToken::Accent, 1.5));
+        let arrivals: Vec<u64> = self.history.arrivals_us(self.peer).collect();
+        widgets.pulses(&scroll, trace.inset(0.0, trace.height / 10.0), now_us, &arrivals, OBSERVER_TINT);
+        widgets.instant(&scroll, trace.union(bar), now_us, Style::stroke(ColorToken::Accent, 1.5));
         let mut verdict = between(trace, now_x + 6.0, trace.right());
         if verdict.height >= 44.0 {
             widgets.text(verdict.take_top(13.0), strings::NOW.get(lang), font::CAPTION, ColorToken::Accent);
         }
         let Some((set_us, fires_us)) = self.history.timeout_us(self.peer) else { return verdict };
-        let (start_x, timeout_x) = (scroll.x(set_us), scroll.x(fires_us));
-        let bar = bar.centered(bar.width, 7.0);
-        for (from_x, to_x, color) in [
-            (start_x, timeout_x, ColorToken::Hair),
-            (start_x, now_x.min(timeout_x), ColorToken::InkSoft),
-            (timeout_x, now_x, ColorToken::Danger),
+        let (bar, timeout_x) = (bar.centered(bar.width, 7.0), scroll.x(fires_us));
+        for (span, color) in [
+            (scroll.span(bar, set_us, fires_us), ColorToken::Hair),
+            (scroll.span(bar, set_us, now_us.min(fires_us)), ColorToken::InkSoft),
+            (scroll.span(bar, fires_us, now_us), ColorToken::Danger),
         ] {
-            if to_x > from_x {
-                widgets.pen().rect(between(bar, from_x, to_x), 1.0, Style::fill(color));
+            if span.width > 0.0 {
+                widgets.pen().rect(span, 1.0, Style::fill(color));
             }
         }
         if scroll.contains(fires_us) {
@@ -121,10 +93,10 @@ impl PeerEvidence<'_> {
             false => (past, font::CAPTION.end(), ColorToken::InkSoft, future),
         };
         let silence = format_whole_millis(now_us.saturating_sub(set_us));
-        let silent = strings::SILENT_FOR.fill(lang, &[("time", &silence)]);
+        let silent = fill!(strings::SILENT_FOR, lang, time = silence);
         widgets.first_fitting(silence_space, &[&silent, &silence], silence_font, color);
         let length = format_whole_millis(fires_us.saturating_sub(set_us));
-        let timeout = strings::TIMEOUT_OF.fill(lang, &[("time", &length)]);
+        let timeout = fill!(strings::TIMEOUT_OF, lang, time = length);
         let width = font::CAPTION.width_of(&timeout).min(timeout_space.width);
         let label = Rect { x: timeout_x - width / 2.0, width, ..labels }.moved_into(timeout_space);
         let choices = [timeout.as_str(), &length];
@@ -149,10 +121,8 @@ impl PeerEvidence<'_> {
         };
         widgets.tally(results, &(0..PING_WINDOW).rev().map(result).collect::<Vec<_>>(), 0);
         let (streak, limit) = (self.view.checks.trailing_ones().min(self.params.misses), self.params.misses);
-        let streak = strings::CONSECUTIVE_MISSES
-            .fill(lang, &[("count", &streak.to_string()), ("limit", &limit.to_string())]);
-        let window =
-            strings::WINDOW_MISSES.fill(lang, &[("count", &self.view.checks.count_ones().to_string())]);
+        let streak = fill!(strings::CONSECUTIVE_MISSES, lang, count = streak, limit);
+        let window = fill!(strings::WINDOW_MISSES, lang, count = self.view.checks.count_ones());
         widgets.first_fitting(
             counts,
             &[&format!("{streak} · {window}"), &streak],
@@ -171,23 +141,17 @@ impl PeerEvidence<'_> {
         side.take_left(8.0);
         let marks = plot.take_bottom((plot.height / 8.0).min(9.0));
         let past_us = (8 * self.params.interval_us).min((MAX_PHI_SAMPLES as u64 - 1) * self.params.tick_us);
-        let scroll = ScrollingAxis::new(plot, now_us, past_us, 0);
+        let scroll = scrolling_lane(plot, now_us, past_us, 0);
         let threshold = f64::from(self.params.threshold);
         let y = |tenths: f64| plot.bottom() - plot.height * (tenths / (1.25 * threshold)).min(1.0);
         let limit = (Point::new(plot.x, y(threshold)), Point::new(plot.right(), y(threshold)));
         widgets.pen().line(limit.0, limit.1, Style::stroke(ColorToken::Danger, 1.0).dashed(4.0, 3.0));
         widgets.pen().line(plot.at(0.0, 1.0), plot.at(1.0, 1.0), Style::stroke(ColorToken::Rule, 1.0));
-        let label =
-            strings::THRESHOLD_OF.fill(lang, &[("phi", &format_scaled(self.params.threshold.into(), 1))]);
+        let label = fill!(strings::THRESHOLD_OF, lang, phi = format_scaled(self.params.threshold.into(), 1));
         let below = Rect { y: limit.0.y + 1.0, height: (plot.bottom() - limit.0.y - 4.0).min(14.0), ..plot };
         widgets.first_fitting(below, &[&label], font::CAPTION, ColorToken::Quiet);
         for at_us in self.history.arrivals_us(self.peer).filter(|&at_us| scroll.contains(at_us)) {
-            let x = scroll.x(at_us);
-            widgets.pen().line(
-                Point::new(x, marks.y),
-                Point::new(x, marks.bottom()),
-                Style::stroke(OBSERVER_TINT.stroke(), 2.0),
-            );
+            widgets.instant(&scroll, marks, at_us, Style::stroke(OBSERVER_TINT.stroke(), 2.0));
         }
         let second = self.world.node(SECOND_OBSERVER).and_then(Node::machine);
         let second = second.and_then(|member| member.peers.get(&self.peer));
@@ -217,7 +181,7 @@ impl PeerEvidence<'_> {
         });
         if let Some(view) = second {
             let (observer, phi) = (SECOND_OBSERVER.to_string(), format_phi(view));
-            let label = strings::PHI_AT.fill(lang, &[("observer", &observer), ("phi", &phi)]);
+            let label = fill!(strings::PHI_AT, lang, observer, phi);
             let used = widgets.first_fitting(
                 side,
                 &[&label, &format!("{observer}: {phi}")],

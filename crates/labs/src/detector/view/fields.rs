@@ -1,8 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Peer, PeerStatus};
-use serde_json::{Map, Value, json};
 
 use crate::detector::Node;
 use crate::detector::query::peers_with_status;

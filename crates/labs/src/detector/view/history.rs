@@ -2,10 +2,8 @@
 
 use std::collections::VecDeque;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{Member, Message};
-use faultscope_sim::{History, StepKind};
 
 use crate::detector::strings::timer_name;
 use crate::detector::{Node, Step, World};
@@ -66,14 +64,6 @@ impl Observations {
     }
 }
 
-/// Appends `item`, and drops the oldest one if there are already `limit`.
-pub(in crate::detector) fn push_bounded<T>(items: &mut VecDeque<T>, item: T, limit: usize) {
-    if items.len() >= limit {
-        items.pop_front();
-    }
-    items.push_back(item);
-}
-
 impl History<Member> for Observations {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         let id = step.node.filter(|id| [OBSERVER, SECOND_OBSERVER].contains(id));
@@ -97,7 +87,7 @@ impl History<Member> for Observations {
                     member.peers.get(&NodeId::server(number)).map_or(0, |peer| peer.arrivals.phi / 100);
                 *value = u8::try_from(tenths).unwrap_or(u8::MAX);
             }
-            push_bounded(phi, (step.at_us, values), MAX_PHI_SAMPLES);
+            phi.push_bounded((step.at_us, values), MAX_PHI_SAMPLES);
         }
         if node.id != OBSERVER {
             return;
@@ -107,7 +97,7 @@ impl History<Member> for Observations {
             && has_lanes
             && !member.is_unplugged
         {
-            push_bounded(self.arrivals_us.entry(peer).or_default(), step.at_us, MAX_ARRIVALS);
+            self.arrivals_us.entry(peer).or_default().push_bounded(step.at_us, MAX_ARRIVALS);
         }
     }
 }

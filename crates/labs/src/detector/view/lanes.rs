@@ -1,12 +1,7 @@
 //! One lane per peer, with its actual state on the left and the observer's verdict on the right.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font, layout};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Params, Peer, PeerStatus, Rule};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
-use faultscope_sim::Status;
 
 use super::evidence::PeerEvidence;
 use super::history::{MAX_LANE_MEMBERS, OBSERVER, Observations};
@@ -75,7 +70,7 @@ fn draw_observer(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) -> Rec
     let (lang, node) = (diagram.lang(), world.node(OBSERVER));
     let queued = node.map_or(0, |node| node.waiting_inputs());
     let mut parts: Vec<String> = describe_other_suspicions(world, OBSERVER, lang).into_iter().collect();
-    parts.extend((queued > 1).then(|| strings::QUEUED.fill(lang, &[("count", &queued.to_string())])));
+    parts.extend((queued > 1).then(|| fill!(strings::QUEUED, lang, count = queued)));
     if parts.is_empty() && node.is_some_and(|node| node.slow_processor_us().is_some()) {
         parts.push(strings::OVERLOADED.get(lang).to_owned());
     }
@@ -129,8 +124,7 @@ fn draw_peer(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, node: 
         .machine()
         .map(|member| member.generation)
         .filter(|&generation| generation > 1 || ignores_generations);
-    let generation =
-        generation.map(|number| strings::GENERATION.fill(lang, &[("number", &number.to_string())]));
+    let generation = generation.map(|number| fill!(strings::GENERATION, lang, number));
     let text_height = if generation.is_some() { 30.0 } else { 15.0 };
     let (disc, mut labels, anchor) = if diagram.is_wide() || rect.height < MIN_TITLED_LANE {
         let labels = rect.take_left(if diagram.is_wide() { 80.0 } else { 58.0 });
@@ -176,7 +170,7 @@ fn draw_lane_title(
         DetectionMethod::Ping => strings::CONNECTIONS_TO,
         _ => strings::HEARTBEATS_FROM,
     };
-    let subject = subject.fill(lang, &[("peer", &id)]);
+    let subject = fill!(subject, lang, peer = id);
     let others = describe_other_suspicions(world, node.id, lang)
         .map_or_else(String::new, |others| format!(" · {others}"));
     let mut widgets = diagram.widgets(OBSERVER);
@@ -219,8 +213,7 @@ fn draw_summary(
 ) {
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let count = query::peers_with_status(observer, PeerStatus::Suspected).len();
-    let figure = strings::COUNT_OF
-        .fill(lang, &[("count", &count.to_string()), ("all", &observer.peers.len().to_string())]);
+    let figure = fill!(strings::COUNT_OF, lang, count, all = observer.peers.len());
     let mut widgets = diagram.widgets(OBSERVER);
     let tint = if count > 0 { Tint::Danger } else { Tint::Neutral };
     widgets.headline(rect.take_top(30.0), &figure, strings::PEERS_SUSPECTED.get(lang), tint);

@@ -9,16 +9,9 @@ pub(super) mod history;
 mod lanes;
 mod swim;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Message, PeerStatus};
-use faultscope_sim::{Action, Status};
 
 use self::history::{OBSERVER, Observations};
 use super::model::DetectorModel;
@@ -61,13 +54,8 @@ impl LabView for DetectorModel {
     }
 
     /// Labels the observer's evidence and SWIM's probes. All other traffic is background.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let (from, to, message) = (sent.from, sent.to, sent.body);
         let style = MessageStyle::labeled(strings::message(message, false));
         if world.params().is_some_and(|params| params.method == DetectionMethod::Swim) {
             return MessageStyle { payload: swim::gossip_chip(message, lang), ..style };
@@ -127,9 +115,7 @@ pub(super) fn heal(
 ) -> Control {
     let mut control = Control::heal(world);
     if let ControlKind::Button(actions) = &mut control.kind {
-        actions.extend(
-            commands.map(|(node, command)| Action::Command { node, tokens: vec![command.to_owned()] }),
-        );
+        actions.extend(commands.map(|(node, command)| Action::command(node, command)));
     }
     control
 }
@@ -151,7 +137,7 @@ fn host_fault(node: Node<'_>) -> Option<(LocalizedText, Severity)> {
 /// Fills `few` with the ids as `{who}` or, if there are too many, `many` with their `{count}`.
 fn list_or_count(ids: &[NodeId], few: LocalizedText, many: LocalizedText, lang: Lang) -> String {
     if ids.len() > MAX_LISTED {
-        return many.fill(lang, &[("count", &ids.len().to_string())]);
+        return fill!(many, lang, count = ids.len());
     }
-    few.fill(lang, &[("who", &ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))])
+    fill!(few, lang, who = ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))
 }

@@ -2,13 +2,9 @@
 
 use std::cmp::Reverse;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::diagram::layout::{self, CircleLabels};
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::diagram::layout::CircleLabels;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{Message, PeerStatus};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
 use super::host_fault;
 use crate::detector::strings::timer_name;
@@ -133,13 +129,12 @@ fn draw_member(diagram: &mut Diagram<'_>, node: Node<'_>, slot: layout::CircleSl
             } else {
                 (strings::PROBING, Tint::Neutral)
             };
-            (text.fill(lang, &[("peer", &probe.target.to_string())]), tint)
+            (fill!(text, lang, peer = probe.target), tint)
         }
         (None, None) => (String::new(), Tint::Neutral),
     };
     let incarnation = swim.map(|swim| swim.incarnation).filter(|&incarnation| incarnation > 0);
-    let subtitle =
-        incarnation.map(|number| strings::INCARNATION.fill(lang, &[("number", &number.to_string())]));
+    let subtitle = incarnation.map(|number| fill!(strings::INCARNATION, lang, number));
     let style = NodeStyle {
         subtitle: subtitle.unwrap_or_default(),
         tint,
@@ -161,7 +156,7 @@ fn draw_table(diagram: &mut Diagram<'_>, mut cells: Rect, members: &[Node<'_>]) 
         let heading = header.column(index, count, 3.0);
         diagram.widgets(None).first_fitting(heading, &[&id], font::CAPTION.bold().middle(), ColorToken::Ink);
         let mut widgets = diagram.widgets(node.id);
-        let view_of = strings::VIEW_OF.fill(lang, &[("observer", &id)]);
+        let view_of = fill!(strings::VIEW_OF, lang, observer = id);
         widgets.first_fitting(
             names.row(index, count, 3.0),
             &[&view_of, &id],
@@ -197,15 +192,13 @@ fn draw_spread(
     let mut suspects: Vec<_> =
         ids.iter().zip(votes).filter(|(_, votes)| votes.suspected + votes.faulty > 0).collect();
     sort_by_key(&mut suspects, |(id, votes)| (Reverse(votes.suspected + votes.faulty), **id));
-    let figure = strings::COUNT_OF
-        .fill(lang, &[("count", &suspects.len().to_string()), ("all", &ids.len().to_string())]);
+    let figure = fill!(strings::COUNT_OF, lang, count = suspects.len(), all = ids.len());
     let mut widgets = diagram.widgets(None);
     let tint = if suspects.is_empty() { Tint::Neutral } else { Tint::Danger };
     widgets.headline(rect.take_top(50.0), &figure, strings::MEMBERS_SUSPECTED.get(lang), tint);
     for (id, votes) in suspects.into_iter().take((rect.height / ROW_HEIGHT) as usize) {
         let mut row = rect.take_top(ROW_HEIGHT);
-        let counts = [("suspect", &*votes.suspected.to_string()), ("faulty", &*votes.faulty.to_string())];
-        let detail = strings::SPREAD.fill(lang, &counts);
+        let detail = fill!(strings::SPREAD, lang, suspect = votes.suspected, faulty = votes.faulty);
         widgets.titled_line(
             row.take_top(16.0),
             &id.to_string(),

@@ -3,15 +3,9 @@
 
 pub(super) mod takeover;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{after_boots, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_framework::lab::config_builder::after_boots;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{RingOrder, StartMode};
-use faultscope_sim::Action;
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -37,13 +31,6 @@ fn cluster_sizes(max: u64) -> Vec<u64> {
     sizes
 }
 
-fn mean_with_reference(value: f64) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic {
-        statistic: Statistic::Mean,
-        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
-    }]
-}
-
 /// Returns settings that leave the algorithm as the only source of randomness.
 fn deterministic_settings(nodes: u64) -> Vec<Preset> {
     vec![
@@ -57,7 +44,7 @@ fn deterministic_settings(nodes: u64) -> Vec<Preset> {
 
 /// Counts the sent messages of the given kinds. The sample is censored if messages are still in flight at the
 /// end.
-fn count_messages(mut run: faultscope_sim::Run, kinds: &[&str]) -> TrialSample {
+fn count_messages(mut run: Run, kinds: &[&str]) -> TrialSample {
     let mut count = 0_u32;
     run.play_with_observer(TRIAL_DURATION_US, u64::MAX, |_, step| {
         count += step.sent.iter().filter(|sent| kinds.contains(&sent.body.name())).count() as u32;
@@ -90,14 +77,14 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> T
     TrialSeries {
         name: format!("n = {nodes}, n{initiator}: {kind}"),
         measure: SampleUnit::Count,
-        statistics: mean_with_reference(value),
+        statistics: vec![ReportedStatistic::mean(value, strings::FORMULA)],
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
             overrides.push(lab_setting::START.preset(StartMode::Settled));
             overrides.push(lab_setting::COORDINATOR_US.preset(NEVER_US));
             let node = |number: u64| NodeId::server(number as u16);
-            let crash = Action::Crash { node: node(nodes), keep: 0 };
-            let elect = Action::Command { node: node(initiator), tokens: vec!["elect".to_owned()] };
+            let crash = Action::crash(node(nodes));
+            let elect = Action::command(node(initiator), "elect");
             let actions = vec![after_boots(nodes, 0, crash), after_boots(nodes, 1, elect)];
             count_messages(trial_run(&BULLY, &overrides, seed, actions), &[kind])
         }),
@@ -127,16 +114,12 @@ fn all_ring_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
 }
 
 fn ring_series(nodes: u64, name: &str, order: RingOrder, value: f64) -> TrialSeries {
-    TrialSeries {
-        name: format!("n = {nodes}, {name}"),
-        measure: SampleUnit::Count,
-        statistics: mean_with_reference(value),
-        trial: Box::new(move |seed| {
-            let mut overrides = deterministic_settings(nodes);
-            overrides.push(lab_setting::ORDER.preset(order));
-            count_messages(trial_run(&RING, &overrides, seed, Vec::new()), &["ELECTION"])
-        }),
-    }
+    let statistics = [ReportedStatistic::mean(value, strings::FORMULA)];
+    TrialSeries::new(format!("n = {nodes}, {name}"), SampleUnit::Count, statistics, move |seed| {
+        let mut overrides = deterministic_settings(nodes);
+        overrides.push(lab_setting::ORDER.preset(order));
+        count_messages(trial_run(&RING, &overrides, seed, Vec::new()), &["ELECTION"])
+    })
 }
 
 /// Measures the probability of a tie for the highest random number.
@@ -148,7 +131,7 @@ fn all_tie_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     let series = |nodes: u64| TrialSeries {
         name: format!("n = {nodes}, M = {numbers}"),
         measure: SampleUnit::Fraction,
-        statistics: mean_with_reference(tie_probability(nodes, numbers)),
+        statistics: vec![ReportedStatistic::mean(tie_probability(nodes, numbers), strings::FORMULA)],
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
             overrides.push(lab_setting::NUMBERS.preset(numbers as u32));

@@ -1,15 +1,8 @@
 //! An experiment that measures ZooKeeper's failover time when its leader is killed or hangs.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::Note;
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
 
 use super::strings::{self, experiment};
 use crate::election::strings::setting as lab_setting;
@@ -46,12 +39,8 @@ fn all_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
         let seconds = |statistic, seconds: f64| {
             ReportedStatistic::with_reference(statistic, seconds * 1e6, strings::ZOOKEEPER)
         };
-        TrialSeries {
-            name: name.to_owned(),
-            measure: SampleUnit::Time,
-            statistics: vec![seconds(Statistic::MEDIAN, median_s), seconds(Statistic::Max, max_s)],
-            trial: Box::new(move |seed| measure_takeover(seed, is_killed)),
-        }
+        let statistics = [seconds(Statistic::MEDIAN, median_s), seconds(Statistic::Max, max_s)];
+        TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| measure_takeover(seed, is_killed))
     };
     Ok(vec![series("ZooKeeper, killed", true, 0.7, 1.0), series("ZooKeeper, hangs", false, 10.2, 12.2)])
 }
@@ -65,23 +54,13 @@ fn measure_takeover(seed: u64, is_killed: bool) -> TrialSample {
     let overrides: Vec<_> = ZOOKEEPER.overrides().into_iter().chain(extra).collect();
     // Inject the fault at a random point between two heartbeats.
     let fault_us = FAULT_AT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..1_000_000));
-    let fault = if is_killed { Action::Crash { node: leader, keep: 0 } } else { Action::Pause(leader) };
-    let at = |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
+    let fault = if is_killed { Action::crash(leader) } else { Action::Pause(leader) };
     let actions = vec![at(10_000, Action::Fire { node: leader, index: 0 }), at(fault_us, fault)];
     let mut run = trial_run(&ZNODE, &overrides, seed, actions);
     run.play_until(fault_us, u64::MAX);
-    let mut elected_at_us = None;
-    while elected_at_us.is_none() {
-        let played = run.play_with_observer(fault_us + TRIAL_TIMEOUT_US, 64, |_, step| {
-            let is_established =
-                |note: &Note| matches!(note, Note::Service(coordination::Note::Established { .. }));
-            if Step::from(step).notes().any(is_established) {
-                elected_at_us.get_or_insert(step.at_us);
-            }
-        });
-        if played == 0 {
-            return TrialSample::Censored(TRIAL_TIMEOUT_US as f64);
-        }
-    }
-    elected_at_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value((at_us - fault_us) as f64))
+    let is_established = |note: &Note| matches!(note, Note::Service(coordination::Note::Established { .. }));
+    let waited_us = run.play_until_found(fault_us + TRIAL_TIMEOUT_US, |_, step| {
+        Step::from(step).notes().any(is_established).then(|| (step.at_us - fault_us) as f64)
+    });
+    waited_us.map_or(TrialSample::Censored(TRIAL_TIMEOUT_US as f64), TrialSample::Value)
 }

@@ -1,8 +1,7 @@
 //! Summaries of nodes: each participant's role, and the leader that it follows or the event that it is
 //! waiting for.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{Bully, Candidate, CandidatePhase, Phase};
 
 use crate::coordination::strings::timer_name as coordination_timer;
@@ -16,9 +15,7 @@ pub(super) fn base_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     let Some(view) = leader_view(node) else { return NodeAppearance::default() };
     let (role, remark, outline) = match view.leader.filter(|leader| *leader != node.id) {
         _ if view.is_leader => (strings::LEADER, String::new(), Outline::Thick),
-        Some(leader) => {
-            (strings::FOLLOWER, strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]), Outline::Plain)
-        }
+        Some(leader) => (strings::FOLLOWER, fill!(strings::FOLLOWS, lang, n = leader), Outline::Plain),
         None => (strings::CANDIDATE, String::new(), Outline::Tentative),
     };
     let has_epoch = view.leader.is_some() || view.epoch > 1;
@@ -60,10 +57,10 @@ pub(super) fn candidate_appearance(
         (CandidatePhase::Joining, _) => warning(strings::JOINING),
         (CandidatePhase::Suspended, _) => warning(strings::IN_DOUBT),
         (CandidatePhase::Leading, _) => {
-            (strings::EPOCH.fill(lang, &[("epoch", &candidate.epoch.to_string())]), Severity::Normal)
+            (fill!(strings::EPOCH, lang, epoch = candidate.epoch), Severity::Normal)
         }
         (CandidatePhase::Following, Some(watched)) => {
-            (strings::WATCHES.fill(lang, &[("znode", &znode_label(watched))]), Severity::Normal)
+            (fill!(strings::WATCHES, lang, znode = znode_label(watched)), Severity::Normal)
         }
         (CandidatePhase::Listing | CandidatePhase::Following, _) => warning(strings::CHECKING),
     };

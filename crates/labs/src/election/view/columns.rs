@@ -1,9 +1,8 @@
 //! Draws each node as a column whose height is the value that the election compares: its id in the bully
 //! algorithm, or its random number, so that a tie is visible.
 
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::Variant as Algorithm;
-use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
 
 use super::common;
 use super::history::History;
@@ -90,7 +89,7 @@ fn draw_column(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, n
     }
     let bar = inside.take_top(10.0);
     if number.is_none() && view.epoch > 0 && inside.height >= 15.0 {
-        let epoch = strings::EPOCH.fill(lang, &[("epoch", &view.epoch.to_string())]);
+        let epoch = fill!(strings::EPOCH, lang, epoch = view.epoch);
         let row = text_row(inside.take_bottom(15.0));
         widgets.first_fitting(row, &[&epoch], font::CAPTION.middle(), ColorToken::InkSoft);
     }

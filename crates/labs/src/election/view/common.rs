@@ -1,9 +1,6 @@
 //! Drawing helpers shared by all algorithms: colours, the leader's crown and timeout bars.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Outline;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, WidgetPainter};
-use faultscope_scene::{ColorToken, Rect, Style};
+use faultscope_framework::lab::prelude::*;
 
 use crate::coordination::view::time_left;
 use crate::election::query::{leader_view, participants};

@@ -1,9 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{
     Bully, Candidate, CandidatePhase, Election, LeaderView, RandomMaxNode, Ring, Stable,
 };
-use serde_json::{Map, Value, json};
 
 use crate::coordination::view::{client_state, server_state};
 use crate::election::Node;
@@ -11,30 +11,17 @@ use crate::election::query::{leader_view, tie_ppm};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
-    let mut state = Map::new();
-    let mut merge = |value: Value| {
-        if let Value::Object(map) = value {
-            state.extend(map);
-        }
-    };
-    match node.machine() {
+    let own_fields = match node.machine() {
+        Some(Election::RandomMax(random_max)) => random_max_state(random_max, node),
+        Some(Election::Bully(bully)) => bully_state(bully),
+        Some(Election::Ring(ring)) => ring_state(ring),
+        Some(Election::Candidate(candidate)) => candidate_state(candidate),
         Some(Election::Service(server)) => {
-            merge(json!({ "role": "service" }));
-            merge(server_state(server));
+            return merge_fields([json!({ "role": "service" }), server_state(server)]);
         }
-        Some(machine) => {
-            merge(leader_view_state(node));
-            merge(match machine {
-                Election::RandomMax(random_max) => random_max_state(random_max, node),
-                Election::Bully(bully) => bully_state(bully),
-                Election::Ring(ring) => ring_state(ring),
-                Election::Candidate(candidate) => candidate_state(candidate),
-                Election::Service(_) => Value::Null,
-            });
-        }
-        None => merge(json!({ "role": null, "disk": node.durable().map(disk_state) })),
-    }
-    state
+        None => return merge_fields([json!({ "role": null, "disk": node.durable().map(disk_state) })]),
+    };
+    merge_fields([leader_view_state(node), own_fields])
 }
 
 fn leader_view_state(node: Node<'_>) -> Value {
@@ -74,15 +61,8 @@ fn ring_state(ring: &Ring) -> Value {
 }
 
 fn candidate_state(candidate: &Candidate) -> Value {
-    let mut state = json!({
-        "phase": candidate.step,
-        "znode": candidate.znode,
-        "watching": candidate.watching,
-    });
-    if let (Value::Object(map), Value::Object(client)) = (&mut state, client_state(&candidate.client)) {
-        map.extend(client);
-    }
-    state
+    let fields = json!({ "phase": candidate.step, "znode": candidate.znode, "watching": candidate.watching });
+    merge_fields([fields, client_state(&candidate.client)]).into()
 }
 
 fn disk_state(stable: &Stable) -> Value {

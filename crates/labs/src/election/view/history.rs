@@ -1,8 +1,7 @@
 //! Records the latest election for the diagram: its messages, how far each id has travelled around the ring,
 //! and which candidates the last znode deletion notified.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::{Note as ServiceNote, WatchedChange};
 use faultscope_protocol::election::{Election, Message, Note};
 

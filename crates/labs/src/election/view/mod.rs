@@ -11,17 +11,8 @@ mod history;
 mod ring;
 mod znodes;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{Election, Message, PARTICIPANT, Variant as Algorithm};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::{Action, Status};
-use serde_json::{Map, Value};
 
 use self::appearance::{base_appearance, bully_appearance, candidate_appearance};
 use self::common::own_tint;
@@ -108,18 +99,15 @@ impl LabView for ElectionModel {
     }
 
     /// Styles a message. An id or number has the colour of its owner.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, _): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let message = sent.body;
         let named = MessageStyle::labeled(faultscope_core::Message::name(message));
         let owned = |label: String, owner: NodeId| Chip::new(label, own_tint(world, owner));
         match *message {
             // Every node broadcasts at once, so labels would cover the columns.
-            Message::Number { value } => MessageStyle::default().with_payload(owned(value.to_string(), from)),
+            Message::Number { value } => {
+                MessageStyle::default().with_payload(owned(value.to_string(), sent.from))
+            }
             Message::Election { id, .. }
                 if world.params().is_some_and(|params| params.variant == Algorithm::Ring) =>
             {
@@ -176,19 +164,18 @@ fn draw_headline(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let lang = diagram.lang();
     let is_running = |id: NodeId| world.node(id).is_some_and(|node| node.status == Status::Up);
     let (running, frozen): (Vec<_>, Vec<_>) = leaders(world).partition(|&(id, _)| is_running(id));
-    let leads = |id: NodeId| strings::LEADS.fill(lang, &[("node", &id.to_string())]);
+    let leads = |id: NodeId| fill!(strings::LEADS, lang, node = id);
     let (figure, caption, tint) = match (&running[..], frozen.first()) {
-        ([(first, _), (second, _)], _) => {
-            let names = [("first", &*first.to_string()), ("second", &second.to_string())];
-            (strings::SPLIT_BRAIN.get(lang).to_owned(), strings::BOTH_LEAD.fill(lang, &names), Tint::Danger)
-        }
+        ([(first, _), (second, _)], _) => (
+            strings::SPLIT_BRAIN.get(lang).to_owned(),
+            fill!(strings::BOTH_LEAD, lang, first, second),
+            Tint::Danger,
+        ),
         ([_, _, ..], _) => {
-            let caption = strings::MANY_LEAD.fill(lang, &[("count", &running.len().to_string())]);
+            let caption = fill!(strings::MANY_LEAD, lang, count = running.len());
             (strings::SPLIT_BRAIN.get(lang).to_owned(), caption, Tint::Danger)
         }
-        ([(id, epoch)], _) => {
-            (leads(*id), strings::EPOCH.fill(lang, &[("epoch", &epoch.to_string())]), Tint::Neutral)
-        }
+        ([(id, epoch)], _) => (leads(*id), fill!(strings::EPOCH, lang, epoch), Tint::Neutral),
         ([], Some((id, _))) => (leads(*id), strings::BUT_FROZEN.get(lang).to_owned(), Tint::Warn),
         ([], None) => (strings::NO_LEADER.get(lang).to_owned(), String::new(), Tint::Warn),
     };
@@ -200,7 +187,7 @@ fn draw_counts(diagram: &mut Diagram<'_>, mut rect: Rect, epoch: u32, sent: &[(&
     if epoch == 0 {
         return;
     }
-    let title = strings::MESSAGES_IN_EPOCH.fill(diagram.lang(), &[("epoch", &epoch.to_string())]);
+    let title = fill!(strings::MESSAGES_IN_EPOCH, diagram.lang(), epoch);
     let mut widgets = diagram.widgets(None);
     if rect.height >= 42.0 {
         widgets.text(rect.take_top(20.0), &title, font::CAPTION, ColorToken::InkSoft);

@@ -1,9 +1,7 @@
 //! The ring: nodes joined by one-way links, around arcs that show how far each id has travelled.
 
-use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{Election, Message};
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::Status;
 
 use super::common;
 use super::history::{History, IdProgress};

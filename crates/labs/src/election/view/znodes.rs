@@ -3,12 +3,9 @@
 //! A candidate that is not next in the queue is never notified of a new leader, so here a follower is not coloured
 //! by its leader. Each candidate keeps the colour of its own znode, and only a leader is filled with it.
 
-use faultscope_framework::lab::appearance::Outline;
-use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::{Server, Timer as ServiceTimer};
 use faultscope_protocol::election::{Candidate, Election, PARENT_PATH, PARTICIPANT, Timer};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
-use serde_json::json;
 
 use super::common;
 use super::history::History;
@@ -114,7 +111,7 @@ pub(super) fn draw_woken(history: &History, diagram: &mut Diagram<'_>, rect: Rec
         _ => (strings::WOKE_MANY, ColorToken::Danger),
     };
     let (znode, count) = (znode_label(&history.deleted_path), history.woken.len().to_string());
-    let text = text.fill(diagram.lang(), &[("znode", &znode), ("count", &count)]);
+    let text = fill!(text, diagram.lang(), znode, count);
     let anchor = if diagram.is_wide() { Anchor::End } else { Anchor::Start };
     diagram.widgets(None).text(rect, &text, font::BODY.bold().anchored(anchor), color);
 }

@@ -1,16 +1,14 @@
 //! Names and summaries of nodes. The active site has a thick outline, which is dashed while it is starting.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::failover::{Client, Site};
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::failover::{Client, Site, peer_of};
 
 use super::format_epoch;
 use crate::failover::{Node, World, query, strings};
 
 /// Returns the name of a site, such as "Site 1".
 pub(super) fn site_name(site: NodeId, lang: Lang) -> String {
-    strings::SITE.fill(lang, &[("number", &site.number().to_string())])
+    fill!(strings::SITE, lang, number = site.number())
 }
 
 pub(super) fn in_epoch(epoch: u32) -> NodeAppearance {
@@ -23,8 +21,8 @@ pub(super) fn site_appearance(world: World<'_>, node: Node<'_>, site: &Site, lan
         Some(_) => (Outline::Tentative, strings::STARTING),
         None => (Outline::Plain, strings::STANDBY),
     };
-    let peer = site_name(query::peer_of(node.id), lang);
-    let about_peer = |text: LocalizedText| (text.fill(lang, &[("site", &peer)]), Severity::Warn);
+    let peer = site_name(peer_of(node.id), lang);
+    let about_peer = |text: LocalizedText| (fill!(text, lang, site = peer), Severity::Warn);
     let is_blocked = query::blocking_peer(world, node).is_some();
     let (remark, severity) = match site.leading {
         Some(_) if query::is_split_brain(world) => {
@@ -54,9 +52,5 @@ pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
         (None, Some(write)) => (strings::DONE, write, Severity::Normal),
         (None, None) => return NodeAppearance::default(),
     };
-    NodeAppearance {
-        remark: text.fill(lang, &[("write", &write.to_string())]),
-        severity,
-        ..NodeAppearance::default()
-    }
+    NodeAppearance { remark: fill!(text, lang, write), severity, ..NodeAppearance::default() }
 }

@@ -1,10 +1,8 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Client, Failover, Site, Stable, View, WITNESS_ID, Witness};
 use faultscope_protocol::replication::{Log, Write};
-use serde_json::{Map, Value, json};
 
 use crate::failover::Node;
 use crate::failover::query::{outage_phases, site_of};

@@ -1,9 +1,8 @@
 //! The acknowledged writes and those of them that were lost, which no single node knows.
 
-use faultscope_core::collections::VecSet;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Failover, View};
 use faultscope_protocol::replication::{Log, Write};
-use faultscope_sim::StepKind;
 
 use crate::failover::{Step, World, query};
 
@@ -44,17 +43,11 @@ impl History {
             *last = write.serial;
             return;
         }
-        if self.acknowledged.len() == MAX_RUNS {
-            self.acknowledged.remove(0);
-        }
-        self.acknowledged.push((write, write.serial));
+        self.acknowledged.push_bounded((write, write.serial), MAX_RUNS);
     }
 
     fn lose(&mut self, write: Write) {
-        if self.lost.len() == MAX_NAMED_LOSSES {
-            self.lost.remove(0);
-        }
-        self.lost.push(write);
+        self.lost.push_bounded(write, MAX_NAMED_LOSSES);
         self.lost_count += 1;
     }
 

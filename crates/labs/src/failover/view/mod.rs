@@ -9,19 +9,8 @@ mod history;
 mod recovery;
 mod site;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{
-    Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Failover, Message, Rule, SITES, WITNESS_ID};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::Status;
-use serde_json::{Map, Value};
 
 use self::appearance::site_name;
 use self::appearance::{client_appearance, in_epoch, site_appearance};
@@ -112,26 +101,21 @@ impl LabView for FailoverModel {
     }
 
     /// Styles a message. Heartbeats and the sites' routine exchanges with the witness are background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let named = MessageStyle::labeled(faultscope_core::Message::name(message));
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let to = sent.to;
+        let named = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let epoch_at =
             |site: NodeId| world.node(site).and_then(query::site_of).map_or(0, |site| site.view.epoch);
         let site_chip = |site: NodeId, tint: Tint| Chip::new(site_name(site, lang), tint);
-        match *message {
-            Message::Lookup if from.is_client() => MessageStyle::labeled("DNS?"),
+        match *sent.body {
+            Message::Lookup if sent.from.is_client() => MessageStyle::labeled("DNS?"),
             Message::Address { site } => {
                 MessageStyle::labeled("DNS").with_payload(site_chip(site, Tint::Neutral))
             }
             Message::Write { write } => named.with_payload(order_chip(write, epoch_at(to)).pending_if(true)),
             Message::Written { write } => {
-                MessageStyle::labeled("OK").with_payload(order_chip(write, epoch_at(from)))
+                MessageStyle::labeled("OK").with_payload(order_chip(write, epoch_at(sent.from)))
             }
             Message::Replicate { ref records, .. } => match records.last() {
                 Some(last) => MessageStyle::default().with_payload(Chip::new(
@@ -229,10 +213,8 @@ fn draw_witness(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
         ColorToken::Ink,
     );
     let (text, color) = match witness.candidate {
-        Some(_) => (strings::PROBING.fill(lang, &[("site", &site)]), ColorToken::Warn),
-        None => {
-            (strings::EPOCH.fill(lang, &[("epoch", &witness.view.epoch.to_string())]), ColorToken::InkSoft)
-        }
+        Some(_) => (fill!(strings::PROBING, lang, site), ColorToken::Warn),
+        None => (fill!(strings::EPOCH, lang, epoch = witness.view.epoch), ColorToken::InkSoft),
     };
     widgets.text(inside, &text, font::CAPTION, color);
 }
@@ -272,7 +254,7 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     let Some(site) = client.site else { return };
     let name = site_name(site, lang);
     let cached = if client.is_fresh { strings::CACHED } else { strings::CACHE_EXPIRED };
-    let choices = [&*cached.fill(lang, &[("site", &name)]), &format!("→ {name}"), &name];
+    let choices = [&*fill!(cached, lang, site = name), &format!("→ {name}"), &name];
     widgets.first_fitting(
         inside.take_top(line_height),
         &choices,

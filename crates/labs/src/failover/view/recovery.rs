@@ -1,12 +1,7 @@
 //! The cost of the last disaster: the acknowledged orders that were lost, and the outage by phase.
 
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::merge_fields;
-use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::failover::{FailoverMilestones, Rule, Site};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
-use faultscope_sim::Status;
-use serde_json::{Map, Value, json};
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::failover::{FailoverMilestones, Rule, Site, peer_of};
 
 use super::history::History;
 use crate::failover::{Node, World, query, strings};
@@ -54,7 +49,7 @@ pub(super) fn recovery(world: World<'_>, now_us: u64) -> Option<RecoveryPhases> 
 
 /// Returns a site's record of an outage. One that the site has not detected yet starts at its last contact.
 fn current_outage(world: World<'_>, node: Node<'_>, site: &Site) -> Option<FailoverMilestones> {
-    let peer = world.node(query::peer_of(node.id))?;
+    let peer = world.node(peer_of(node.id))?;
     let is_silent =
         matches!(peer.status, Status::Down | Status::Paused) || world.is_partitioned(peer.id, node.id);
     let is_known = site.outage.detected_us > site.heard_us || (site.leading.is_some() && site.view.is_alone);

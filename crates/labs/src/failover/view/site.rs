@@ -1,12 +1,8 @@
 //! A site with its log, in which the orders that a failover would lose or has lost are marked.
 
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::view::LabView;
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::failover::peer_of;
 use faultscope_protocol::replication::{Log, Record, Write};
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
-use faultscope_sim::Status;
 
 use super::draw_timer;
 use super::history::History;
@@ -36,7 +32,7 @@ pub(super) fn draw_site(
         style.icon = None;
     }
     let mut inside = diagram.node(node.id, zone, &style);
-    let (Some(log), Some(peer)) = (query::log_of(node), world.node(query::peer_of(node.id))) else { return };
+    let (Some(log), Some(peer)) = (query::log_of(node), world.node(peer_of(node.id))) else { return };
     let peer_log = query::log_of(peer);
     let shows_losses = !diagram.options.is_question_open;
     let is_active = query::active_site(world).is_some_and(|(id, _)| id == node.id);
@@ -99,8 +95,8 @@ pub(super) fn draw_site(
         let texts = [strings::LOST_LONG.get(lang), strings::LOST_SHORT.get(lang)];
         draw_bracket(&mut widgets, note, extent, &texts, ColorToken::Danger);
     } else if is_active && shows_losses && history.lost_count > 0 {
-        let list = strings::MISSING.fill(lang, &[("orders", &list_orders(history))]);
-        let count = strings::MISSING_COUNT.fill(lang, &[("count", &history.lost_count.to_string())]);
+        let list = fill!(strings::MISSING, lang, orders = list_orders(history));
+        let count = fill!(strings::MISSING_COUNT, lang, count = history.lost_count);
         let mut place = note;
         if window.indices().contains(&(history.takeover_lsn + 1)) {
             let x = window.edge_x(block, history.takeover_lsn + 1);

@@ -1,8 +1,6 @@
 //! The names and one-line summaries of the nodes.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER, CONSOLE, Console, ConsoleEvent, HOST, Host, HostFault, IncidentNode, MONITOR, Monitor, Params,
     Replica, ReplicaPhase, ServiceVersion,
@@ -55,10 +53,7 @@ pub(super) fn monitor_status(monitor: &Monitor, params: &Params, lang: Lang) -> 
     match monitor.bad_checks {
         _ if monitor.incident.is_open() => (strings::INCIDENT_OPEN.get(lang).to_owned(), Severity::Danger),
         0 => (strings::ALL_HEALTHY.get(lang).to_owned(), Severity::Normal),
-        count => {
-            let values = [("count", &*count.to_string()), ("limit", &*params.hold.to_string())];
-            (strings::BAD_CHECKS.fill(lang, &values), Severity::Warn)
-        }
+        count => (fill!(strings::BAD_CHECKS, lang, count, limit = params.hold), Severity::Warn),
     }
 }
 
@@ -66,15 +61,12 @@ pub(super) fn host_status(world: World<'_>, host: &Host, lang: Lang) -> (String,
     let (text, severity) = match (host.fault, host.replica) {
         (Some(HostFault::Halt), _) => (strings::HALTED, Severity::Danger),
         (Some(HostFault::Block(node)), _) => {
-            return (
-                strings::BLOCKS.fill(lang, &[("node", &caller_name(world, node, lang))]),
-                Severity::Danger,
-            );
+            return (fill!(strings::BLOCKS, lang, node = caller_name(world, node, lang)), Severity::Danger);
         }
         (_, None) => return (String::new(), Severity::Normal),
         _ if host.hangs => (strings::HUNG, Severity::Danger),
         (_, Some(Replica { phase: ReplicaPhase::Waiting, crashes, .. })) => {
-            return (strings::CRASHES.fill(lang, &[("count", &crashes.to_string())]), Severity::Danger);
+            return (fill!(strings::CRASHES, lang, count = crashes), Severity::Danger);
         }
         (_, Some(Replica { phase: ReplicaPhase::Starting, .. })) => (strings::STARTING, Severity::Warn),
         _ => (strings::READY, Severity::Normal),

@@ -2,10 +2,8 @@
 //!
 //! Its log says that a call failed, but not to which host. Finding that out from the metrics is the exercise.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::on_call_console::MetricReading;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{self, ConsoleEvent, IncidentNode, Replica, ReplicaPhase};
 
 use super::appearance::caller_name;
@@ -43,7 +41,7 @@ pub(super) fn health(has_responded: bool, replica: Option<Replica>, lang: Lang) 
             (strings::STARTING.get(lang).to_owned(), Severity::Warn)
         }
         Some(Replica { crashes: crashes @ 1.., .. }) => {
-            (strings::CRASHES.fill(lang, &[("count", &crashes.to_string())]), Severity::Danger)
+            (fill!(strings::CRASHES, lang, count = crashes), Severity::Danger)
         }
         _ => (strings::CHECK_PASSES.get(lang).to_owned(), Severity::Normal),
     }
@@ -58,12 +56,10 @@ pub(super) fn gauges(world: World<'_>, console: &incident::Console, lang: Lang) 
         received_us: *received_us,
         severity,
     };
-    let counts =
-        [("failed", &*report.failed.to_string()), ("all", &*(report.ok + report.failed).to_string())];
     let severity = if report.failed > 0 { Severity::Danger } else { Severity::Normal };
     let mut gauges = vec![gauge(
         strings::REQUESTS.get(lang).to_owned(),
-        strings::OF_REQUESTS.fill(lang, &counts),
+        fill!(strings::OF_REQUESTS, lang, failed = report.failed, all = report.ok + report.failed),
         severity,
     )];
     for &(host, has_responded, replica) in &report.hosts {
@@ -71,8 +67,7 @@ pub(super) fn gauges(world: World<'_>, console: &incident::Console, lang: Lang) 
         let calls = failed_calls(console, world.now_us()).filter(|(_, callee)| *callee == host);
         let callers: Vec<String> = calls.map(|(caller, _)| caller_name(world, caller, lang)).collect();
         if !callers.is_empty() {
-            status =
-                strings::FAILING_CALLERS.fill(lang, &[("status", &status), ("callers", &callers.join(", "))]);
+            status = fill!(strings::FAILING_CALLERS, lang, status, callers = callers.join(", "));
         }
         gauges.push(gauge(format!("{} {host}", strings::replica_name(replica, lang)), status, severity));
     }

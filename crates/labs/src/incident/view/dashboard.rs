@@ -3,14 +3,11 @@
 //! Everything here comes from the console's own state and from messages that have reached it. No other node is
 //! read, so the dashboard cannot reveal a fault that the operator could not observe.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chart, Diagram, Series, TimeAxis, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, Console, ConsoleEvent, HealthReport, OperatorAction, Params, Service, hosts,
 };
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
 use super::TRAFFIC;
 use super::console::{self, FAILURE_WINDOW_US};
@@ -33,14 +30,14 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory,
     let mut inside = widgets.zone(map, "", Tint::Neutral);
     let mut header = inside.take_top(18.0);
     let age = format_seconds(now_us.saturating_sub(report.written_us) / 100_000 * 100_000);
-    let age = strings::DATA_AGE.fill(lang, &[("time", &age)]);
+    let age = fill!(strings::DATA_AGE, lang, time = age);
     let used = widgets.text(header, &age, font::CAPTION.end(), ColorToken::InkSoft);
     header.take_right(used);
     widgets.text(header, strings::SERVICE_MAP.get(lang), font::TITLE, ColorToken::Ink);
     let key_rect = inside.take_bottom(15.0);
     let failed_calls: Vec<_> = console::failed_calls(console, now_us).collect();
     if draw_service_map(&mut widgets, inside.inset(0.0, 1.0), console, report, &failed_calls, lang) {
-        let key = strings::MAP_KEY.fill(lang, &[("time", &format_seconds(FAILURE_WINDOW_US))]);
+        let key = fill!(strings::MAP_KEY, lang, time = format_seconds(FAILURE_WINDOW_US));
         widgets.text(key_rect, &key, font::CAPTION, ColorToken::InkSoft);
     }
 }
@@ -125,10 +122,7 @@ fn draw_service_map(
     };
     let (exit, entry) = if is_vertical { ((0.5, 1.0), (0.5, 0.0)) } else { ((1.0, 0.5), (0.0, 0.5)) };
     let balancer = place(0, 0, 1);
-    let status = strings::OF_REQUESTS.fill(
-        lang,
-        &[("failed", &report.failed.to_string()), ("all", &(report.ok + report.failed).to_string())],
-    );
+    let status = fill!(strings::OF_REQUESTS, lang, failed = report.failed, all = report.ok + report.failed);
     let tint = if report.failed > 0 { Tint::Warn } else { Tint::Neutral };
 
     draw_card(widgets, balancer, None, strings::BALANCER.get(lang), (&status, tint));

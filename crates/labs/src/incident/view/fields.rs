@@ -1,11 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER, CONSOLE, HOST, Host, IncidentMilestones, IncidentNode, MONITOR, Monitor, Service,
     ServiceVersion, Stable,
 };
-use serde_json::{Map, Value, json};
 
 use crate::incident::query::{purchases, responsive_replicas, stage_durations};
 use crate::incident::{Node, World};

@@ -1,11 +1,9 @@
 //! Recent traffic for the diagram, and the telemetry that has reached the on-call console for the dashboard.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
 use faultscope_framework::lab::diagram::RecentOutcomes;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::SpanStatus;
 use faultscope_protocol::incident::{BALANCER_ID, ConsoleEvent, HealthReport, IncidentNode, Message, Note};
-use faultscope_sim::{History, StepKind};
 
 use crate::incident::{Step, World};
 
@@ -144,10 +142,7 @@ impl History<IncidentNode> for IncidentHistory {
                     let calls = self.calls.entry((id, sent.to)).or_default();
                     calls.sent_us = step.at_us;
                     calls.unanswered_since_us.get_or_insert(step.at_us);
-                    if self.recent_calls.len() == MAX_RECENT_CALLS {
-                        self.recent_calls.remove(0);
-                    }
-                    self.recent_calls.push((step.at_us, (id, sent.to)));
+                    self.recent_calls.push_bounded((step.at_us, (id, sent.to)), MAX_RECENT_CALLS);
                 }
                 // The shop's trace shows whether the stock replica responded in time.
                 Message::Served { trace, .. } => {

@@ -1,11 +1,7 @@
 //! The machines and their hosts, each with the actual state of its replica and the monitor's diagnosis.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::Params;
-use faultscope_scene::{ColorToken, Icon, Rect};
-use faultscope_sim::Status;
 
 use super::appearance::role;
 use super::history::IncidentHistory;
@@ -22,7 +18,7 @@ pub(super) fn draw_machines(
     layout: &Layout,
 ) {
     for (number, (zone, title_rect)) in (1..).zip(layout.machines) {
-        let title = strings::MACHINE.fill(diagram.lang(), &[("number", &number.to_string())]);
+        let title = fill!(strings::MACHINE, diagram.lang(), number);
         let mut widgets = diagram.widgets(None);
         widgets.zone(zone, "", Tint::Neutral);
         widgets.text(title_rect, &title, font::CAPTION.bold(), ColorToken::InkSoft);
@@ -170,5 +166,5 @@ fn diagnosis(
     let missed =
         monitor.hosts.get(&node.id).filter(|status| status.missed > 0 && status.replica.is_some())?.missed;
     let text = if is_compact { strings::MISSED } else { strings::MISSED_CHECKS };
-    Some((text.fill(lang, &[("count", &missed.to_string())]), Tint::Warn))
+    Some((fill!(text, lang, count = missed), Tint::Warn))
 }

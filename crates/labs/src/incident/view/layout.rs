@@ -3,10 +3,8 @@
 //! Any host can run either service, so any two can exchange requests. The two machines therefore face each other
 //! across an empty channel, which starts at the balancer. Every stream stays in it, and so never passes behind a box.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::Diagram;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{BALANCER_ID, MONITOR_ID, hosts, machine_of};
-use faultscope_scene::{Point, Rect};
 
 /// The width from which requests flow from left to right rather than downwards, in pixels.
 const MIN_LANDSCAPE_WIDTH: f64 = 600.0;

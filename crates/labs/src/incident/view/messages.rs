@@ -1,21 +1,15 @@
 //! The presentation of messages. Purchases are a background stream of dots. The foreground is the first symptoms of
 //! a fault, the checks that detect it, and the remedy.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::Message;
 
 use super::{RETRY, TRAFFIC};
 use crate::incident::{World, query, strings};
 
-pub(super) fn style(
-    world: World<'_>,
-    (from, to): (NodeId, NodeId),
-    message: &Message,
-    lang: Lang,
-) -> MessageStyle {
-    let label = strings::message(message, false);
+pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    let to = sent.to;
+    let label = strings::message(sent.body, false);
     let labeled = |is_notable: bool| MessageStyle {
         is_background: !is_notable,
         ..MessageStyle::labeled(label.clone())
@@ -30,7 +24,7 @@ pub(super) fn style(
     let host = || world.node(to).and_then(query::host);
     let is_silent = || host().is_none_or(|host| host.hangs);
     let balancer = query::balancer(world);
-    match message {
+    match sent.body {
         Message::Buy { .. } => chip(&label, TRAFFIC, false),
         Message::Serve { number, .. } | Message::Reserve { number } => {
             match balancer.and_then(|balancer| balancer.open.get(number)) {
@@ -46,7 +40,7 @@ pub(super) fn style(
                 .and_then(|monitor| monitor.hosts.get(&to));
             labeled(
                 status.is_some_and(|status| status.replica.is_some())
-                    && (host().is_none() || world.is_partitioned(from, to)),
+                    && (host().is_none() || world.is_partitioned(sent.from, to)),
             )
         }
         Message::Routes { shops, stocks } => {

@@ -11,21 +11,11 @@ mod layout;
 mod messages;
 mod panels;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::on_call_console::{OnCallConsole, OnCallLogEntry};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, IncidentNode, MACHINE_COUNT, Message, Params, Rule, Service, machine_of,
 };
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
-use faultscope_sim::Action;
-use serde_json::{Map, Value};
 
 use self::appearance::{host_status, is_paged, monitor_status, role};
 use self::console::{find, gauges};
@@ -64,7 +54,7 @@ impl LabView for IncidentModel {
             received_us: *at_us,
             is_alert: false,
             from: id,
-            text: strings::COMMAND_SENT.fill(lang, &[("command", &strings::operator_action(action, lang))]),
+            text: fill!(strings::COMMAND_SENT, lang, command = strings::operator_action(action, lang)),
             severity: Severity::Warn,
         });
         let mut lines: Vec<OnCallLogEntry> = received.chain(entered).collect();
@@ -81,7 +71,7 @@ impl LabView for IncidentModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let counted = |text: LocalizedText, count: u32| text.fill(lang, &[("count", &count.to_string())]);
+        let counted = |text: LocalizedText, count: u32| fill!(text, lang, count);
         let (remark, severity) = match node.machine().zip(node.params()) {
             Some((IncidentNode::Balancer(_), params)) => {
                 let policy =
@@ -133,14 +123,8 @@ impl LabView for IncidentModel {
         draw_streams(params, history, diagram, if layout.is_landscape { 26.0 } else { 16.0 });
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        messages::style(world, ends, message, lang)
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        messages::style(world, sent, lang)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -148,7 +132,7 @@ impl LabView for IncidentModel {
         let hosts_on =
             |machine| running_hosts(world).map(|(id, _)| id).filter(move |id| machine_of(*id) == machine);
         let machine = (0..MACHINE_COUNT).find(|&machine| hosts_on(machine).next().is_some());
-        let crashes = machine.into_iter().flat_map(hosts_on).map(|node| Action::Crash { node, keep: 0 });
+        let crashes = machine.into_iter().flat_map(hosts_on).map(Action::crash);
         vec![
             Control::crash(strings::CRASH_SHOP, &world, first(Service::Shop)),
             Control::command(strings::HANG_STOCK, &world, first(Service::Stock), command_name::HANG),

@@ -1,13 +1,9 @@
 //! The panels around the request flow: the customers, the monitor's four stages, the replica counts and the request
 //! chart.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{
-    Chart, Diagram, NodeShape, NodeStyle, Series, TimeAxis, Tint, Vote, VoteState, font,
-};
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{CONSOLE, IncidentMilestones, MONITOR_ID, Params, Service};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
 
 use super::history::{BUCKET_US, IncidentHistory};
 use super::layout::Layout;
@@ -53,9 +49,9 @@ pub(super) fn draw_monitor(world: World<'_>, params: &Params, diagram: &mut Diag
     };
     let total = format_duration(durations.iter().sum());
     let summary = match incident.is_open() {
-        true => Some((strings::OPEN_FOR.fill(lang, &[("time", &total)]), Tint::Danger)),
+        true => Some((fill!(strings::OPEN_FOR, lang, time = total), Tint::Danger)),
         false if is_detecting || durations.is_empty() => None,
-        false => Some((strings::RESOLVED_IN.fill(lang, &[("time", &format!("≤ {total}"))]), Tint::Ok)),
+        false => Some((fill!(strings::RESOLVED_IN, lang, time = format!("≤ {total}")), Tint::Ok)),
     };
     if let Some(summary) = summary.filter(|(text, _)| font::BODY.width_of(text) + 110.0 <= rect.width) {
         (style.status, style.status_tint) = summary;
@@ -93,7 +89,7 @@ pub(super) fn draw_monitor(world: World<'_>, params: &Params, diagram: &mut Diag
         let finding = match (index, incident.host) {
             _ if progress != Some(1) => continue,
             (0, _) => strings::ALERT_FIRED.get(lang).to_owned(),
-            (1, Some(host)) => strings::BLAMES.fill(lang, &[("host", &host.to_string())]),
+            (1, Some(host)) => fill!(strings::BLAMES, lang, host),
             (1, None) => strings::OPERATOR_ACTED.get(lang).to_owned(),
             (2, _) => strings::NO_CALLS_FAIL.get(lang).to_owned(),
             _ => strings::ALL_READY.get(lang).to_owned(),
@@ -134,7 +130,7 @@ pub(super) fn draw_customers(
         [(strings::SUCCEEDED, ok, (font::BODY, ColorToken::InkSoft)), (strings::FAILED, failed, failed_style)]
     {
         let cell = if layout.is_landscape { counts.take_left(92.0) } else { counts.take_top(17.0) };
-        widgets.text(cell, &text.fill(lang, &[("count", &count.to_string())]), font, color);
+        widgets.text(cell, &fill!(text, lang, count), font, color);
     }
     widgets.outcomes(Rect { width: rect.width.min(180.0), ..rect }, history.purchases);
 }
@@ -167,8 +163,7 @@ pub(super) fn draw_replicas(world: World<'_>, params: &Params, diagram: &mut Dia
             count if count < desired => Tint::Warn,
             _ => Tint::Neutral,
         };
-        let count = strings::COUNT_OF
-            .fill(lang, &[("count", &votes.len().to_string()), ("all", &desired.to_string())]);
+        let count = fill!(strings::COUNT_OF, lang, count = votes.len(), all = desired);
         votes.resize(votes.len().max(desired), Vote::default());
         widgets.text(
             row.take_left(42.0),

@@ -1,9 +1,6 @@
 //! What Percolator assumes: disks survive crashes. No property depends on the lock timeout being long enough.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, MIN_SETTLE_TIME_US};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
 use super::model::PercolatorModel;
 use super::properties::MAX_TRANSFER_REQUESTS;

@@ -7,10 +7,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{Percolator, Rule};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::PercolatorModel;
@@ -20,6 +18,10 @@ use super::strings::property;
 type World<'a> = TypedWorld<'a, Percolator>;
 type Node<'a> = TypedNode<'a, Percolator>;
 type Step<'a> = TypedStep<'a, Percolator>;
+
+const ROW_ROLE: u8 = 0;
+const ORACLE_ROLE: u8 = 1;
+const CLIENT_ROLE: u8 = 2;
 
 const CLAIMS: &[PropertyId] = &[
     property::CONSISTENT_SNAPSHOTS,

@@ -1,8 +1,7 @@
 //! The monitors of snapshots, atomicity, write conflicts and termination.
 
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{CLIENTS, Client, Note, ROWS};
-use faultscope_sim::{Observation, Property};
 
 use super::query::{self, TOTAL, row_key};
 use super::{Node, Step, World};

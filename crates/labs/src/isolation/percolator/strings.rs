@@ -1,7 +1,7 @@
 //! Localised strings generated from `percolator.i18n`.
 
 use faultscope_protocol::isolation::percolator::{
-    Command, Ending, Message, Note, Reply, Stage, TransactionStatus,
+    Command, Ending, Message, Note, Params, Reply, Stage, TransactionStatus,
 };
 
 use super::query::row_key;

@@ -2,8 +2,8 @@
 
 mod tracker;
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{Engine, Key, Note, TxnId};
-use faultscope_sim::{Observation, Property, PropertyId};
 
 use self::tracker::Tracker;
 use super::checker::{Anomaly, Finding};

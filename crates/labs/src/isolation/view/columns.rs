@@ -1,9 +1,7 @@
 //! One column per session, with its statements in execution order.
 
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{AbortReason, DATABASE, TxnId};
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style, TextStyle};
 
 use super::controls;
 use super::frame::Frame;
@@ -132,7 +130,7 @@ fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, entry: &Entry, story: Story
     if let Outcome::Read(versions) = &entry.outcome
         && versions.iter().any(|version| query::dirty_writer(entry.txn, version).is_some())
     {
-        full = text::DIRTY_READ.fill(story.lang, &[("detail", &brief)]);
+        full = fill!(text::DIRTY_READ, story.lang, detail = brief);
     }
     let failed = if tint == Tint::Danger { text::ABORTED.get(story.lang) } else { &brief };
     let has_names = story.person(1).is_some();

@@ -1,13 +1,9 @@
 //! The buttons within the diagram, and the controls below it.
 
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::diagram::{Chip, Diagram, Tint, font};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::text_setting;
 use faultscope_protocol::isolation::{Command, DATABASE, Level, Message, Params, Scenario};
-use faultscope_scene::Rect;
-use faultscope_sim::{Action, Status};
 
 use super::frame::Frame;
 use super::story;
@@ -82,8 +78,7 @@ fn is_automatic(world: World<'_>) -> bool {
 }
 
 fn send(node: Node<'_>, command: Command) -> Option<Action> {
-    let tokens = vec![<&str>::from(command).to_owned()];
-    (node.status == Status::Up).then_some(Action::Command { node: node.id, tokens })
+    (node.status == Status::Up).then(|| Action::command(node.id, faultscope_core::Command::name(&command)))
 }
 
 fn send_to_all(world: World<'_>, command: Command) -> Vec<Action> {
@@ -156,7 +151,7 @@ pub(super) fn draw_session_buttons(
     if session.has_ended() {
         button(diagram, whole, &[text::AGAIN.get(lang), "↻"], Command::Retry);
     } else if let Some(blocker) = blocker {
-        let label = text::WAITS_FOR.fill(lang, &[("name", &frame.story.actor(blocker))]);
+        let label = fill!(text::WAITS_FOR, lang, name = frame.story.actor(blocker));
         diagram.widgets(node.id).chip(whole.inset(1.0, 1.0), &Chip::new(label, Tint::Warn));
     } else if let Some(next) = &session.next {
         let short = format!(
@@ -167,7 +162,7 @@ pub(super) fn draw_session_buttons(
                 story::keyword(next).to_owned()
             }
         );
-        let full = text::RUN_NEXT.fill(lang, &[("statement", &short)]);
+        let full = fill!(text::RUN_NEXT, lang, statement = short);
         button(
             diagram,
             if is_exercise { whole } else { main },

@@ -1,7 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{Engine, Isolation, Key, Response, Session};
-use serde_json::{Map, Value, json};
 
 use crate::isolation::Node;
 

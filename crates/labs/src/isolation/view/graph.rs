@@ -1,9 +1,7 @@
 //! The dependency or wait-for graph. Whatever involves an uncommitted transaction is dashed.
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::diagram::{WidgetPainter, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::TxnId;
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Segment, Style, TextStyle};
 
 use super::frame::Frame;
 use super::history::Outcome;

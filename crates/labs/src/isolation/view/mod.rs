@@ -11,16 +11,8 @@ mod story;
 mod table;
 mod verdict;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{DATABASE, Isolation, Message, Response, Scenario, TxnId};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, TextStyle};
 
 use self::frame::Frame;
 use self::graph::Graph;
@@ -90,11 +82,11 @@ impl LabView for IsolationModel {
         controls::draw_mode_buttons(diagram, buttons, world);
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        match message {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        match sent.body {
             Message::Query { statement, .. } => MessageStyle::labeled(story::keyword(statement)),
             Message::Turn { .. } => MessageStyle::background(),
-            _ => MessageStyle::labeled(strings::message(message, false)),
+            _ => MessageStyle::labeled(strings::message(sent.body, false)),
         }
     }
 

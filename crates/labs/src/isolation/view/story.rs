@@ -1,7 +1,6 @@
 //! The wording of each scenario: the names of its rows and values, its SQL, and its invariant.
 
-use faultscope_framework::lab::diagram::Tint;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{AbortReason, Engine, Key, Scenario, Statement, TxnId};
 
 use super::history::{Outcome, Round};
@@ -60,13 +59,13 @@ impl Story {
     }
 
     pub(super) fn row(self, key: Key) -> &'static str {
-        self.person(key as u16 + 1).unwrap_or_else(|| key.into())
+        self.person(key as u16 + 1).unwrap_or(key.name())
     }
 
     /// Returns how a sentence refers to a row.
     pub(super) fn row_phrase(self, key: Key) -> String {
         let person = self.person(key as u16 + 1);
-        person.map_or_else(|| key.to_string(), |name| text::ROW_OF.fill(self.lang, &[("name", name)]))
+        person.map_or_else(|| key.to_string(), |name| fill!(text::ROW_OF, self.lang, name))
     }
 
     pub(super) fn value(self, value: i32) -> String {
@@ -98,21 +97,21 @@ impl Story {
         let (full, brief) = match outcome {
             Outcome::Read(versions) if is_doctors => {
                 let count = versions.iter().filter(|version| version.value != 0).count();
-                let brief = text::COUNT_ON_CALL.fill(lang, &[("count", &count.to_string())]);
+                let brief = fill!(text::COUNT_ON_CALL, lang, count);
                 (if count == 2 { text::MAY_LEAVE } else { text::READS }, brief)
             }
             Outcome::Read(versions) => (text::READS, strings::assignments(versions)),
             Outcome::Wrote(version) if is_doctors => (text::WRITES, self.value(version.value)),
             Outcome::Wrote(version) => (text::WRITES, strings::assignments(&[*version])),
             Outcome::WaitsFor(blocker) => {
-                let full = text::WAITS_FOR.fill(lang, &[("name", &self.actor(*blocker))]);
+                let full = fill!(text::WAITS_FOR, lang, name = self.actor(*blocker));
                 return [full, text::WAITING.get(lang).to_owned()];
             }
             Outcome::Committed => (text::COMMITS, "✓".to_owned()),
             Outcome::Aborted(AbortReason::Rollback) => (text::ROLLS_BACK, String::new()),
             Outcome::Aborted(reason) => (text::FAILS, strings::abort_reason(reason, lang)),
         };
-        [full.fill(lang, &[("detail", &brief)]), brief]
+        [fill!(full, lang, detail = brief), brief]
     }
 
     pub(super) fn headline(self, engine: &Engine, round: &Round) -> Headline {
@@ -139,8 +138,8 @@ impl Story {
                 };
             }
         };
-        let caption = reference.map(|count| caption.fill(self.lang, &[("count", &count.to_string())]));
-        let figure = figure.fill(self.lang, &[("count", &sum.to_string())]);
+        let caption = reference.map(|count| fill!(caption, self.lang, count));
+        let figure = fill!(figure, self.lang, count = sum);
         Headline { figure, caption: caption.unwrap_or_default(), is_wrong }
     }
 }

@@ -1,8 +1,7 @@
 //! The database's table: the latest versions of each row, who read them, and the row's locks.
 
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, WidgetPainter, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{DATABASE, Engine, Key, LockMode, Version};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::frame::Frame;
 use super::story::tint;
@@ -64,7 +63,7 @@ fn draw_version(
             (cell.take_top(height).inset(-6.0, 0.0), cell.take_bottom(height).inset(-6.0, 0.0));
         if !readers.is_empty() {
             widgets.pen().rect(band, 5.0, Style::fill(ColorToken::Sunk));
-            let full = text::READ_BY.fill(lang, &[("readers", &readers)]);
+            let full = fill!(text::READ_BY, lang, readers);
             widgets.first_fitting(above, &[&full, &readers], font::CAPTION.middle(), ColorToken::InkSoft);
         }
         let number = format!("v{}", version.number);
@@ -101,7 +100,7 @@ fn draw_locks(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Frame<'_>
     if lines.height >= 28.0 {
         widgets.first_fitting(lines.take_top(14.0), &[name.get(lang), letter], font, ColorToken::Warn);
         widgets.text(lines.take_top(14.0), &holders, font, ColorToken::Warn);
-        let waiting = text::WAITERS.fill(lang, &[("waiters", &waiters)]);
+        let waiting = fill!(text::WAITERS, lang, waiters);
         widgets.first_fitting(lines, &[&waiting], font::CAPTION, ColorToken::InkSoft);
     } else {
         widgets.first_fitting(lines, &[&format!("{letter} {holders}"), letter], font, ColorToken::Warn);

@@ -1,6 +1,6 @@
 //! What the graph shows and what follows from it: dependencies and serializability, or waits and deadlock.
 
-use faultscope_framework::lab::diagram::Tint;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{Key, Level, Note, Statement, TxnId};
 
 use super::frame::Frame;
@@ -54,7 +54,7 @@ impl Verdict {
         let (title, tint) =
             if cycle.is_empty() { (text::NO_DEADLOCK, Tint::Warn) } else { (text::DEADLOCK, Tint::Danger) };
         let detail = match cycle.iter().find(|&&txn| round.end_of(txn).is_some()) {
-            Some(victim) => text::VICTIM.fill(lang, &[("txn", &victim.to_string())]),
+            Some(victim) => fill!(text::VICTIM, lang, txn = victim),
             None if cycle.is_empty() => arrows.first()?.meaning.clone(),
             None => text::ALL_WAIT.get(lang).to_owned(),
         };
@@ -78,22 +78,17 @@ impl Verdict {
                     (false, true) => (text::SERIALIZABLE, Tint::Ok),
                     (false, false) => (text::NO_CYCLE, Tint::Neutral),
                 };
-                (Vec::new(), title.get(lang).to_owned(), text::ORDER.fill(lang, &[("order", &order)]), tint)
+                (Vec::new(), title.get(lang).to_owned(), fill!(text::ORDER, lang, order), tint)
             }
             Err(finding) => {
                 let title = if finding.edges.len() > 1 { text::CYCLE } else { text::ANOMALY };
-                let title = title.fill(lang, &[("anomaly", &strings::anomaly(&finding.anomaly, lang))]);
+                let title = fill!(title, lang, anomaly = strings::anomaly(&finding.anomaly, lang));
                 let (detail, tint) = if is_final {
                     (text::NOT_SERIALIZABLE, Tint::Danger)
                 } else {
                     (text::IF_COMMITTED, Tint::Warn)
                 };
-                (
-                    finding.edges,
-                    title,
-                    detail.fill(lang, &[("phenomenon", finding.anomaly.phenomenon())]),
-                    tint,
-                )
+                (finding.edges, title, fill!(detail, lang, phenomenon = finding.anomaly.phenomenon()), tint)
             }
         };
         let arrows =
@@ -103,24 +98,20 @@ impl Verdict {
 }
 
 fn wait(frame: &Frame<'_>, from: TxnId, to: TxnId, is_in_cycle: bool) -> Arrow {
-    let meaning =
-        text::WAIT_EDGE.fill(frame.story.lang, &[("from", &from.to_string()), ("to", &to.to_string())]);
+    let meaning = fill!(text::WAIT_EDGE, frame.story.lang, from, to);
     Arrow { from, to, kind: "", meaning, cause: String::new(), is_in_cycle }
 }
 
 fn dependency(story: Story, edge: &Edge, is_in_cycle: bool) -> Arrow {
     let (from, to, kind) = (txn_id(edge.from), txn_id(edge.to), edge.kind.abbreviation());
-    let meaning = text::BEFORE.fill(story.lang, &[("from", &from.to_string()), ("to", &to.to_string())]);
+    let meaning = fill!(text::BEFORE, story.lang, from, to);
     let cause = match edge.kind {
         Dependency::WriteWrite => text::WRITE_WRITE,
         Dependency::WriteRead => text::WRITE_READ,
         Dependency::ReadWrite => text::READ_WRITE,
     };
     let row = story.row_phrase(Key::ALL[usize::from(edge.key)]);
-    let cause = cause.fill(
-        story.lang,
-        &[("from", &edge.from_step.to_string()), ("to", &edge.to_step.to_string()), ("row", &row)],
-    );
+    let cause = fill!(cause, story.lang, from = edge.from_step, to = edge.to_step, row);
     Arrow { from, to, kind, meaning, cause, is_in_cycle }
 }
 
@@ -135,12 +126,12 @@ pub(super) fn commit_warning(frame: &Frame<'_>) -> Option<String> {
         let name = frame.story.actor(session.txn);
         let notes = engine.clone().execute(session.txn, Statement::Commit, frame.params);
         if !notes.iter().any(|note| matches!(note, Note::Committed { .. })) {
-            return Some(text::COMMIT_FAILS.fill(lang, &[("name", &name)]));
+            return Some(fill!(text::COMMIT_FAILS, lang, name));
         }
         let mut operations = frame.round.operations();
         operations.graph(Scope::Committed).verdict().ok()?;
         operations.commit(checker_id(session.txn));
         let anomaly = strings::anomaly(&operations.graph(Scope::Committed).verdict().err()?.anomaly, lang);
-        Some(text::COMMIT_ALLOWED.fill(lang, &[("name", &name), ("anomaly", &anomaly)]))
+        Some(fill!(text::COMMIT_ALLOWED, lang, name, anomaly))
     })
 }

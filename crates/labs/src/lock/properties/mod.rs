@@ -2,10 +2,8 @@
 
 mod grant_tracker;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{LockAttemptId, Message, Note, Phase, Rule, Stable, Variant};
-use faultscope_sim::{Observation, Property, Status, StepKind};
 
 use self::grant_tracker::{GrantTracker, LockEvent};
 use super::strings::{evidence, property, setting};

@@ -1,11 +1,7 @@
 //! Colours and summaries of nodes.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::diagram::Tint;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{Client, Phase, RecipeStep, Resource, Variant};
-use faultscope_sim::Status;
 
 use crate::lock::{Node, World, query, strings};
 
@@ -22,15 +18,21 @@ pub(super) fn client_tint(client: NodeId) -> Tint {
 pub(super) fn resource_appearance(resource: &Resource, lang: Lang) -> NodeAppearance {
     let counter = resource.counter.to_string();
     let mut appearance = NodeAppearance {
-        role: strings::VALUE_IS.fill(lang, &[("value", &counter)]),
+        role: fill!(strings::VALUE_IS, lang, value = counter),
         epoch: resource.last_writer.map_or(0, |owner| client_epoch(owner.client)),
         epoch_label: counter,
         ..NodeAppearance::default()
     };
     if resource.acknowledged > resource.counter {
-        let lost = (resource.acknowledged - resource.counter).to_string();
-        let values = [("should", &*resource.acknowledged.to_string()), ("lost", &lost)];
-        (appearance.remark, appearance.severity) = (strings::SHOULD_BE.fill(lang, &values), Severity::Danger);
+        (appearance.remark, appearance.severity) = (
+            fill!(
+                strings::SHOULD_BE,
+                lang,
+                should = resource.acknowledged,
+                lost = resource.acknowledged - resource.counter
+            ),
+            Severity::Danger,
+        );
     }
     appearance
 }
@@ -44,7 +46,7 @@ pub(super) fn padlock_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
         epoch_label: holder.map_or_else(String::new, |holder| holder.to_string()),
         outline: if is_replica { Outline::Tentative } else { Outline::Plain },
         role: match holder {
-            Some(holder) => strings::HELD_BY.fill(lang, &[("client", &holder.to_string())]),
+            Some(holder) => fill!(strings::HELD_BY, lang, client = holder),
             None => strings::FREE.get(lang).to_owned(),
         },
         ..NodeAppearance::default()
@@ -87,7 +89,7 @@ fn is_kept_on_disk(world: World<'_>, client: NodeId) -> bool {
 /// Describes what a client is doing in a word or two, for a box that is too narrow for its [`activity`].
 pub(super) fn brief_activity(client: &Client, lang: Lang) -> String {
     match client.job.as_ref().map(|job| (job.phase, job.read)) {
-        Some((Phase::Working, read)) => strings::HAS_READ.fill(lang, &[("read", &read.to_string())]),
+        Some((Phase::Working, read)) => fill!(strings::HAS_READ, lang, read),
         Some((Phase::Acquiring | Phase::Waiting, _)) => strings::WAITS.get(lang).to_owned(),
         _ => String::new(),
     }
@@ -98,8 +100,8 @@ pub(super) fn activity(client: &Client, lang: Lang) -> String {
     let Some(job) = &client.job else { return strings::IDLE.get(lang).to_owned() };
     let (read, next) = (job.read.to_string(), job.read.saturating_add(1).to_string());
     match (job.phase, client.service.as_ref().map(|service| service.step)) {
-        (Phase::Working, _) => strings::WORKING_ON.fill(lang, &[("read", &read), ("next", &next)]),
-        (Phase::Writing, _) => strings::WRITING.fill(lang, &[("value", &next)]),
+        (Phase::Working, _) => fill!(strings::WORKING_ON, lang, read, next),
+        (Phase::Writing, _) => fill!(strings::WRITING, lang, value = next),
         (Phase::Acquiring, Some(RecipeStep::Watching)) => strings::QUEUED.get(lang).to_owned(),
         (Phase::Acquiring, Some(RecipeStep::LockDelay)) => strings::IN_LOCK_DELAY.get(lang).to_owned(),
         (phase, _) => strings::phase(&phase, lang),

@@ -1,8 +1,6 @@
 //! Chubby's terms for the coordination service that models it. Its diagram mentions no znodes or ZooKeeper calls.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, MessageStyle};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::{ClientOperation, Message, OpResult};
 use faultscope_protocol::lock::RecipeStep;
 

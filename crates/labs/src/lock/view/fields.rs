@@ -1,11 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{
     Client, LocalMutex, Lock, LockKey, MUTEX, RESOURCE, Resource, SERVICE, Stable, Store, Variant,
 };
-use serde_json::{Map, Value, json};
 
 use crate::coordination::view::server_state;
 use crate::lock::Node;
@@ -104,11 +102,7 @@ fn client_state(id: NodeId, client: &Client) -> Value {
         "primary": client.primary,
     });
     if let Some(service) = &client.service {
-        if let (Value::Object(object), Value::Object(session_fields)) =
-            (&mut state, crate::coordination::view::client_state(&service.client))
-        {
-            object.extend(session_fields);
-        }
+        state = merge_fields([state, crate::coordination::view::client_state(&service.client)]).into();
         state["service_step"] = json!(service.step);
         state["znode"] = json!(service.znode);
         state["watching"] = json!(service.watching);

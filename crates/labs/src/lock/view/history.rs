@@ -3,10 +3,9 @@
 
 use std::collections::VecDeque;
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::Zxid;
 use faultscope_protocol::lock::{Lock, Note, RESOURCE, SERVICE};
-use faultscope_sim::Status;
 
 use crate::lock::{Step, World, query};
 
@@ -78,10 +77,7 @@ impl History {
                 && !current.contains(&(span.client, span.token))
         };
         for span in self.open.iter().filter(|span| has_ended(span)) {
-            if self.finished.len() == MAX_FINISHED_SPANS {
-                self.finished.pop_front();
-            }
-            self.finished.push_back(TimelineInterval { until_us: at_us, ..*span });
+            self.finished.push_bounded(TimelineInterval { until_us: at_us, ..*span }, MAX_FINISHED_SPANS);
         }
         self.open.retain(|span| !has_ended(span));
         for &(client, token) in current {

@@ -10,21 +10,11 @@ mod history;
 mod service;
 mod timeline;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
-};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{
     Client, Lock, LockAttemptId, MUTEX, Message, Params, Phase, RESOURCE, RecipeStep, SERVICE, StoreCommand,
     Variant,
 };
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
-use faultscope_sim::{Action, Status};
 
 use self::appearance::{
     activity, brief_activity, client_appearance, client_tint, padlock_appearance, resource_appearance,
@@ -134,13 +124,8 @@ impl LabView for LockModel {
     }
 
     /// Styles a message. A token or owner has the colour of its client.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let message = sent.body;
         let with_token = |label: String, owner: LockAttemptId, token: Option<u64>| MessageStyle {
             payload: token
                 .map(|token| Chip::new(strings::token_label(token, lang), client_tint(owner.client))),
@@ -157,7 +142,7 @@ impl LabView for LockModel {
             }
             Message::Read { owner, token } => with_token(strings::READ.get(lang).to_owned(), owner, token),
             Message::Write { owner, token, value } => {
-                with_token(strings::WRITE.fill(lang, &[("value", &value.to_string())]), owner, token)
+                with_token(fill!(strings::WRITE, lang, value), owner, token)
             }
             Message::Value { owner, value: read } => {
                 MessageStyle::labeled(strings::VALUE.get(lang)).with_payload(value(read, owner))
@@ -170,7 +155,7 @@ impl LabView for LockModel {
                 MessageStyle::background()
             }
             Message::Service(ref message) if self.protocol == Variant::Chubby => {
-                chubby::message_style(world, ends, message, lang)
+                chubby::message_style(world, (sent.from, sent.to), message, lang)
             }
             Message::Service(ref message) => message_style(message, lang),
             Message::Replicate { lock, .. } => MessageStyle {
@@ -351,13 +336,13 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
     // A rejection is shown only while its comparison is with the counter's current token.
     let rejected = history.rejected.filter(|rejection| rejection.highest_token == resource.highest_token);
     let (rule, rule_color) = match rejected {
-        Some(Rejection { token, .. }) => {
-            let values = [("token", &*token.to_string()), ("highest", &seen)];
-            ([strings::REJECTED.fill(lang, &values), format!("{token} < {seen}")], ColorToken::Danger)
-        }
+        Some(Rejection { token, .. }) => (
+            [fill!(strings::REJECTED, lang, token, highest = seen), format!("{token} < {seen}")],
+            ColorToken::Danger,
+        ),
         None if resource.highest_token > 0 => {
             let texts = [strings::ACCEPTS, strings::ACCEPTS_SHORT];
-            (texts.map(|text| text.fill(lang, &[("highest", &seen)])), ColorToken::Ink)
+            (texts.map(|text| fill!(text, lang, highest = seen)), ColorToken::Ink)
         }
         None => (Default::default(), ColorToken::Ink),
     };
@@ -379,8 +364,10 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
         }
     };
     if has_lost {
-        let count = (resource.acknowledged - resource.counter).to_string();
-        line([lost, strings::LOST_COUNT.fill(lang, &[("lost", &count)])], ColorToken::Danger);
+        line(
+            [lost, fill!(strings::LOST_COUNT, lang, lost = resource.acknowledged - resource.counter)],
+            ColorToken::Danger,
+        );
     }
     line(rule, rule_color);
     let color = if has_lost { ColorToken::Danger } else { ColorToken::Ink };

@@ -1,13 +1,9 @@
 //! The lock service in each of its forms: Redis servers and mutexes, each with a padlock, or a coordination
 //! service with its queue of znodes.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font};
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::Timer as ServiceTimer;
 use faultscope_protocol::lock::{LOCK_ROOT, Lock, Params, RESOURCE, Timer, Variant};
-use faultscope_scene::{ColorToken, Point, Rect, Style};
-use serde_json::json;
 
 use super::appearance::client_tint;
 use super::chubby;
@@ -68,7 +64,7 @@ fn draw_lock(params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, mut rec
     let mut rect = rect.centered(rect.width, 56.0);
     let held_by = if query::has_setex_key(node) { strings::KEY_SET_BY } else { strings::HELD_BY };
     let held = match holder {
-        Some(holder) => held_by.fill(lang, &[("client", &holder.to_string())]),
+        Some(holder) => fill!(held_by, lang, client = holder),
         None => strings::FREE.get(lang).to_owned(),
     };
     let token = key.and_then(|key| key.token).map(|token| strings::token_label(token, lang));
@@ -77,7 +73,7 @@ fn draw_lock(params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, mut rec
     // The padlock also names the holder.
     widgets.first_fitting(first_line, &[&full, token.as_ref().unwrap_or(&held)], font::BODY, ColorToken::Ink);
     if let Some((left_us, fraction)) = left_us.zip(fraction) {
-        let left = strings::LEASE_LEFT.fill(lang, &[("ms", &format_thousands(left_us.div_ceil(1_000)))]);
+        let left = fill!(strings::LEASE_LEFT, lang, ms = format_thousands(left_us.div_ceil(1_000)));
         widgets.text(rect.take_bottom(14.0), &left, font::CAPTION, ColorToken::InkSoft);
         widgets.bar(rect.centered(rect.width, 8.0), fraction, 0.0, tint);
     } else if let Some(Lock::Mutex(mutex)) = node.machine() {

@@ -1,8 +1,7 @@
 //! The timeline: one row for the service's grants, and one per client for when it believed that it held the lock.
 
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, TimeAxis, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::Params;
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::appearance::client_tint;
 use super::history::{History, SpanKind, TimelineInterval};
@@ -25,7 +24,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     let (lang, now_us, is_wide) = (diagram.lang(), diagram.now_us(), diagram.is_wide());
     // The axis zooms out from the first grant until it has its full length, and then slides.
     let from_us = now_us.saturating_sub(window_us(params)).max(history.first_us.unwrap_or(now_us));
-    let axis = TimeAxis { from_us, until_us: now_us.max(from_us.saturating_add(MIN_WINDOW_US)) };
+    let until_us = now_us.max(from_us.saturating_add(MIN_WINDOW_US));
     let mut widgets = diagram.widgets(None);
     let rule = rect.take_top(5.0);
     widgets.pen().line(rule.at(0.0, 0.5), rule.at(1.0, 0.5), Style::stroke(ColorToken::Hair, 1.0));
@@ -33,10 +32,15 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     let label_width = if is_wide { 86.0 } else { 74.0 };
     let mut labels = rect.take_left(label_width);
     header.take_left(label_width);
-    let extent = |row: Rect, span: &TimelineInterval| axis.span(row, span.from_us, span.until_us.min(now_us));
+    let (full, count) = (rect, world.clients().len());
+    let service_height = (rect.height / (count + 1) as f64).max(17.0);
+    let service = Lanes::rows(rect.take_top(service_height).inset(0.0, 1.5), 1);
+    let clients = Lanes::rows(rect, count).showing(from_us, until_us);
+    let extent =
+        |row: Rect, span: &TimelineInterval| clients.span(row, span.from_us, span.until_us.min(now_us));
 
     if let Some((from_us, until_us)) = latest_overlap(history, now_us) {
-        let band = axis.span(rect.union(header), from_us, until_us);
+        let band = clients.span(full.union(header), from_us, until_us);
         if band.width > 0.0 {
             widgets.pen().rect(band, 0.0, Style::fill(Tint::Danger.fill()).faded(0.7));
             let believers = history.spans(SpanKind::Believed).filter(|span| span.until_us > now_us).count();
@@ -47,21 +51,13 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         }
     }
 
-    let count = world.clients().len();
-    let service_height = (rect.height / (count + 1) as f64).max(17.0);
-    let (now_x, full) = (axis.x(rect, now_us), rect);
-    widgets.text(
-        labels.take_top(service_height),
-        strings::GRANTED_TO.get(lang),
-        font::CAPTION,
-        ColorToken::InkSoft,
-    );
-    let row = rect.take_top(service_height).inset(0.0, 1.5);
-    widgets.pen().line(row.at(0.0, 0.5), row.at(1.0, 0.5), Style::stroke(ColorToken::Hair, 1.0));
+    let title = strings::GRANTED_TO.get(lang);
+    widgets.text(labels.take_top(service_height), title, font::CAPTION, ColorToken::InkSoft);
+    widgets.lane(&service, 0, ColorToken::Hair);
     // Local mutexes grant at the same time, so their spans would cover each other's labels.
     let has_labels = params.machines <= 1;
     for span in history.spans(SpanKind::Granted) {
-        let (bounds, name) = (extent(row, span), span.client.to_string());
+        let (bounds, name) = (extent(service.plot, span), span.client.to_string());
         let tokens =
             span.token.into_iter().flat_map(|token| [strings::token_label(token, lang), token.to_string()]);
         let mut labels = tokens.map(|token| format!("{name} · {token}"));
@@ -77,12 +73,12 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         widgets.text(labels, strings::BELIEFS.get(lang), font::CAPTION, ColorToken::InkSoft);
     }
     for (index, client) in world.clients().enumerate() {
-        let row = rect.row(index, count, 0.0);
+        let row = clients.lane(index);
         let row = row.inset(0.0, (0.08 * row.height).min(1.5));
         if has_row_labels {
-            let label = strings::BELIEVES.fill(lang, &[("client", &client.id.to_string())]);
+            let label = fill!(strings::BELIEVES, lang, client = client.id);
             widgets.text(labels.row(index, count, 0.0), &label, font::CAPTION, ColorToken::InkSoft);
-            widgets.pen().line(row.at(0.0, 0.5), row.at(1.0, 0.5), Style::stroke(ColorToken::Hair, 1.0));
+            widgets.lane(&clients, index, ColorToken::Hair);
         }
         let own = |kind: SpanKind| history.spans(kind).filter(|span| span.client == client.id);
         for span in own(SpanKind::Believed) {
@@ -99,7 +95,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
             widgets.chip(extent(row, pause), &chip);
         }
     }
-    widgets.marker(full.inset(0.0, 3.0), now_x, ColorToken::Accent);
+    widgets.marker(full.inset(0.0, 3.0), clients.x(now_us), ColorToken::Accent);
 }
 
 /// Returns the intersection of two spans, truncated at `now_us`.

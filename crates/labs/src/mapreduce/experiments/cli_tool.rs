@@ -2,13 +2,11 @@
 
 use std::io::Write;
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError};
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool};
 use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::schema::{SettingValue, Settings};
-use faultscope_framework::lab::{Variant, text_setting};
-use faultscope_sim::Run;
-use serde_json::json;
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::SettingValue;
+use faultscope_framework::lab::text_setting;
 
 use crate::mapreduce::properties::sequential_counts;
 use crate::mapreduce::query::{master, output_lines, parse_counts};
@@ -47,8 +45,7 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
     let report = simulate_count(&text, faults)
         .ok_or_else(|| ToolError::Input(format!("{path}: the job did not finish within the time limit")))?;
     if arguments.has("--json") {
-        let counts: serde_json::Map<_, _> =
-            report.counts.into_iter().map(|(word, n)| (word, n.into())).collect();
+        let counts: Map<_, _> = report.counts.into_iter().map(|(word, n)| (word, n.into())).collect();
         serde_json::to_writer(
             &mut *out,
             &json!({ "counts": counts, "sequential": report.matches_sequential }),

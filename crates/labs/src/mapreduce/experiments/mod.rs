@@ -3,15 +3,8 @@
 
 pub(super) mod cli_tool;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::schema::Preset;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Params, Rule, Stable};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 use strings::experiment;
 
 use super::properties::sequential_counts;
@@ -26,10 +19,6 @@ mod strings {
 const WORKERS: u64 = 6;
 const REPLICAS: u64 = 3;
 
-fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
 /// The probability of losing every replica of a block, by number of disks wiped.
 pub(super) static LOST_BLOCK: Experiment =
     experiment::LOST_BLOCK.build(200, Vec::new, |_| Ok((REPLICAS..WORKERS).map(block_loss_series).collect()));
@@ -41,36 +30,32 @@ fn binomial(total: u64, chosen: u64) -> f64 {
 
 fn block_loss_series(wiped: u64) -> TrialSeries {
     let probability = binomial(WORKERS - REPLICAS, wiped - REPLICAS) / binomial(WORKERS, wiped);
-    TrialSeries {
-        name: format!("{wiped} / {WORKERS}"),
-        measure: SampleUnit::Fraction,
-        statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, probability, strings::FORMULA)],
-        trial: Box::new(move |seed| {
-            const WIPE_AT_US: u64 = 150_000;
-            let mut workers: Vec<NodeId> = (2..=WORKERS as u16 + 1).map(NodeId::server).collect();
-            let mut actions = Vec::new();
-            for round in 0..wiped {
-                let index = KeyedRandom::new(seed, "burnt", 0, round).below(workers.len() as u32);
-                let node = workers.remove(index as usize);
-                actions.push(at(WIPE_AT_US, Action::Crash { node, keep: 0 }));
-                actions.push(at(WIPE_AT_US, Action::Wipe(node)));
-            }
-            let mut run = trial_run(
-                &MAPREDUCE,
-                &[lab_setting::JOBS.preset(0), lab_setting::BLOCKS.preset(1)],
-                seed,
-                actions,
-            );
-            run.play_with_observer(WIPE_AT_US + 1, u64::MAX, |_, _| {});
-            let world = World::from(&run.head().world);
-            if !master(world).is_some_and(|master| master.is_placed) {
-                return TrialSample::Discarded;
-            }
-            let has_block = |disk: &Stable| disk.blocks.contains_key(&BlockId::Text(0));
-            let is_lost = !world.servers().any(|node| node.durable().is_some_and(has_block));
-            TrialSample::Value(f64::from(u8::from(is_lost)))
-        }),
-    }
+    let statistics = [ReportedStatistic::mean(probability, strings::FORMULA)];
+    TrialSeries::new(format!("{wiped} / {WORKERS}"), SampleUnit::Fraction, statistics, move |seed| {
+        const WIPE_AT_US: u64 = 150_000;
+        let mut workers: Vec<NodeId> = (2..=WORKERS as u16 + 1).map(NodeId::server).collect();
+        let mut actions = Vec::new();
+        for round in 0..wiped {
+            let index = KeyedRandom::new(seed, "burnt", 0, round).below(workers.len() as u32);
+            let node = workers.remove(index as usize);
+            actions.push(at(WIPE_AT_US, Action::crash(node)));
+            actions.push(at(WIPE_AT_US, Action::Wipe(node)));
+        }
+        let mut run = trial_run(
+            &MAPREDUCE,
+            &[lab_setting::JOBS.preset(0), lab_setting::BLOCKS.preset(1)],
+            seed,
+            actions,
+        );
+        run.play_with_observer(WIPE_AT_US + 1, u64::MAX, |_, _| {});
+        let world = World::from(&run.head().world);
+        if !master(world).is_some_and(|master| master.is_placed) {
+            return TrialSample::Discarded;
+        }
+        let has_block = |disk: &Stable| disk.blocks.contains_key(&BlockId::Text(0));
+        let is_lost = !world.servers().any(|node| node.durable().is_some_and(has_block));
+        TrialSample::Value(f64::from(u8::from(is_lost)))
+    })
 }
 
 /// The slowdown that a straggler causes when backup tasks are disabled.
@@ -137,14 +122,14 @@ pub(super) const PRODUCTS: &[ProductPreset] = &[LOCAL, CLUSTER, MISSING_PAIRS];
 
 /// The conditions under which a Spark job fails or silently returns wrong counts.
 pub(super) static FAILURES: Experiment = experiment::SPARK_FAILURES.build(20, Vec::new, |_| {
-    let line = |name: &str, product, kills, count: fn(JobOutcome) -> bool, share| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Fraction,
-        statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, share, strings::SPARK)],
-        trial: Box::new(move |seed| match run_with_kills(product, kills, seed) {
-            Some(outcome) => TrialSample::Value(f64::from(u8::from(count(outcome)))),
-            None => TrialSample::Discarded,
-        }),
+    let line = |name: &str, product, kills, count: fn(JobOutcome) -> bool, share| {
+        let statistics = [ReportedStatistic::mean(share, strings::SPARK)];
+        TrialSeries::new(name, SampleUnit::Fraction, statistics, move |seed| {
+            match run_with_kills(product, kills, seed) {
+                Some(outcome) => TrialSample::Value(f64::from(u8::from(count(outcome)))),
+                None => TrialSample::Discarded,
+            }
+        })
     };
     let fails = |outcome: JobOutcome| outcome == JobOutcome::Failed;
     Ok(vec![
@@ -176,7 +161,7 @@ enum JobOutcome {
 /// Runs a job, crashing the worker of its first map task `kills` times.
 fn run_with_kills(product: ProductPreset, kills: u32, seed: u64) -> Option<JobOutcome> {
     const BEGIN_US: u64 = 500_000;
-    let count = Action::Command { node: NodeId::server(1), tokens: vec!["count".to_owned()] };
+    let count = Action::command(NodeId::server(1), "count");
     let mut run = trial_run(&LINEAGE, &product.overrides(), seed, vec![at(BEGIN_US, count)]);
     let (mut killed, mut seen_attempts) = (0, 0);
     for round in 1..1_000 {
@@ -201,7 +186,7 @@ fn run_with_kills(product: ProductPreset, kills: u32, seed: u64) -> Option<JobOu
         {
             (killed, seen_attempts) = (killed + 1, task.attempts);
             run.schedule_actions(vec![
-                at(now_us, Action::Crash { node: attempt.worker, keep: 0 }),
+                at(now_us, Action::crash(attempt.worker)),
                 at(now_us + 1_000, Action::Restart(attempt.worker)),
             ]);
         }

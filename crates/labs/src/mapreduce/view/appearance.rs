@@ -1,7 +1,6 @@
 //! The one-line summaries of the master and the workers.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Master, TaskState};
 
 use crate::mapreduce::strings;
@@ -18,9 +17,9 @@ pub(super) fn master_appearance(master: &Master, lang: Lang) -> NodeAppearance {
     };
     let missing: Vec<String> = master.missing.iter().map(|split| BlockId::Text(*split).to_string()).collect();
     let (remark, severity) = if let [block] = &missing[..] {
-        (strings::BLOCK_MISSING.fill(lang, &[("block", block)]), Severity::Danger)
+        (fill!(strings::BLOCK_MISSING, lang, block), Severity::Danger)
     } else if !missing.is_empty() {
-        (strings::BLOCKS_MISSING.fill(lang, &[("blocks", &missing.join(", "))]), Severity::Danger)
+        (fill!(strings::BLOCKS_MISSING, lang, blocks = missing.join(", ")), Severity::Danger)
     } else if master.is_in_safe_mode {
         (strings::SAFE_MODE.get(lang).to_owned(), Severity::Warn)
     } else if master.has_given_up {
@@ -34,7 +33,7 @@ pub(super) fn master_appearance(master: &Master, lang: Lang) -> NodeAppearance {
         } else {
             (count(&master.maps), strings::MAPS)
         };
-        (text.fill(lang, &[("done", &done), ("all", &total)]), Severity::Normal)
+        (fill!(text, lang, done, all = total), Severity::Normal)
     };
     let job = u64::from(master.jobs_started);
     NodeAppearance {

@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, Vote, VoteState, elide, font};
+use faultscope_framework::lab::diagram::elide;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, OutputDestination, Task, part_name};
-use faultscope_scene::{Anchor, ColorToken, HitTarget, Icon, Point, Rect, Style, TextStyle};
+use faultscope_scene::HitTarget;
 
 use super::tasks::{Job, TaskProgress, TaskView};
 use crate::mapreduce::properties::sequential_counts;
@@ -104,11 +103,10 @@ fn draw_task(
         Task::Reduce(part) => (format!("Reduce {}", part_name(part)), false),
     };
     let workers = list(&view.workers);
-    let on_workers = strings::ON_WORKERS.fill(lang, &[("workers", &workers)]);
-    let lost_with = strings::LOST_WITH.fill(lang, &[("worker", &workers)]);
+    let on_workers = fill!(strings::ON_WORKERS, lang, workers);
+    let lost_with = fill!(strings::LOST_WITH, lang, worker = workers);
     let late = view.ignored.map(|id| id.to_string()).unwrap_or_default();
-    let ignored =
-        [strings::DUPLICATE_IGNORED, strings::IGNORED].map(|it| it.fill(lang, &[("worker", &late)]));
+    let ignored = [strings::DUPLICATE_IGNORED, strings::IGNORED].map(|it| fill!(it, lang, worker = late));
     let (status, tint): (&[&str], Tint) = match view.progress {
         TaskProgress::Done if view.ignored.is_some() && warning.is_none() => {
             (&[&ignored[usize::from(rect.width < 270.0)]], Tint::Warn)
@@ -174,21 +172,15 @@ pub(super) fn draw_input(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, s
     let (workers, only_rack) = replicas(job, diagram, split);
     let is_placed = job.master.is_none_or(|master| master.is_placed);
     let (lang, name) = (diagram.lang(), BlockId::Text(split).to_string());
-    let short = only_rack
-        .as_ref()
-        .map_or_else(|| list(&workers), |rack| strings::ONLY_RACK.fill(lang, &[("rack", rack)]));
+    let short =
+        only_rack.as_ref().map_or_else(|| list(&workers), |rack| fill!(strings::ONLY_RACK, lang, rack));
     let (long, color) = match only_rack {
-        Some(rack) => {
-            (strings::ONE_RACK.fill(lang, &[("block", &name), ("rack", &rack)]), ColorToken::Danger)
-        }
+        Some(rack) => (fill!(strings::ONE_RACK, lang, block = name, rack), ColorToken::Danger),
         None if workers.is_empty() && is_placed => {
             (strings::NO_REPLICA.get(lang).to_owned(), ColorToken::Danger)
         }
         None if workers.is_empty() => (String::new(), ColorToken::Quiet),
-        None => (
-            strings::REPLICAS.fill(lang, &[("block", &name), ("workers", &list(&workers))]),
-            ColorToken::Quiet,
-        ),
+        None => (fill!(strings::REPLICAS, lang, block = name, workers = list(&workers)), ColorToken::Quiet),
     };
     let fold = (rect.height / 4.0).min(11.0);
     let (start, end) = (Point::new(rect.right() - fold, rect.y), Point::new(rect.right(), rect.y + fold));
@@ -226,7 +218,7 @@ pub(super) fn draw_map(
     shows_input: bool,
 ) {
     let only_rack = if shows_input { replicas(job, diagram, split).1 } else { None };
-    let warning = only_rack.map(|rack| strings::ONLY_RACK.fill(diagram.lang(), &[("rack", &rack)]));
+    let warning = only_rack.map(|rack| fill!(strings::ONLY_RACK, diagram.lang(), rack));
     let mut inside = draw_task(job, diagram, rect, map, warning.as_deref());
     if inside.height < 14.0 && rect.width >= 210.0 && map.progress == TaskProgress::Done {
         // A low card has space for its words only between the title and the tick.
@@ -281,7 +273,7 @@ pub(super) fn draw_reduce(
     if reduce.fetched.is_some() {
         let (text, color) = match awaited.is_empty() {
             true => (strings::HAS_ALL_MAPS.get(lang).to_owned(), ColorToken::Quiet),
-            false => (strings::WAITS_FOR.fill(lang, &[("maps", &awaited.join(", "))]), ColorToken::Warn),
+            false => (fill!(strings::WAITS_FOR, lang, maps = awaited.join(", ")), ColorToken::Warn),
         };
         let line = if is_tall { inside.take_bottom(13.0) } else { row };
         diagram.widgets(None).first_fitting(line, &[&text], font::CAPTION, color);
@@ -352,7 +344,7 @@ pub(super) fn draw_output(
     };
     let mut inside = draw_card(diagram, rect, style, None);
     let title = if in_memory { strings::PARTITION } else { strings::FILE };
-    let title = title.fill(lang, &[("name", &part_name(part).to_string())]);
+    let title = fill!(title, lang, name = part_name(part));
     let holder = if in_memory && reduce.progress == TaskProgress::Done {
         list(&reduce.workers)
     } else {

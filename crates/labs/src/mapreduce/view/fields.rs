@@ -1,10 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{
     BlockId, MapReduce, Master, Stable, Task, TaskState, Worker, part_name,
 };
-use serde_json::{Map, Value, json};
 
 use crate::mapreduce::Node;
 use crate::mapreduce::query::{MASTER, task_list};

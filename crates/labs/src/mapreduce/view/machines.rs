@@ -1,9 +1,7 @@
 //! The master and the workers, in their racks.
 
-use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Task, part_name};
-use faultscope_scene::{ColorToken, Point, Rect};
-use faultscope_sim::Status;
 
 use super::tasks::Job;
 use crate::mapreduce::query::{MASTER, as_worker, running_tasks};
@@ -26,7 +24,7 @@ pub(super) fn draw(job: &Job<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {
         let total = rack.iter().map(weight).sum::<f64>();
         let mut bounds = area.take_left(unit * total).inset(gap / 2.0, 0.0);
         let number = rack.first().map_or(0, |node| node.zone) + 1;
-        let title = strings::RACK.fill(diagram.lang(), &[("number", &number.to_string())]);
+        let title = fill!(strings::RACK, diagram.lang(), number);
         let mut widgets = diagram.widgets(None);
         widgets.zone(bounds, "", Tint::Neutral);
         widgets.first_fitting(

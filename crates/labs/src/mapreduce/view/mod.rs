@@ -8,15 +8,9 @@ mod machines;
 mod shuffle;
 mod tasks;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, MapReduce, Message, OutputDestination, Rule};
-use faultscope_scene::{ColorToken, Rect};
 
 use self::appearance::master_appearance;
 use self::tasks::{Job, TaskHistory, TaskProgress, TaskView};
@@ -106,19 +100,13 @@ impl LabView for MapReduceModel {
 
     /// Labels task assignments, reports and input blocks. Shuffle messages are background traffic, because their
     /// data is drawn between the tasks, and so are the master's updates to a reduce task that is already running.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        _: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
         let is_running = |job: u32, part: u16| {
-            world.node(to).and_then(query::as_worker).is_some_and(|worker| {
+            world.node(sent.to).and_then(query::as_worker).is_some_and(|worker| {
                 worker.job == job && worker.reduce.as_ref().is_some_and(|reduce| reduce.part == part)
             })
         };
-        match message {
+        match sent.body {
             Message::Reduce { job, part, .. } if is_running(*job, *part) => MessageStyle::background(),
             Message::Block { block: block @ BlockId::Text(_), .. } => {
                 MessageStyle::labeled("Block").with_payload(Chip::new(block.to_string(), Tint::Neutral))
@@ -128,7 +116,7 @@ impl LabView for MapReduceModel {
             | Message::MapFailed { .. }
             | Message::Reduce { .. }
             | Message::ReduceDone { .. }
-            | Message::Append { .. } => MessageStyle::labeled(strings::message(message, false)),
+            | Message::Append { .. } => MessageStyle::labeled(strings::message(sent.body, false)),
             _ => MessageStyle::background(),
         }
     }

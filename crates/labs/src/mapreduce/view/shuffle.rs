@@ -1,8 +1,7 @@
 //! The shuffle: a band from each map task to each reduce task, along which the words travel.
 
-use faultscope_framework::lab::diagram::{Chip, Diagram, Tint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::Message;
-use faultscope_scene::{ColorToken, Point, Rect, Segment, Style};
 
 use super::tasks::{Job, TaskProgress};
 

@@ -4,13 +4,11 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, sort};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{
     Lines, MapReduce, Master, Message, Note, OutputDestination, Params, Rule, Task, TaskState, Worker,
     partition_for,
 };
-use faultscope_sim::History;
 
 use crate::mapreduce::query::{as_worker, block_on_disks, master};
 use crate::mapreduce::{Step, World};

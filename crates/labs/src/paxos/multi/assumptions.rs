@@ -1,9 +1,6 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 
 use super::model::MultiPaxosModel;
 use super::properties::progress_timeout_us;
@@ -15,7 +12,7 @@ impl LabAssumptions for MultiPaxosModel {
     /// Allows twice the progress timeout, because a request made before the faults healed may already be
     /// overdue.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        progress_timeout_us(settings).saturating_mul(2).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        progress_timeout_us(settings).saturating_mul(2).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

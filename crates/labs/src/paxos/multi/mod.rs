@@ -9,9 +9,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::MultiPaxosNode;
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::model::MultiPaxosModel;
 use self::strings::variant;
@@ -21,6 +20,9 @@ use super::strings::property;
 type World<'a> = TypedWorld<'a, MultiPaxosNode>;
 type Node<'a> = TypedNode<'a, MultiPaxosNode>;
 type Step<'a> = TypedStep<'a, MultiPaxosNode>;
+
+/// The keys of the replicated map.
+const KEYS: &[&str] = &["x", "y", "z"];
 
 const GUARANTEES: &[PropertyId] = &[
     property::AGREEMENT,

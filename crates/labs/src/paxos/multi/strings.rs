@@ -1,5 +1,6 @@
 //! Localised strings generated from `multi.i18n`.
 
+use faultscope_protocol::paxos::Backoff;
 use faultscope_protocol::paxos::multi::{Command, Entry, Message, Note, Params, Reply, Value, key_name};
 
 include!(concat!(env!("OUT_DIR"), "/paxos/multi/multi.rs"));

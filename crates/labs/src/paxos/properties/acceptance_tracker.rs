@@ -4,9 +4,8 @@
 //! crash leaves it on disk without sending the message. It counts permanently, even if a flawed acceptor
 //! later forgets it: a value is chosen once a majority has accepted it in one ballot.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{Message, Paxos, Vote};
-use faultscope_sim::StepKind;
 
 use super::vote_tracker::{self, VoteTracker};
 use crate::paxos::{Step, World};

@@ -3,13 +3,10 @@
 pub(super) mod acceptance_tracker;
 pub(super) mod vote_tracker;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentMap, PersistentSet};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{
     Acceptor, Ballot, ByInstance, Command, InstanceState, Message, Note, Paxos, Reply,
 };
-use faultscope_sim::{Observation, Property, Status, StepKind};
 
 use self::acceptance_tracker::{AcceptanceTracker, delivered_message, learned_vote, step_machine};
 use super::strings::{evidence, property, setting};

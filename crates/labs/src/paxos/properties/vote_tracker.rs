@@ -2,8 +2,7 @@
 
 use std::hash::Hash;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::PersistentMap;
+use faultscope_framework::lab::prelude::*;
 
 /// The votes and chosen values of a run, by instance or log slot. Clones share structure, because monitors
 /// are cloned into every snapshot.

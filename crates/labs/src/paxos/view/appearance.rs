@@ -1,7 +1,6 @@
 //! The summary of each node in single-decree Paxos: its role, its ballot and its latest value.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Ballot, PROPOSER, Phase, Proposer};
 
 use super::ballot_epoch;
@@ -43,7 +42,7 @@ pub(super) fn proposer_appearance(proposer: &Proposer, lang: Lang) -> Option<Nod
         Phase::Accepting => (Outline::Thick, strings::BALLOT, Severity::Normal),
         Phase::Waiting => (Outline::Plain, strings::BACKING_OFF, Severity::Warn),
     };
-    let remark = text.fill(lang, &[("ballot", &attempt.ballot.to_string())]);
+    let remark = fill!(text, lang, ballot = attempt.ballot);
     Some(NodeAppearance {
         outline,
         remark,

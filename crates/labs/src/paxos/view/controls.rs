@@ -1,9 +1,7 @@
 //! The parts of the direct controls that both kinds of Paxos share.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::ACCEPTOR;
-use faultscope_sim::Status;
 
 use crate::paxos::strings;
 

@@ -3,15 +3,10 @@
 //!
 //! Single-decree Paxos and Multi-Paxos each describe a frame as a [`DiagramSource`], which this module lays out.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::layout::{self, Tier};
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, Vote, VoteState, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::diagram::layout::Tier;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Ballot, LEARNER, PROPOSER};
-use faultscope_scene::{Anchor, ColorToken, Rect};
-use faultscope_sim::{Status, World};
+use faultscope_sim::World;
 
 use super::ballot_epoch;
 use crate::paxos::strings;
@@ -183,7 +178,7 @@ fn draw_proposer(
     if let Some(ballot) =
         progress.filter(|_| style.status != status).map(|progress| progress.ballot.to_string())
     {
-        if status != strings::BALLOT.fill(diagram.lang(), &[("ballot", &ballot)]) {
+        if status != fill!(strings::BALLOT, diagram.lang(), ballot) {
             // That a proposer leads or backs off is shown nowhere else, so it displaces the role.
             (style.name, style.status) = (String::new(), status);
         } else if font::TITLE.width_of(&style.name) + font::BODY.width_of(&ballot) + 46.0 <= rect.width {

@@ -1,13 +1,12 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{
-    Acceptor, ByInstance, Client, InstanceState, LEARNER, Learner, PROPOSER, Paxos, Proposer, Stable, Vote,
+    Acceptor, ByInstance, Client, InstanceState, Learner, Paxos, Proposer, Stable, Vote,
 };
-use serde_json::{Map, Value, json};
 
 use crate::paxos::Node;
-use crate::paxos::query::{durable_slots, is_writing};
+use crate::paxos::query::{durable_slots, is_writing, role_key};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
@@ -19,16 +18,7 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
         None => node.durable().map_or_else(|| json!({}), disk_state),
     };
     // A node that has not booted yet has only a role.
-    merge_fields([json!({ "role": role_name(node) }), value])
-}
-
-fn role_name(node: Node<'_>) -> &'static str {
-    match node.role() {
-        _ if node.id.is_client() => "client",
-        PROPOSER => "proposer",
-        LEARNER => "learner",
-        _ => "acceptor",
-    }
+    merge_fields([json!({ "role": role_key(&node) }), value])
 }
 
 fn proposer_state(proposer: &Proposer) -> Value {

@@ -1,9 +1,7 @@
 //! The history of single-decree Paxos that the diagram needs: finished ballots, and the values chosen.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{Message, Paxos, Proposer, Vote};
-use faultscope_sim::History;
 
 use super::diagram::BallotResponses;
 use crate::paxos::query::durable_slots;

@@ -6,25 +6,18 @@ pub(super) mod diagram;
 mod fields;
 mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{Ballot, InstanceState, Message, PROPOSER, Paxos, Vote};
-use faultscope_sim::Action;
 
 use self::appearance::{ballot_appearance, client_appearance, proposer_appearance, role_name};
 use self::controls::{crash_acceptor, running};
 use self::diagram::{BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint};
 use self::history::PaxosHistory;
-use super::model::{MAX_INSTANCE, MAX_PROPOSERS, PaxosModel};
+use super::model::PaxosModel;
 use super::properties::acceptance_tracker::learned_vote;
 use super::query::durable_slots;
 use super::strings::{self, command, property};
-use super::{Node, World};
+use super::{MAX_INSTANCE, MAX_PROPOSERS, Node, World};
 
 struct PaxosDiagramSource<'a> {
     world: World<'a>,
@@ -47,7 +40,7 @@ impl LabView for PaxosModel {
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let with_value = |text: LocalizedText, value: u32| text.fill(lang, &[("value", &value.to_string())]);
+        let with_value = |text: LocalizedText, value: u32| fill!(text, lang, value);
         let appearance = match node.machine() {
             Some(Paxos::Proposer(proposer)) => proposer_appearance(proposer, lang),
             Some(Paxos::Acceptor(acceptor)) => {
@@ -84,16 +77,10 @@ impl LabView for PaxosModel {
     }
 
     /// Styles a message with its name and the value that it carries or, if it has none, its ballot.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        _: Lang,
-    ) -> MessageStyle {
-        let is_for_learner = matches!(world.node(to).and_then(Node::machine), Some(Paxos::Learner(_)));
-        let name = MessageStyle::labeled(faultscope_core::Message::name(message));
-        match *message {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let is_for_learner = matches!(world.node(sent.to).and_then(Node::machine), Some(Paxos::Learner(_)));
+        let name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
+        match *sent.body {
             Message::Promise { accepted: Some(vote), .. } => name.with_payload(vote_chip(vote)),
             Message::Prepare { ballot, .. }
             | Message::Promise { ballot, .. }
@@ -114,11 +101,8 @@ impl LabView for PaxosModel {
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
         let used = world.servers().filter_map(|node| Some(*durable_slots(node)?.iter().next_back()?.0));
         let instance = (used.max().unwrap_or(0) + 1).min(MAX_INSTANCE);
-        let proposals =
-            running(&world, PROPOSER).take(2).zip(7..).map(|(node, value): (_, u32)| Action::Command {
-                node,
-                tokens: vec!["propose".to_owned(), instance.to_string(), value.to_string()],
-            });
+        let propose = |(node, value): (_, u32)| Action::command(node, &format!("propose.{instance}.{value}"));
+        let proposals = running(&world, PROPOSER).take(2).zip(7..).map(propose);
         let is_busy = |id: &NodeId| {
             let machine = world.node(*id).and_then(Node::machine);
             matches!(machine, Some(Paxos::Proposer(proposer)) if !proposer.attempts.is_empty())
@@ -181,13 +165,9 @@ fn wrong_chip(value: u32) -> Chip {
 
 impl DiagramSource for PaxosDiagramSource<'_> {
     fn headline(&self) -> (String, String, Tint) {
-        let instance =
-            strings::INSTANCE.fill(self.lang, &[("instance", &self.history.instance().to_string())]);
+        let instance = fill!(strings::INSTANCE, self.lang, instance = self.history.instance());
         let fill = |text: LocalizedText, first: &Vote, second: &Vote| {
-            text.fill(
-                self.lang,
-                &[("first", &first.value.to_string()), ("second", &second.value.to_string())],
-            )
+            fill!(text, self.lang, first = first.value, second = second.value)
         };
         match self.history.chosen() {
             [] => (strings::NOTHING_CHOSEN.get(self.lang).to_owned(), instance, Tint::Neutral),
@@ -204,7 +184,7 @@ impl DiagramSource for PaxosDiagramSource<'_> {
             let text = if value == attempt.own { strings::OWN_VALUE } else { strings::ADOPTED };
             let chip =
                 vote_chip(Vote { ballot: attempt.progress.ballot, value }).pending_if(!self.is_chosen(value));
-            CaptionedValue { chip, caption: text.fill(self.lang, &[("own", &attempt.own.to_string())]) }
+            CaptionedValue { chip, caption: fill!(text, self.lang, own = attempt.own) }
         });
         (attempt.map(|attempt| &attempt.progress), self.learned(id).or(proposed))
     }
@@ -223,7 +203,7 @@ impl DiagramSource for PaxosDiagramSource<'_> {
                 [_, second] if self.is_violated && second.value == vote.value => wrong_chip(vote.value),
                 _ => vote_chip(vote).pending_if(!self.is_chosen(vote.value)),
             },
-            caption: strings::IN_BALLOT.fill(self.lang, &[("ballot", &vote.ballot.to_string())]),
+            caption: fill!(strings::IN_BALLOT, self.lang, ballot = vote.ballot),
         });
         StoredValues::Value(accepted.or_else(|| self.learned(id)))
     }

@@ -1,6 +1,6 @@
 //! Says why a program stopped, and what to do about it.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_sandbox::binary::{MAX_MEMORY_BYTES, Stop};
 use faultscope_sandbox::{Failure, FailureKind};
 
@@ -15,12 +15,12 @@ pub(in crate::playground) fn describe(failure: &Failure, lang: Lang) -> String {
         FailureKind::Overloaded => strings::OVERLOADED.get(lang).to_owned(),
         FailureKind::TooMuchRetained => strings::TOO_MUCH_RETAINED.get(lang).to_owned(),
         FailureKind::UnknownDestination(dest) if faultscope_sandbox::SERVICE_IDS.contains(&dest.as_str()) => {
-            strings::UNKNOWN_SERVICE.fill(lang, &[("dest", dest)])
+            fill!(strings::UNKNOWN_SERVICE, lang, dest)
         }
-        FailureKind::UnknownDestination(dest) => strings::UNKNOWN_DESTINATION.fill(lang, &[("dest", dest)]),
-        FailureKind::SetupTimeout(request) => strings::SETUP_TIMEOUT.fill(lang, &[("request", request)]),
+        FailureKind::UnknownDestination(dest) => fill!(strings::UNKNOWN_DESTINATION, lang, dest),
+        FailureKind::SetupTimeout(request) => fill!(strings::SETUP_TIMEOUT, lang, request),
         FailureKind::SetupRefused(request, reply) => {
-            strings::SETUP_REFUSED.fill(lang, &[("request", request), ("reply", reply)])
+            fill!(strings::SETUP_REFUSED, lang, request, reply)
         }
         kind => kind.to_string(),
     }
@@ -29,7 +29,7 @@ pub(in crate::playground) fn describe(failure: &Failure, lang: Lang) -> String {
 fn describe_stop(stop: &Stop, lang: Lang) -> String {
     let last_logged = |line: &str| match line {
         "" => String::new(),
-        _ => strings::LAST_LOGGED.fill(lang, &[("line", line)]),
+        _ => fill!(strings::LAST_LOGGED, lang, line),
     };
     let (text, detail): (_, &str) = match stop {
         Stop::Panic(message) => (strings::PANIC, message),
@@ -48,7 +48,7 @@ fn describe_stop(stop: &Stop, lang: Lang) -> String {
         Stop::Trap(line) => (strings::TRAP, &last_logged(line)),
         Stop::Unavailable => (strings::UNAVAILABLE, ""),
     };
-    text.fill(lang, &[("detail", detail)])
+    fill!(text, lang, detail)
 }
 
 /// Chooses the advice for an exit, given the last line of standard error.

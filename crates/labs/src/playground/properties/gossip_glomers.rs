@@ -1,7 +1,7 @@
 //! The conditions and goals of the original challenges (<https://fly.io/dist-sys>).
 
 use faultscope_framework::lab::coding_task::{EfficiencyGoal, EfficiencyTest, MaelstromTest};
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_framework::lab::prelude::*;
 
 use super::stable_latency::stable_latencies_ms;
 use crate::playground::protocol::Challenge;

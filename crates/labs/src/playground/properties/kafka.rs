@@ -1,15 +1,13 @@
 //! The properties of the `kafka` challenge.
 
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_core::{NodeId, Reply as _};
+use faultscope_core::Reply as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_history::Outcome;
 use faultscope_history::workload::kafka::{self, Anomaly, Poll, Record, Send};
-use faultscope_sim::{Evidence, IntoEvidence, Observation, Property, StepKind};
 
 use super::{Goal, eventually, history_outcome};
 use crate::playground::protocol::kafka::Offsets;
-use crate::playground::protocol::state_machine::PlaygroundNode;
-use crate::playground::protocol::{Answer, Operation, Reply, Request, message_id};
+use crate::playground::protocol::{Answer, Operation, PlaygroundNode, Reply, Request, message_id};
 use crate::playground::strings::{evidence, property};
 use crate::playground::{Step, World};
 

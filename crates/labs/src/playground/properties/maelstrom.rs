@@ -1,11 +1,10 @@
 //! The properties under Maelstrom's conventions, which demand no more than the original challenge does.
 
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_core::{NodeId, Outcome, Reply as _};
+use faultscope_core::Reply as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_history::workload::counter::{Convergence, CounterChecker};
 use faultscope_history::workload::set::SetChecker;
 use faultscope_history::workload::transactions::Model;
-use faultscope_sim::{Action, ActiveFault, Evidence, IntoEvidence, Observation, Property, PropertyId};
 
 use super::kafka::NoLossGoal;
 use super::{Goal, eventually};

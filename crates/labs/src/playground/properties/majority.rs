@@ -2,9 +2,7 @@
 //!
 //! Without them, a program could leave everything to one fixed server, or elect leaders without a vote.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_sim::{ActiveFault, Observation, Status};
+use faultscope_framework::lab::prelude::*;
 
 use super::leader_name;
 use crate::playground::protocol::{Answer, Reply};

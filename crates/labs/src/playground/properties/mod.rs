@@ -13,22 +13,18 @@ pub(super) mod transactions;
 use std::hash::Hash;
 use std::sync::Arc;
 
-use faultscope_core::collections::{PersistentMap, VecMap};
-use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
+use faultscope_core::Reply as _;
+use faultscope_framework::lab::linearizability::HistoryAdapter;
+use faultscope_framework::lab::prelude::*;
 use faultscope_history::workload::counter::{Convergence, CounterChecker};
 use faultscope_history::workload::set::{ReadAnomaly, SetChecker};
 use faultscope_history::workload::transactions::Model;
 use faultscope_history::workload::unique_ids::IdChecker;
-use faultscope_sim::{
-    Action, Evidence, IntoEvidence, Monitor, Observation, Property, PropertyId, PropertyKind, StableHasher,
-};
+use faultscope_sim::{Monitor, StableHasher};
 
 use super::protocol::client::{expected_reply, request_body};
-use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{
-    Answer, Challenge, Note, Operation, Reply, Request, abbreviate, is_same_json, message_id,
+    Answer, Challenge, Note, Operation, PlaygroundNode, Reply, Request, abbreviate, is_same_json, message_id,
 };
 use super::strings::{evidence, property};
 use super::{Step, World};

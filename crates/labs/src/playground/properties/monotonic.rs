@@ -3,9 +3,7 @@
 //! Without them, a program could collect the answer to each read from whichever servers respond and replicate nothing,
 //! or derive the term from the leader's id and hold no election.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_sim::{Evidence, IntoEvidence, Observation, StepKind};
+use faultscope_framework::lab::prelude::*;
 
 use crate::playground::protocol::Answer;
 use crate::playground::strings::evidence;

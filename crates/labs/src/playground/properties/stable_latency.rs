@@ -1,6 +1,6 @@
 //! The stable latency of broadcast messages, as Jepsen's `set-full` checker defines it.
 
-use faultscope_core::collections::{VecMap, sort};
+use faultscope_framework::lab::prelude::*;
 
 use crate::playground::Step;
 use crate::playground::protocol::{Answer, Operation};

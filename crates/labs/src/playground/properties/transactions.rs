@@ -1,10 +1,9 @@
 //! The properties of the `txn-rw-register` challenge.
 
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_core::{NodeId, Reply as _};
+use faultscope_core::Reply as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_history::Outcome;
 use faultscope_history::workload::transactions::{Access, MAX_DEPENDENCIES, Model, Transaction, check};
-use faultscope_sim::{Evidence, IntoEvidence, Observation, Property};
 
 use super::{Goal, eventually, history_outcome, maelstrom};
 use crate::playground::protocol::transactions::{Accesses, Plan};

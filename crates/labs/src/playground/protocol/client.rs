@@ -7,10 +7,10 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::kafka::{self, Consumer, LOG_COUNT, Offsets};
-use super::maelstrom::conform;
-use super::state_machine::PlaygroundNode;
 use super::transactions::Plan;
-use super::{Answer, Challenge, Message, Note, Operation, Params, Reply, Request, Timer, abbreviate};
+use super::{
+    Answer, Challenge, Message, Note, Operation, Params, PlaygroundNode, Reply, Request, Timer, abbreviate,
+};
 
 const KEY_DOES_NOT_EXIST: u64 = 20;
 const PRECONDITION_FAILED: u64 = 22;
@@ -122,6 +122,40 @@ pub(in crate::playground) fn expected_reply(operation: Operation, msg_id: u64) -
         _ => String::new(),
     };
     format!(r#"{{"type":"{}_ok"{fields}}}"#, operation.kind())
+}
+
+/// Applies the workloads' schemas in jepsen-io/maelstrom to a reply. Returns `None` if it has a field that they do not
+/// allow.
+fn conform(operation: Operation, mut reply: Value) -> Option<Value> {
+    // Maelstrom has no election, and does not validate errors.
+    if operation == Operation::GetLeader || reply["type"] == "error" {
+        return Some(reply);
+    }
+    let result = match operation {
+        Operation::Echo => Some("echo"),
+        Operation::Generate | Operation::GenerateAfterRestart => Some("id"),
+        Operation::ReadMessages => Some("messages"),
+        Operation::ReadCounter | Operation::ReadKey { .. } => Some("value"),
+        Operation::Send { .. } => Some("offset"),
+        Operation::Consume | Operation::Poll { .. } => Some("msgs"),
+        Operation::ListOffsets => Some("offsets"),
+        Operation::Transaction { .. } => Some("txn"),
+        Operation::Broadcast
+        | Operation::CommitOffsets { .. }
+        | Operation::Add { .. }
+        | Operation::GetLeader
+        | Operation::Write { .. }
+        | Operation::CompareAndSet { .. } => None,
+    };
+    // An empty list may be `null`, as Go writes it. Values that nobody has broadcast are ignored.
+    match reply.get_mut("messages") {
+        Some(messages @ Value::Null) => *messages = Value::Array(Vec::new()),
+        Some(Value::Array(messages)) => messages.retain(Value::is_u64),
+        _ => {}
+    }
+    let is_allowed =
+        |key: &String| ["type", "msg_id", "in_reply_to"].contains(&key.as_str()) || result == Some(key);
+    reply.as_object()?.keys().all(is_allowed).then_some(reply)
 }
 
 /// Returns the meaning of a reply, or `None` if it is malformed.

@@ -1,12 +1,11 @@
 //! The clients under Maelstrom's conventions: a finite workload, a quiet period, and final reads.
 //!
-//! The sources are `core.clj`, `client.clj` and the workloads' schemas in jepsen-io/maelstrom.
+//! The sources are `core.clj` and `client.clj` in jepsen-io/maelstrom.
 
 use std::any::Any;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_sim::{Status, stable_hash};
-use serde_json::Value;
+use faultscope_sim::{Status, hash_parts};
 
 use super::server::Server;
 use super::{Challenge, Operation, Params, Request, client};
@@ -54,7 +53,7 @@ pub(in crate::playground) fn gate(world: &dyn Any, client: NodeId, number: u64, 
     let Some(index) = number.checked_sub(params.update_window).filter(|_| params.is_finite()) else {
         // Each request has a slot of time, and a random place within it.
         let slot = number * world.clients().len() as u64 + u64::from(client.number());
-        let offset = stable_hash(&(world.config().seed, slot)) % 1_000_000;
+        let offset = hash_parts(&[world.config().seed, slot], &[]) % 1_000_000;
         return Some((slot * 1_000_000 + offset).checked_div(params.rate).unwrap_or(due_us));
     };
     // A poll may return only a part of a log, so one client keeps polling.
@@ -90,37 +89,4 @@ pub(in crate::playground) fn next_request(
         _ => Operation::Add { delta: (1 + env.choose("delta", client::MAX_DELTA)).into() },
     };
     Request { server: NodeId::server(env.choose("server", params.servers.into()) as u16 + 1), operation }
-}
-
-/// Applies Maelstrom's schemas to a reply. Returns `None` if it has a field that they do not allow.
-pub(super) fn conform(operation: Operation, mut reply: Value) -> Option<Value> {
-    // Maelstrom has no election, and does not validate errors.
-    if operation == Operation::GetLeader || reply["type"] == "error" {
-        return Some(reply);
-    }
-    let result = match operation {
-        Operation::Echo => Some("echo"),
-        Operation::Generate | Operation::GenerateAfterRestart => Some("id"),
-        Operation::ReadMessages => Some("messages"),
-        Operation::ReadCounter | Operation::ReadKey { .. } => Some("value"),
-        Operation::Send { .. } => Some("offset"),
-        Operation::Consume | Operation::Poll { .. } => Some("msgs"),
-        Operation::ListOffsets => Some("offsets"),
-        Operation::Transaction { .. } => Some("txn"),
-        Operation::Broadcast
-        | Operation::CommitOffsets { .. }
-        | Operation::Add { .. }
-        | Operation::GetLeader
-        | Operation::Write { .. }
-        | Operation::CompareAndSet { .. } => None,
-    };
-    // An empty list may be `null`, as Go writes it. Values that nobody has broadcast are ignored.
-    match reply.get_mut("messages") {
-        Some(messages @ Value::Null) => *messages = Value::Array(Vec::new()),
-        Some(Value::Array(messages)) => messages.retain(Value::is_u64),
-        _ => {}
-    }
-    let is_allowed =
-        |key: &String| ["type", "msg_id", "in_reply_to"].contains(&key.as_str()) || result == Some(key);
-    reply.as_object()?.keys().all(is_allowed).then_some(reply)
 }

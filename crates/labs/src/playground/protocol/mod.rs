@@ -8,20 +8,22 @@ mod names;
 pub(super) mod server;
 pub(super) mod service;
 pub(super) mod setup;
-pub(super) mod state_machine;
 pub(super) mod transactions;
 
 use std::ops::Bound;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use faultscope_core::collections::VecSet;
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::{Effects, Input, NodeId, Outcome, Protocol};
 use faultscope_sandbox::Program;
 use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
+use self::client::Client;
 use self::kafka::{Offsets, Records};
+use self::server::Server;
+use self::service::Service;
 use self::transactions::{Accesses, Plan};
 /// The longest message type that is used as a name, in bytes.
 const MAX_NAME_LEN: usize = 32;
@@ -29,6 +31,65 @@ const MAX_NAME_LEN: usize = 32;
 const MAX_NAMES: usize = 4_096;
 /// The name of a message whose type is missing or unusable.
 const DEFAULT_NAME: &str = "message";
+
+/// A node of the playground, which passes each input to a server, client or service.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum PlaygroundNode {
+    Server(Server),
+    Client(Client),
+    Service(Service),
+}
+
+impl PlaygroundNode {
+    pub(super) const fn server(&self) -> Option<&Server> {
+        if let Self::Server(server) = self { Some(server) } else { None }
+    }
+
+    pub(super) const fn service(&self) -> Option<&Service> {
+        if let Self::Service(service) = self { Some(service) } else { None }
+    }
+}
+
+impl Protocol for PlaygroundNode {
+    type Message = Message;
+    type Timer = Timer;
+    type Command = Request;
+    type Reply = Reply;
+    type Note = Note;
+    type Params = Params;
+    /// The JSON value that the program has persisted.
+    type Stable = Option<Arc<str>>;
+
+    fn boot(stable: Self::Stable, fx: &mut Effects<'_, Self>) -> Self {
+        Self::boot_with_quota(stable, 0, fx)
+    }
+
+    fn unshared_bytes(&self, later: &Self) -> usize {
+        self.service().zip(later.service()).map_or(0, |(service, later)| service.unshared_bytes(later))
+    }
+
+    fn used_quota(&self) -> u32 {
+        self.server().map_or(0, |server| server.process.retained_bytes() as u32)
+    }
+
+    fn boot_with_quota(stable: Self::Stable, used_quota: u32, fx: &mut Effects<'_, Self>) -> Self {
+        if let Some(kind) = fx.params().service_at(fx.id()) {
+            return Self::Service(Service::new(kind));
+        }
+        match fx.id().is_client() {
+            true => Self::Client(Client::default()),
+            false => Self::Server(Server::boot(stable.as_deref(), used_quota as usize, fx)),
+        }
+    }
+
+    fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
+        match self {
+            Self::Server(server) => server.handle(input, fx),
+            Self::Client(client) => client.handle(input, fx),
+            Self::Service(service) => service.handle(input, fx),
+        }
+    }
+}
 
 /// The problem that the servers must solve.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -132,23 +193,17 @@ pub(super) fn abbreviate(text: &str, max_chars: usize) -> String {
 }
 
 /// A timer of a server or a client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub(super) enum Timer {
     /// A program's timer, with its name as JSON.
+    #[timer(name = "timer")]
     Program(Arc<str>),
     /// The timeout of the request with this operation id.
+    #[timer(name = "request timeout")]
     Request(u64),
     /// The timeout of a server's setup request.
+    #[timer(name = "request timeout")]
     Setup,
-}
-
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Program(_) => "timer",
-            Self::Request(_) | Self::Setup => "request timeout",
-        }
-    }
 }
 
 /// An operation that a client requests from a server.
@@ -345,7 +400,7 @@ impl faultscope_core::Reply for Reply {
 }
 
 /// An entry in the event log.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
 pub(super) enum Note {
     /// The program's `onTimer` ran.
     TimerRan { name: Arc<str> },
@@ -356,27 +411,10 @@ pub(super) enum Note {
     /// A client received a message that answers none of its pending requests.
     Ignored,
     /// The program applied a JSON value at an index of its log.
+    #[note(unhashed)]
     Applied { index: u64, value: Arc<str> },
     /// A service answered from an old value.
     StaleRead { read: service::StaleRead },
     /// A service received a message that is not one of its requests. As in Maelstrom, it does not reply.
     Unsupported { from: NodeId },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::TimerRan { .. } => "timer ran",
-            Self::Logged { .. } => "logged",
-            Self::Stopped { .. } => "stopped",
-            Self::Ignored => "ignored",
-            Self::Applied { .. } => "applied",
-            Self::StaleRead { .. } => "stale read",
-            Self::Unsupported { .. } => "unsupported",
-        }
-    }
-
-    fn is_unhashed(&self) -> bool {
-        matches!(self, Self::Applied { .. })
-    }
 }

@@ -7,8 +7,7 @@ use faultscope_sandbox::{BootParams, Effect, Event, Failure, FailureKind, Proces
 use serde::{Serialize, Serializer};
 
 use super::setup::{SETUP_CLIENT, SETUP_TIMEOUT_US, Setup, SetupRequest, grid_topology, server_names};
-use super::state_machine::PlaygroundNode;
-use super::{Challenge, Message, Note, Timer, abbreviate, go_log};
+use super::{Challenge, Message, Note, PlaygroundNode, Timer, abbreviate, go_log};
 
 /// A running program.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -10,8 +10,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use self::store::{Store, StoreRequest};
-use super::state_machine::PlaygroundNode;
-use super::{Challenge, Message, Note, abbreviate};
+use super::{Challenge, Message, Note, PlaygroundNode, abbreviate};
 
 /// The number of versions that `seq-kv` keeps, as in Maelstrom.
 const VERSIONS: usize = 32;

@@ -5,12 +5,10 @@
 
 mod anomalies;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::coding_task::{FailureTrace, TracedStep};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
-use faultscope_sim::{MonitorStatus, Observation, Property, PropertyId, Run};
-use serde_json::Value;
+use faultscope_framework::lab::failure_trace::{FailureTrace, TracedStep};
+use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories};
+use faultscope_framework::lab::prelude::*;
+use faultscope_sim::MonitorStatus;
 
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
 use super::{describe_answer, describe_message};
@@ -89,8 +87,7 @@ impl Tracer<'_> {
         };
         let request = match exchange.request.operation {
             Operation::Send { key } => {
-                let message = message_id(exchange.op).to_string();
-                strings::TRACE_SEND.fill(self.lang, &[("message", &message), ("key", &key.to_string())])
+                fill!(strings::TRACE_SEND, self.lang, message = message_id(exchange.op), key)
             }
             operation => strings::operation(&operation, self.lang),
         };

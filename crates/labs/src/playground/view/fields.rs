@@ -1,10 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use serde_json::{Map, Value, json};
+use faultscope_framework::lab::prelude::*;
 
 use crate::playground::Node;
-use crate::playground::protocol::parse_for_display;
-use crate::playground::protocol::state_machine::PlaygroundNode;
+use crate::playground::protocol::{PlaygroundNode, parse_for_display};
 
 /// Returns whether a node has the JavaScript API, and so a label, a state and a disk.
 fn runs_javascript(node: Node<'_>) -> bool {

@@ -2,14 +2,11 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_framework::lab::coding_task::OperationCost;
-use faultscope_sim::{History, StepKind};
+use faultscope_framework::lab::operation_cost::OperationCost;
+use faultscope_framework::lab::prelude::*;
 
 use crate::playground::protocol::go_log::without_timestamp;
-use crate::playground::protocol::state_machine::PlaygroundNode;
-use crate::playground::protocol::{Answer, Note, Operation, Reply};
+use crate::playground::protocol::{Answer, Note, Operation, PlaygroundNode, Reply};
 use crate::playground::{Step, World};
 
 /// The clients' view of the run.

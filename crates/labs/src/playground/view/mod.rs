@@ -7,25 +7,17 @@ mod servers;
 mod services;
 mod transcript;
 
-use faultscope_core::{Message as _, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::Status;
-use serde_json::{Map, Value};
+use faultscope_core::Message as _;
+use faultscope_framework::lab::prelude::*;
 
 pub(super) use self::failure_trace::trace_failure;
 use self::fields::{cheap_state, state};
 use self::history::{Observation, Observations};
 use super::model::ChallengeModel;
 use super::properties::leader_name;
-use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{
-    Answer, Challenge, Message, Operation, Params, Reply, Request, abbreviate, parse_for_display,
+    Answer, Challenge, Message, Operation, Params, PlaygroundNode, Reply, Request, abbreviate,
+    parse_for_display,
 };
 use super::{Node, World, strings};
 
@@ -87,15 +79,15 @@ impl LabView for ChallengeModel {
     }
 
     /// Labels a message with its type, and with its first short field as the payload.
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        let body: Value = serde_json::from_str(&message.json).unwrap_or_default();
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let body: Value = serde_json::from_str(&sent.body.json).unwrap_or_default();
         let is_data =
             |(key, _): &(&String, &Value)| !["type", "msg_id", "in_reply_to"].contains(&key.as_str());
         let field = body
             .as_object()
             .and_then(|fields| fields.iter().find(is_data))
             .map(|(key, value)| format!("{key}={value}"));
-        let style = MessageStyle::labeled(abbreviate(message.name(), 20));
+        let style = MessageStyle::labeled(abbreviate(sent.body.name(), 20));
         match field.filter(|text| text.chars().count() <= MAX_PAYLOAD_CHARS) {
             Some(text) => style.with_payload(Chip::new(text, Tint::Neutral)),
             None => style,
@@ -117,7 +109,7 @@ impl LabView for ChallengeModel {
         let others: Vec<NodeId> = world.servers().map(|server| server.id).skip(1).collect();
         // Clients can still reach the isolated server.
         let can_isolate = !others.is_empty() && world.partitions().is_empty();
-        let isolate = faultscope_sim::Action::Partition { from: vec![first], to: others, one_way: false };
+        let isolate = Action::Partition { from: vec![first], to: others, one_way: false };
         let client = world.clients().find(|client| client.status == Status::Up).map(|client| client.id);
         let [request_label, isolate_label, crash_label] = match settings.binary_digest() {
             Some(_) => [
@@ -165,15 +157,12 @@ fn describe(
         (Answer::Messages(_), _) if !missing.is_empty() => {
             let list: Vec<String> = missing.iter().take(3).map(u64::to_string).collect();
             let list = list.join(", ") + if missing.len() > 3 { ", …" } else { "" };
-            (strings::LACKS.fill(lang, &[("messages", &list)]), Tint::Warn)
+            (fill!(strings::LACKS, lang, messages = list), Tint::Warn)
         }
-        (Answer::Messages(messages), _) => {
-            (strings::HAS_ALL.fill(lang, &[("count", &messages.len().to_string())]), Tint::Ok)
+        (Answer::Messages(messages), _) => (fill!(strings::HAS_ALL, lang, count = messages.len()), Tint::Ok),
+        (Answer::Value(value), Operation::ReadCounter) if value < sum => {
+            (fill!(strings::BEHIND, lang, value, sum), Tint::Warn)
         }
-        (Answer::Value(value), Operation::ReadCounter) if value < sum => (
-            strings::BEHIND.fill(lang, &[("value", &value.to_string()), ("sum", &sum.to_string())]),
-            Tint::Warn,
-        ),
         (Answer::Value(value), Operation::ReadKey { key }) => (format!("k{key} = {value}"), Tint::Neutral),
         (Answer::Missing, Operation::ReadKey { key }) => (format!("k{key} = ∅"), Tint::Neutral),
         (Answer::Done, Operation::Write { key, value } | Operation::CompareAndSet { key, to: value, .. }) => {
@@ -199,8 +188,8 @@ fn describe_answer(answer: &Answer, lang: Lang) -> String {
         Answer::Missing => "∅".to_owned(),
         Answer::Mismatch => strings::MISMATCH.get(lang).to_owned(),
         Answer::Leader { term, leader } => format!("{} (T{term})", leader_name(*leader)),
-        Answer::Error(code) => strings::ERROR_CODE.fill(lang, &[("code", &code.to_string())]),
-        Answer::Offset(offset) => strings::OFFSET.fill(lang, &[("offset", &offset.to_string())]),
+        Answer::Error(code) => fill!(strings::ERROR_CODE, lang, code),
+        Answer::Offset(offset) => fill!(strings::OFFSET, lang, offset),
         Answer::Records(logs) => describe_records(logs),
         Answer::Offsets(offsets) => offsets.to_string(),
         Answer::Accesses(accesses) => accesses.to_string(),

@@ -1,14 +1,11 @@
 //! Draws the servers, each with its label, its latest answer to a client and, for a binary, its latest log line.
 
-use faultscope_framework::lab::diagram::layout::{self, CircleLabels, CircleSlot};
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, Tint, font};
-use faultscope_scene::{Anchor, ColorToken, Rect};
-use faultscope_sim::Status;
+use faultscope_framework::lab::diagram::layout::{CircleLabels, CircleSlot};
+use faultscope_framework::lab::prelude::*;
 
 use super::history::Observations;
 use super::{LINE_HEIGHT, describe};
-use crate::playground::protocol::abbreviate;
-use crate::playground::protocol::state_machine::PlaygroundNode;
+use crate::playground::protocol::{PlaygroundNode, abbreviate};
 use crate::playground::{Node, World, strings};
 
 /// The largest number of servers on a circle.

@@ -1,15 +1,10 @@
 //! Draws the services, each with its most recently written keys and its latest stale read.
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, Tint, font, layout};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_scene::{ColorToken, Rect};
+use faultscope_framework::lab::prelude::*;
 
 use super::LINE_HEIGHT;
-use crate::playground::protocol::abbreviate;
 use crate::playground::protocol::service::Service;
-use crate::playground::protocol::state_machine::PlaygroundNode;
+use crate::playground::protocol::{PlaygroundNode, abbreviate};
 use crate::playground::{Node, World, strings};
 
 /// Draws the services at the right or the top of `area`, and removes their space from it.
@@ -41,9 +36,9 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
 fn describe_stale_read(node: Node<'_>, lang: Lang) -> Option<[String; 3]> {
     let read = node.machine()?.service()?.stale_read.as_ref()?;
     let reader = node.params()?.name_of(read.reader);
-    let saw = |value: &str| strings::STALE_READ.fill(lang, &[("node", &reader), ("value", value)]);
+    let saw = |value: &str| fill!(strings::STALE_READ, lang, node = reader, value);
     let entry = format!("{} = {}", read.key.trim_matches('"'), read.value);
-    Some([saw(&entry), saw(&read.value), strings::STALE_READER.fill(lang, &[("node", &reader)])])
+    Some([saw(&entry), saw(&read.value), fill!(strings::STALE_READER, lang, node = reader)])
 }
 
 fn draw_service(node: Node<'_>, diagram: &mut Diagram<'_>, cell: Rect) {
@@ -53,7 +48,7 @@ fn draw_service(node: Node<'_>, diagram: &mut Diagram<'_>, cell: Rect) {
     style.tint = if stale_read.is_some() { Tint::Warn } else { Tint::Neutral };
     style.status_tint = Tint::Neutral;
     style.status = match service.filter(|service| service.requests > 0) {
-        Some(it) => strings::SERVICE_KEYS.fill(lang, &[("count", &it.newest().entries.len().to_string())]),
+        Some(it) => fill!(strings::SERVICE_KEYS, lang, count = it.newest().entries.len()),
         None => strings::SERVICE_UNUSED.get(lang).to_owned(),
     };
     let mut content = diagram.node(node.id, cell, &style);

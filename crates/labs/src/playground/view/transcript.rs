@@ -2,10 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
 use faultscope_framework::lab::linearizability::{HistoryEvent, history_event};
-use faultscope_sim::{Property, Run, StepKind};
-use serde_json::Value;
+use faultscope_framework::lab::prelude::*;
 
 use crate::playground::Step;
 use crate::playground::properties::kafka::Logs;

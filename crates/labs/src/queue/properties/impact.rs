@@ -1,7 +1,7 @@
 //! Counts the records that the consumer group processed in a run, and those that it processed more than once.
 
-use faultscope_core::collections::PersistentSet;
-use faultscope_framework::lab::impact::{ImpactCount, ImpactMeter};
+use faultscope_framework::lab::impact::ImpactCount;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Note, Params, TopicPartition};
 
 use crate::queue::{Step, World, query, strings};

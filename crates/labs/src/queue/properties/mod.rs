@@ -4,12 +4,8 @@ pub(super) mod impact;
 pub(super) mod record_tracker;
 mod skipped_records;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
-use faultscope_framework::lab::MIN_SETTLE_TIME_US;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Message, Note, Queue, RecordId, Reply, TopicPartition, TransactionState};
-use faultscope_sim::{Observation, Property};
 
 use self::record_tracker::{LastStableOffsetCursor, RequiredRecords, acknowledged};
 use self::skipped_records::{SkipMonitor, none_skipped};

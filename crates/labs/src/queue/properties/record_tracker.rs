@@ -2,8 +2,7 @@
 
 use std::ops::Range;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentMap, VecMap};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Log, Message, Note, ProduceResult, Record, RecordId, TopicPartition};
 
 use crate::queue::{Step, World, query};

@@ -1,9 +1,7 @@
 //! The monitor of `none-skipped`: the consumer group processes every record of a partition.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Command, Note, Queue, Stable, TopicPartition};
-use faultscope_sim::{Observation, StepKind};
 
 use crate::queue::strings::{self, evidence};
 use crate::queue::{Node, Step, World, query};

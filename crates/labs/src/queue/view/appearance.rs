@@ -1,8 +1,7 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::diagram::ChipState;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::appearance::LogCell;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Broker, Controller, Log, Replica, TransactionState};
 
 use super::{record_state, replica_logs};
@@ -15,7 +14,7 @@ pub(super) fn controller_appearance(controller: &Controller, lang: Lang) -> Node
         None => (strings::LEADERLESS.get(lang).to_owned(), Severity::Danger),
         Some(partition) => {
             let severity = if partition.isr.len() > 1 { Severity::Normal } else { Severity::Warn };
-            (strings::IN_SYNC_COUNT.fill(lang, &[("count", &partition.isr.len().to_string())]), severity)
+            (fill!(strings::IN_SYNC_COUNT, lang, count = partition.isr.len()), severity)
         }
     };
     NodeAppearance {
@@ -79,7 +78,7 @@ fn broker_warning(
     if !is_in_sync && replica.epoch > 0 {
         (strings::OUT_OF_SYNC.get(lang).to_owned(), Severity::Warn)
     } else if unflushed > 0 {
-        (strings::UNFLUSHED.fill(lang, &[("count", &unflushed.to_string())]), Severity::Normal)
+        (fill!(strings::UNFLUSHED, lang, count = unflushed), Severity::Normal)
     } else {
         (String::new(), Severity::Normal)
     }

@@ -1,13 +1,8 @@
 //! The brokers, each with a row per partition. The leader's row also shows offsets, the high watermark and the
 //! consumer group's position. Where rows are too low for those labels, a column of figures follows the logs.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Log, Params, Replica, TopicPartition};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::EvidenceKey;
 
 use super::history::QueueHistory;
@@ -110,7 +105,7 @@ pub(super) fn draw(
             && style.status.is_empty()
         {
             let record = strings::value_label(producer, value);
-            style.status = strings::DUPLICATE_IGNORED.fill(diagram.lang(), &[("record", &record)]);
+            style.status = fill!(strings::DUPLICATE_IGNORED, diagram.lang(), record);
             style.status_tint = Tint::Warn;
         }
         // Narrow rows do not name their role, so the header does.
@@ -153,7 +148,7 @@ fn find_violation(
     history: &QueueHistory,
     partition: TopicPartition,
 ) -> Option<ViolatingRecord> {
-    let describe = |text: LocalizedText, record: &str| text.fill(diagram.lang(), &[("record", record)]);
+    let describe = |text: LocalizedText, record: &str| fill!(text, diagram.lang(), record);
     if let Some(lost) = history.lost.iter().rfind(|lost| lost.partition == partition) {
         let description = describe(strings::ACKNOWLEDGED_LOST, &strings::record_label(&lost.record));
         return Some(ViolatingRecord { record: String::new(), description });
@@ -279,7 +274,7 @@ impl LogRow<'_> {
             widgets.text(rect.take_right(50.0), role.get(self.lang), font::CAPTION.end(), color);
         }
         let name = match self.params.topics {
-            1 => strings::PARTITION_NAME.fill(self.lang, &[("partition", &partition.to_string())]),
+            1 => fill!(strings::PARTITION_NAME, self.lang, partition),
             _ => partition.to_string(),
         };
         // An abbreviation is worth explaining only where it tells several partitions apart.
@@ -311,13 +306,13 @@ impl LogRow<'_> {
         position: Option<&Position>,
     ) {
         let Some(&Position { offset, lag, .. }) = position else {
-            let end = strings::LOG_END.fill(self.lang, &[("offset", &log.end().to_string())]);
+            let end = fill!(strings::LOG_END, self.lang, offset = log.end());
             widgets.text(rect, &end, font::CAPTION, ColorToken::Quiet);
             return;
         };
         let color = lag_tint(lag).text();
-        let named = strings::OFFSET_NUMBER.fill(self.lang, &[("offset", &offset.to_string())]);
-        let lag = strings::LAG_NUMBER.fill(self.lang, &[("lag", &lag.to_string())]);
+        let named = fill!(strings::OFFSET_NUMBER, self.lang, offset);
+        let lag = fill!(strings::LAG_NUMBER, self.lang, lag);
         if rect.height >= 26.0 {
             let lines = rect.centered(rect.width, 26.0);
             widgets.text(lines.row(0, 2, 0.0), &named, font::CAPTION, ColorToken::InkSoft);

@@ -1,9 +1,7 @@
 //! The producers, with their unacknowledged and acknowledged records, and the consumers, with their results.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, WidgetPainter, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::history::{ProcessedRecord, QueueHistory, Receipt};
 use super::{partition_tint, record_chip, work_progress};
@@ -117,7 +115,7 @@ pub(super) fn draw_consumer(
         );
     }
     let total = query::app_state(node).map_or(0, |app_state| app_state.sum);
-    let total = strings::TOTAL.fill(lang, &[("sum", &total.to_string())]);
+    let total = fill!(strings::TOTAL, lang, sum = total);
     let total_width = font::TITLE.width_of(&total) + 4.0;
     // The newest record takes precedence over the total.
     let total_rect = match inside.height < 40.0 {
@@ -157,8 +155,7 @@ pub(super) fn draw_consumer(
         }
     };
     let repeat = processed.iter().rfind(|record| record.is_repeat).map(|record| {
-        strings::PROCESSED_TWICE
-            .fill(lang, &[("record", &strings::value_label(record.producer, record.value))])
+        fill!(strings::PROCESSED_TWICE, lang, record = strings::value_label(record.producer, record.value))
     });
     let caption = match &repeat {
         Some(text) => (text.as_str(), ColorToken::Warn),

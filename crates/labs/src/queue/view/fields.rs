@@ -1,10 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{
     Broker, Consumer, Controller, Log, Partition, Producer, Queue, Replica, Stable,
 };
-use serde_json::{Map, Value, json};
 
 use crate::queue::query::unflushed;
 use crate::queue::{Node, strings};

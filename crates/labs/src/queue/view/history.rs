@@ -1,11 +1,9 @@
 //! The history that the log diagram needs: recently acknowledged, lost and processed records.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{
     Command, Message, Note, ProduceResult, Queue, Record, Reply, TopicPartition,
 };
-use faultscope_sim::History;
 
 use crate::queue::properties::record_tracker;
 use crate::queue::{Node, Step, World, query};
@@ -68,20 +66,12 @@ pub(in crate::queue) struct QueueHistory {
     processed_end: VecMap<TopicPartition, u64>,
 }
 
-/// Appends an item, and removes the oldest one if there are then more than `limit`.
-pub(in crate::queue) fn push_bounded<T>(items: &mut Vec<T>, item: T, limit: usize) {
-    items.push(item);
-    if items.len() > limit {
-        items.remove(0);
-    }
-}
-
 impl QueueHistory {
     fn acknowledge(&mut self, mut entry: AcknowledgedRecord) {
         if let Some(index) = self.acknowledged.iter().position(|known| known.matches(&entry.record)) {
             entry.receipt = entry.receipt.max(self.acknowledged.remove(index).receipt);
         }
-        push_bounded(&mut self.acknowledged, entry, MAX_ACKNOWLEDGED);
+        self.acknowledged.push_bounded(entry, MAX_ACKNOWLEDGED);
     }
 
     /// Marks as lost the acknowledged records that the partition's leader lacks.
@@ -92,7 +82,7 @@ impl QueueHistory {
             let Some(offset) = entry.offset.filter(|_| entry.partition == partition) else { return true };
             let is_present = leader.log.get(offset).is_some_and(|record| entry.matches(record));
             if !is_present {
-                push_bounded(lost, *entry, MAX_SHOWN);
+                lost.push_bounded(*entry, MAX_SHOWN);
             }
             is_present
         });
@@ -161,7 +151,7 @@ impl History<Queue> for QueueHistory {
                     let entry =
                         ProcessedRecord { partition, producer: client, value, is_repeat: offset < *end };
                     *end = (*end).max(offset.saturating_add(1));
-                    push_bounded(self.processed.entry(id).or_default(), entry, MAX_SHOWN);
+                    self.processed.entry(id).or_default().push_bounded(entry, MAX_SHOWN);
                 }
                 _ => {}
             }

@@ -8,27 +8,18 @@ mod clients;
 mod fields;
 pub(super) mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font, layout,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{
     BROKER, CONSUMER, CONTROLLER, Log, Message, PRODUCER, Params, ProduceResult, Queue, Record, RecordKind,
     Stable, TopicPartition,
 };
-use faultscope_scene::{ColorToken, Icon, Point, Rect};
-use faultscope_sim::{ArmedTimer, Status};
+use faultscope_sim::ArmedTimer;
 
 use self::appearance::{broker_appearance, controller_appearance, log_appearance};
 use self::history::QueueHistory;
-use super::model::{MAX_VALUE, QueueModel};
+use super::model::QueueModel;
 use super::strings::{self, command, command_name, setting};
-use super::{Node, World, query};
+use super::{MAX_VALUE, Node, World, query};
 
 /// The width from which clients are drawn beside the brokers, in pixels.
 pub(super) const MIN_FLOW_WIDTH: f64 = 490.0;
@@ -68,14 +59,13 @@ impl LabView for QueueModel {
         match (node.machine(), node.durable()) {
             (Some(Queue::Controller(controller)), _) => controller_appearance(controller, lang),
             (Some(Queue::Broker(broker)), _) => broker_appearance(world, node, broker, lang),
-            (Some(Queue::Producer(producer)), _) => {
-                let count = producer.unacked.len().to_string();
-                summary(strings::PRODUCER, strings::UNACKNOWLEDGED.fill(lang, &[("count", &count)]))
-            }
-            (Some(Queue::Consumer(consumer)), _) => summary(
-                strings::CONSUMER,
-                strings::TOTAL.fill(lang, &[("sum", &consumer.app_state.sum.to_string())]),
+            (Some(Queue::Producer(producer)), _) => summary(
+                strings::PRODUCER,
+                fill!(strings::UNACKNOWLEDGED, lang, count = producer.unacked.len()),
             ),
+            (Some(Queue::Consumer(consumer)), _) => {
+                summary(strings::CONSUMER, fill!(strings::TOTAL, lang, sum = consumer.app_state.sum))
+            }
             (None, Some(Stable::Broker { logs, .. })) => match &logs[..] {
                 [(log, high_watermark)] => log_appearance(world, log, *high_watermark),
                 _ => NodeAppearance::default(),
@@ -105,15 +95,9 @@ impl LabView for QueueModel {
         route_messages(world, diagram, &regions.brokers, is_wide);
     }
 
-    fn message_style(
-        &self,
-        _: World<'_>,
-        _: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let labeled = MessageStyle::labeled;
-        match message {
+        match sent.body {
             Message::Produce { partition, record, .. } => {
                 labeled("Produce").with_payload(record_chip(*partition, record))
             }
@@ -126,7 +110,7 @@ impl LabView for QueueModel {
             Message::FetchResponse { partition, records, .. } if !records.is_empty() => labeled("Fetch")
                 .with_payload(Chip::new(strings::format_batch(records), partition_tint(*partition))),
             Message::OffsetCommit { partition, offset, .. } => {
-                let label = strings::OFFSET_NUMBER.fill(lang, &[("offset", &offset.to_string())]);
+                let label = fill!(strings::OFFSET_NUMBER, lang, offset);
                 labeled("OffsetCommit").with_payload(Chip::new(label, partition_tint(*partition)))
             }
             Message::WriteTxnMarkers { partition, marker } => {
@@ -268,8 +252,7 @@ fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
         let in_sync = controller.partitions.iter().map(|partition| partition.isr.len()).min().unwrap_or(0);
         let tint = if in_sync < usize::from(params.brokers) { Tint::Warn } else { Tint::Neutral };
         let count = in_sync.to_string();
-        let choices = [strings::IN_SYNC_COUNT, strings::IN_SYNC_COUNT_SHORT]
-            .map(|it| it.fill(lang, &[("count", &count)]));
+        let choices = [strings::IN_SYNC_COUNT, strings::IN_SYNC_COUNT_SHORT].map(|it| fill!(it, lang, count));
         widgets.first_fitting(inside, &[&choices[0], &choices[1]], font::CAPTION, tint.text());
         return;
     }

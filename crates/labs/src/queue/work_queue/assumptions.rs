@@ -1,14 +1,11 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
-use faultscope_sim::FaultKind;
+use faultscope_framework::lab::prelude::*;
 
-use super::model::{MAX_COUNT, WORKLOAD_COUNT, WorkQueueModel};
+use super::MAX_COUNT;
+use super::model::{WORKLOAD_COUNT, WorkQueueModel};
 use super::strings::{self, setting};
-use crate::queue::strings::{DISKS_KEEP, setting as shared};
+use crate::queue::strings::DISKS_KEEP;
 
 pub(super) const ASSUMPTIONS: Assumptions =
     Assumptions { faults: &FaultKind::CRASH_RECOVERY, max_down_percent: 100, other: &[DISKS_KEEP] };
@@ -19,7 +16,7 @@ pub(super) const TIMELY_CONFIRMS: SettingConstraint = SettingConstraint {
     needed_for: &[ANSWERED],
     holds: |settings| {
         let messages = u64::from(WORKLOAD_COUNT) * u64::from(settings.read(setting::PUBLISHERS));
-        settings.read(shared::REQUEST_US) > messages * settings.read(engine::DISK_US).1
+        settings.read(setting::REQUEST_US) > messages * settings.read(engine::DISK_US).1
     },
 };
 

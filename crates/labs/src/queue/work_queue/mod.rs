@@ -7,21 +7,22 @@ mod query;
 pub(super) mod strings;
 mod view;
 
-use faultscope_framework::lab::SettingConstraint;
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{Rule, WorkQueueNode};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, TIMELY_CONFIRMS};
 use self::model::WorkQueueModel;
 use self::strings::{setting, variant};
 use super::strings::property;
-use super::strings::setting as shared;
 
 pub(super) type World<'a> = TypedWorld<'a, WorkQueueNode>;
 pub(super) type Node<'a> = TypedNode<'a, WorkQueueNode>;
 pub(super) type Step<'a> = TypedStep<'a, WorkQueueNode>;
+
+/// The largest value that a command accepts.
+const MAX_VALUE: u64 = 999_999;
+/// The most messages that one command publishes.
+const MAX_COUNT: u64 = 50;
 
 /// Counterexample: n2 crashes while holding three auto-acknowledged messages.
 const LOST_AFTER_AUTO_ACK: &str = "queue:auto-ack;r1;s1;publishes=0;workers=1;latency_us=2000-2000;\
@@ -53,14 +54,14 @@ pub(super) static CONFIRMS: VariantRow<WorkQueueModel> = variant::CONFIRMS
         // A delivery limit is allowed, since this variant does not claim `work-done`.
         setting_constraints: &[TIMELY_CONFIRMS],
     })
-    .preset(&[setting::WORKERS.preset(1), setting::PUBLISHERS.preset(2), shared::WORK_US.preset(200_000)]);
+    .preset(&[setting::WORKERS.preset(1), setting::PUBLISHERS.preset(2), setting::WORK_US.preset(200_000)]);
 pub(super) static PERSISTENT_ONLY: VariantRow<WorkQueueModel> = variant::PERSISTENT_ONLY
     .naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[property::CONFIRMED_KEPT])
     .row(WorkQueueModel { setting_constraints: &[] })
     .preset(&[
         setting::WORKERS.preset(1),
         setting::PUBLISHERS.preset(2),
-        shared::WORK_US.preset(200_000),
+        setting::WORK_US.preset(200_000),
         without![Rule::Confirm],
-        shared::FLUSH_US.preset(1_000_000),
+        setting::FLUSH_US.preset(1_000_000),
     ]);

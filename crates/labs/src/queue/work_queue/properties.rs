@@ -1,11 +1,8 @@
 //! Properties of the work queue, checked against global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::RecordId;
 use faultscope_protocol::queue::work_queue::{BROKER, Message, Note, Rule, WorkQueueNode};
-use faultscope_sim::{Observation, Property, StepKind};
 
 use super::query::queued_messages;
 use super::strings::setting;

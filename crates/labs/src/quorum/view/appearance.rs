@@ -1,8 +1,6 @@
 //! The summary of each node: a replica's value and whether it is stale, and a client's operation.
 
-use faultscope_core::{NodeId, Outcome};
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Client, MAX_KEYS, Message, Quorum, Rule, dominates};
 
 use super::{epoch_label, newest_epoch};
@@ -23,7 +21,7 @@ pub(super) fn replica_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -
             (strings::DIVERGED.get(lang).to_owned(), Severity::Warn)
         }
         [(key, _)] if store.len() > 1 => {
-            (strings::STALE_KEY.fill(lang, &[("key", &format!("k{key}"))]), Severity::Warn)
+            (fill!(strings::STALE_KEY, lang, key = format!("k{key}")), Severity::Warn)
         }
         _ => (strings::STALE.get(lang).to_owned(), Severity::Warn),
     };

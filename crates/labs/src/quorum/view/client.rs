@@ -1,10 +1,7 @@
 //! Draws a client with its latest operation: the acknowledgements of a write, or the responses to a read.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, Vote, VoteState, font};
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Command, Params, Phase, Records, Reply, Rule, dominates, items};
-use faultscope_scene::{Anchor, ColorToken, Rect};
 
 use super::history::{LatestOperation, QuorumHistory};
 use super::{newest_epoch, short_version, value_chip};
@@ -145,8 +142,7 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &LatestOperation, params:
                     true => [strings::WAS_DELETED, strings::STALE],
                     false => [strings::STALE_READ, strings::LATEST_IS],
                 };
-                let [caption, short_caption] =
-                    texts.map(|text| text.fill(diagram.lang(), &[("latest", &latest)]));
+                let [caption, short_caption] = texts.map(|text| fill!(text, diagram.lang(), latest));
                 return OperationResult { value, caption, short_caption, tint: Tint::Danger };
             }
             let caption = match records.len() {

@@ -1,8 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Client, Command, Operation, Phase, Quorum, Record, Records};
-use serde_json::{Map, Value, json};
 
 use crate::quorum::Node;
 use crate::quorum::query::storage;

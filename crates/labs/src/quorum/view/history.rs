@@ -1,11 +1,9 @@
 //! The history that the diagram needs: the quorums of finished operations, and the latest Merkle comparison.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{
     Command, Message, Note, Operation, Phase, Quorum, Records, Reply, Subtree, merge,
 };
-use faultscope_sim::History;
 
 use super::newest_epoch;
 use crate::quorum::{Step, World};

@@ -1,8 +1,7 @@
 //! Draws the Merkle tree of the latest anti-entropy round, as far as the two replicas have compared it.
 
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{MAX_KEYS, Message, Subtree};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
 use super::history::AntiEntropyRound;
 use crate::quorum::{World, strings};

@@ -7,22 +7,15 @@ mod fields;
 mod history;
 mod merkle_tree;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, Tint, font, layout};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Record, Records, Rule, Version};
-use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
 
 use self::appearance::{client_appearance, replica_appearance};
 use self::history::{QuorumHistory, QuorumSet};
-use super::model::{MAX_VALUE, QuorumModel};
+use super::model::QuorumModel;
 use super::query::{self, Store, storage};
 use super::strings::{self, command, format_items, format_value, setting};
-use super::{Node, World};
+use super::{MAX_VALUE, Node, World};
 
 /// The height of a quorum outline's label, in pixels.
 const LABEL_HEIGHT: f64 = 18.0;
@@ -92,13 +85,8 @@ impl LabView for QuorumModel {
     }
 
     /// Styles a message. A write's version query and routine anti-entropy are drawn as background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let (from, to) = (sent.from, sent.to);
         let is_read = |op: u64| match world
             .node(if from.is_client() { from } else { to })
             .and_then(Node::machine)
@@ -109,7 +97,7 @@ impl LabView for QuorumModel {
             }
             _ => false,
         };
-        let name = MessageStyle::labeled(faultscope_core::Message::name(message));
+        let name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let carrying = |style: MessageStyle, records: &Records| {
             let mut chip = value_chip(records);
@@ -120,7 +108,7 @@ impl LabView for QuorumModel {
             style.with_payload(chip)
         };
         let has_tree = world.params().is_some_and(|params| params.keys >= MIN_TREE_KEYS);
-        match message {
+        match sent.body {
             Message::Get { op, .. } | Message::Found { op, .. } if !is_read(*op) => {
                 MessageStyle::background()
             }
@@ -210,10 +198,9 @@ fn draw_replicas(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagra
     // Servers are called a quorum only once there are enough of them.
     let labels = |quorum: &QuorumSet, letter: &str, size: u8, [complete, partial]: [LocalizedText; 2]| {
         let count = quorum.members.len();
-        let values = [("count", &*count.to_string()), ("size", &size.to_string())];
         match count < usize::from(size) {
-            true => [partial.fill(lang, &values), format!("{count}/{size}")],
-            false => [complete.fill(lang, &values), format!("{letter} = {size}")],
+            true => [fill!(partial, lang, count, size), format!("{count}/{size}")],
+            false => [fill!(complete, lang, count, size), format!("{letter} = {size}")],
         }
     };
     if let Some(write) = write {

@@ -1,15 +1,7 @@
 //! An experiment that compares measured etcd outages, after a leader failure or a follower's return, with
 //! simulated Raft under the same settings.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, StepKind};
+use faultscope_framework::lab::prelude::*;
 
 use super::strings::{self, experiment};
 use crate::raft::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE, query};
@@ -58,11 +50,10 @@ fn all_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let seconds =
         |statistic, seconds: f64| ReportedStatistic::with_reference(statistic, seconds * 1e6, strings::ETCD);
     let without_leader = || vec![seconds(Statistic::MEDIAN, 1.25), seconds(Statistic::Max, 4.4)];
-    let series = |name: &str, statistics, product, fault| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Time,
-        statistics,
-        trial: Box::new(move |seed| measure_outage(seed, product, fault).0),
+    let series = |name: &str, statistics, product, fault| {
+        TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
+            measure_outage(seed, product, fault).0
+        })
     };
     let terms = TrialSeries {
         name: "etcd, follower returns: terms".to_owned(),
@@ -95,13 +86,12 @@ fn all_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
 /// Returns the duration of the client-visible outage and the number of terms that the cluster advanced.
 fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (TrialSample, TrialSample) {
     let node = |number| NodeId::server(number);
-    let at = |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
     // Inject the fault at a random point between two heartbeats.
     let fault_us = FAULT_AT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..100_000));
     let mut actions = vec![at(10_000, Action::Fire { node: node(1), index: 0 })];
     let from_us = match fault {
         Fault::LeaderKilled => {
-            actions.push(at(fault_us, Action::Crash { node: node(1), keep: 0 }));
+            actions.push(at(fault_us, Action::crash(node(1))));
             fault_us
         }
         Fault::LeaderHangs => {

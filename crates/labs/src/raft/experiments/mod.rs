@@ -2,15 +2,10 @@
 
 pub(super) mod etcd;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{after_boots, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Setting, Settings, engine};
+use faultscope_framework::lab::config_builder::after_boots;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::Note;
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, SimState, Step};
+use faultscope_sim::{SimState, Step};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -136,7 +131,7 @@ fn wan_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
             && servers == 5
             && settings.read(setting::LATENCY_US) == (30_000, 40_000)
             && settings.read(setting::ELECTION_TIMEOUT_US) == (300_000, 600_000);
-        let published = ReportedStatistic::with_reference(Statistic::Mean, 475_000.0, strings::CHAPTER_9);
+        let published = ReportedStatistic::mean(475_000.0, strings::CHAPTER_9);
         TrialSeries {
             name: format!("{down} / {servers} down"),
             measure: SampleUnit::Time,
@@ -243,7 +238,7 @@ impl Cluster {
     fn run(&self, seed: u64, down: u64, others: Vec<ScheduledAction>) -> Run {
         let crash = |server: u64| {
             let node = NodeId::server(server as u16);
-            after_boots(self.servers, 0, Action::Crash { node, keep: 0 })
+            after_boots(self.servers, 0, Action::crash(node))
         };
         trial_run(&BASIC, &self.overrides, seed, (1..=down).map(crash).chain(others).collect())
     }
@@ -259,11 +254,7 @@ impl Cluster {
         let delayed_boots =
             survivors.filter(|(_, arrival_us)| *arrival_us > 0).flat_map(|(server, arrival_us)| {
                 let node = NodeId::server(server as u16);
-                let boot_pin = ActionTime { at_us: arrival_us, after_steps: 0 };
-                [
-                    after_boots(self.servers, 0, Action::Crash { node, keep: 0 }),
-                    ScheduledAction { time: boot_pin, action: Action::Restart(node) },
-                ]
+                [after_boots(self.servers, 0, Action::crash(node)), at(arrival_us, Action::Restart(node))]
             });
         let sample = self.measure(self.run(seed, 1, delayed_boots.collect()), |state, step| {
             let (_, _, term) = query::delivered_append_entries(step.into())?;
@@ -297,17 +288,8 @@ impl Cluster {
     }
 
     /// Plays the run until `observe` returns a value or the trial limit is reached.
-    fn measure(&self, mut run: Run, mut observe: impl FnMut(&SimState, &Step) -> Option<f64>) -> TrialSample {
-        let mut observed = None;
-        while observed.is_none() {
-            let played = run.play_with_observer(self.trial_limit_us, 64, |state, step| {
-                observed = observed.or_else(|| observe(state, step));
-            });
-            if played == 0 {
-                return observed
-                    .map_or(TrialSample::Censored(self.trial_limit_us as f64), TrialSample::Value);
-            }
-        }
-        observed.map_or(TrialSample::Discarded, TrialSample::Value)
+    fn measure(&self, mut run: Run, observe: impl FnMut(&SimState, &Step) -> Option<f64>) -> TrialSample {
+        let observed = run.play_until_found(self.trial_limit_us, observe);
+        observed.map_or(TrialSample::Censored(self.trial_limit_us as f64), TrialSample::Value)
     }
 }

@@ -6,15 +6,14 @@ pub(super) mod stall_reason;
 
 use std::hash::{Hash, Hasher};
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::PersistentMap;
-use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
+use faultscope_framework::lab::linearizability::HistoryAdapter;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{
     Command, Log, LogOperation, MembershipConfig, Raft, Reply, Role, Server, Value, key_name,
 };
-use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor, stable_hash};
+use faultscope_sim::{TypedMonitor, stable_hash};
 use rpds::VectorSync;
-use serde_json::{Value as Json, json};
+use serde_json::Value as Json;
 
 use super::query::is_writing;
 use super::strings::{evidence, property};

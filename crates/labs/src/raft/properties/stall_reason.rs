@@ -1,10 +1,8 @@
 //! Diagnoses why a command has no response, using global state that no single server can see.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::request_liveness::{self, StallReason};
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::request_liveness;
 use faultscope_protocol::raft::{Command, Log, MembershipConfig, Params, Raft, Role, Server};
-use faultscope_sim::Status;
 
 use crate::raft::strings::stall;
 use crate::raft::{Node, World};

@@ -1,8 +1,7 @@
 //! The summary of each node: its role, its term and the end of its log.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::appearance::LogCell;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Client, Log, MemberSet, Params, Role, Rule, Server, Stable};
 
 use super::history::RaftHistory;
@@ -100,8 +99,8 @@ pub(super) fn is_non_member(world: World<'_>, id: NodeId) -> bool {
 
 fn follower_status(server: &Server, lang: Lang) -> String {
     match (server.leader_id, server.voted_for) {
-        (Some(leader), _) => strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]),
-        (None, Some(voted)) => strings::VOTED.fill(lang, &[("n", &voted.to_string())]),
+        (Some(leader), _) => fill!(strings::FOLLOWS, lang, n = leader),
+        (None, Some(voted)) => fill!(strings::VOTED, lang, n = voted),
         (None, None) if server.current_term > 0 => strings::NOT_VOTED.get(lang).to_owned(),
         (None, None) => strings::NO_LEADER.get(lang).to_owned(),
     }
@@ -146,7 +145,7 @@ pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
     let is_retrying = client.call.is_some_and(|call| call.attempts > call.hints_followed + 1);
     NodeAppearance {
         role: strings::CLIENT.get(lang).to_owned(),
-        remark: if is_retrying { strings::RETRYING.fill(lang, &[("request", &request)]) } else { request },
+        remark: if is_retrying { fill!(strings::RETRYING, lang, request) } else { request },
         severity: if is_retrying { Severity::Warn } else { Severity::Normal },
         timer_arc: Some(timer_name::CLIENT_RETRY),
         ..NodeAppearance::default()

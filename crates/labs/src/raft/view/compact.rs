@@ -1,14 +1,11 @@
 //! The layout for small areas: one line beside each server, the logs in a table, and a line of notes below it.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::layout::{self, CircleLabels, CircleSlot};
-use faultscope_framework::lab::diagram::{Chip, Diagram, NodeStyle, Tint, font};
+use faultscope_framework::lab::diagram::layout::{CircleLabels, CircleSlot};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Raft, Role};
-use faultscope_scene::{Anchor, ColorToken, Rect};
-use faultscope_sim::Status;
 
 use super::appearance::{is_non_member, terms};
-use super::tally::Subject;
+use super::history::Subject;
 use super::{FrameInputs, NOTE_HEIGHT, TITLE_HEIGHT, draw_title, leader, place, title_width};
 use crate::raft::{Node, strings};
 

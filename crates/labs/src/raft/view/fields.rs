@@ -1,10 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{
     Client, Entry, Log, Params, Raft, ReadMode, Role, Rule, Server, Stable, key_name,
 };
-use serde_json::{Map, Value, json};
 
 use super::appearance::{DurableState, durable_state};
 use crate::raft::Node;

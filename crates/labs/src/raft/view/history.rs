@@ -2,12 +2,11 @@
 
 use std::collections::VecDeque;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_protocol::raft::{Command, Entry, Message, Raft, Reply, Role, Server};
-use faultscope_sim::History;
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::raft::{
+    Command, Entry, LogOperation, MemberSet, Message, Raft, Reply, Role, Server,
+};
 
-use super::tally::{Subject, supporters};
 use crate::raft::{Step, World};
 
 /// The number of committed entries retained, which exceeds the length of any visible log.
@@ -103,10 +102,8 @@ impl RaftHistory {
         let next = self.commits.back().map_or(1, |commit| commit.index + 1);
         for index in next..=server.commit_index {
             let Some(&entry) = server.log.get(index) else { continue };
-            if self.commits.len() == MAX_COMMITS {
-                self.commits.pop_front();
-            }
-            self.commits.push_back(CommittedEntry { index, entry, leader_term: server.current_term });
+            self.commits
+                .push_bounded(CommittedEntry { index, entry, leader_term: server.current_term }, MAX_COMMITS);
         }
     }
 }
@@ -127,5 +124,42 @@ impl History<Raft> for RaftHistory {
         {
             (request.reply, request.replied_us) = (Some(reply), Some(step.at_us));
         }
+    }
+}
+
+/// The thing that a tally counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Subject {
+    /// The votes or pre-votes in the server's term.
+    Votes,
+    /// The servers that are known to have stored the leader's newest entry.
+    Replicas,
+    /// The servers that a leader can reach, if they are too few and it has nothing to commit. Its past successes
+    /// would suggest that it still has a majority.
+    Reachable,
+    /// As `Reachable`, for a leader whose messages still reach a majority but whose responses are lost.
+    Heard,
+}
+
+/// Returns the servers whose votes or acknowledgements `server` has counted. A new leader keeps its votes until
+/// it has a command to replicate, or learns of a replica of an entry that no earlier leader has committed.
+pub(super) fn supporters(history: &RaftHistory, id: NodeId, server: &Server) -> (Subject, MemberSet) {
+    let last_index = server.log.last_index();
+    let has_command = server
+        .log
+        .get(last_index)
+        .is_some_and(|entry| entry.term == server.current_term && entry.op != LogOperation::Noop);
+    // Such an entry is drawn solid, which a count of its replicas would seem to contradict.
+    let is_inherited = history.commits().next_back().is_some_and(|commit| {
+        commit.leader_term < server.current_term
+            && commit.index == last_index
+            && server.log.get(last_index) == Some(&commit.entry)
+    });
+    let has_replica = !is_inherited && server.match_index.values().any(|&index| index > 0);
+    if server.role == Role::Leader && (has_command || has_replica) {
+        let followers = server.match_index.iter().filter(|&(_, &index)| index >= last_index);
+        (Subject::Replicas, followers.map(|(&follower, _)| follower).collect::<MemberSet>().with(id))
+    } else {
+        (Subject::Votes, server.votes_granted.iter().copied().collect())
     }
 }

@@ -2,9 +2,8 @@
 //!
 //! An entry is dashed until any server has committed it. The bar is the server's own commit index, which lags.
 
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, StripWindow, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Entry, Log, Raft, Role};
-use faultscope_scene::{ColorToken, Rect};
 
 use super::history::{CommittedEntry, RaftHistory};
 use crate::raft::strings::{self, format_op_short, property};

@@ -1,21 +1,14 @@
 //! The look of messages in flight. A message is in the foreground only if it tells its recipient something new.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
-use faultscope_sim::Status;
 
 use super::log::entry_chip;
 use crate::raft::strings::{self, format_op_short};
 use crate::raft::{Node, World};
 
-pub(super) fn style(
-    world: World<'_>,
-    (from, to): (NodeId, NodeId),
-    message: &Message,
-    lang: Lang,
-) -> MessageStyle {
+pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    let (from, to, message) = (sent.from, sent.to, sent.body);
     let recipient = world.node(to).and_then(Node::machine).and_then(Raft::as_server);
     let is_from_rival = |term: u64| {
         let sender = world.node(from).and_then(Node::machine).and_then(Raft::as_server);
@@ -89,7 +82,7 @@ pub(super) fn style(
             MessageStyle::labeled(strings::reply(&Reply::Done(value), lang))
         }
         Message::ClientReply { leader_hint: Some(leader), .. } => {
-            MessageStyle::labeled(strings::REDIRECT.fill(lang, &[("leader", &leader.to_string())]))
+            MessageStyle::labeled(fill!(strings::REDIRECT, lang, leader))
         }
         Message::ClientReply { .. } => {
             MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang))

@@ -11,24 +11,16 @@ mod log;
 mod messages;
 mod tally;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::layout::{self, CircleLabels, CircleSlot};
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::linearizability;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::appearance::all_pairs;
+use faultscope_framework::lab::diagram::layout::{CircleLabels, CircleSlot};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Command, MemberSet, Message, Raft, Reply, Role, Server, Value, key_name};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
-use serde_json::{Map, json};
 
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
 use self::fields::{state, state_with};
-use self::history::{LatestCommand, RaftHistory};
+use self::history::{LatestCommand, RaftHistory, Subject};
 use self::log::{LogLayout, log_of};
-use self::tally::{Subject, Tally};
+use self::tally::Tally;
 use super::model::RaftModel;
 use super::strings::{self, command, format_op_short, property, timer_name};
 use super::{Node, World, query};
@@ -100,14 +92,8 @@ impl LabView for RaftModel {
         }
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        messages::style(world, ends, message, lang)
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        messages::style(world, sent, lang)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -206,7 +192,7 @@ impl FrameInputs<'_> {
     fn server_style(&self, diagram: &Diagram<'_>, node: Node<'_>, disc: Rect) -> NodeStyle {
         let mut style = diagram.node_style(node.id, NodeShape::Disc);
         let term = node.machine().and_then(Raft::as_server).map_or(0, |server| server.current_term);
-        let subtitle = strings::TERM.fill(diagram.lang(), &[("term", &term.to_string())]);
+        let subtitle = fill!(strings::TERM, diagram.lang(), term);
         // The timer arc leaves 70% of the width for text. The default, such as `T12`, is shorter.
         if diagram.options.height >= 340.0 && font::CAPTION.width_of(&subtitle) <= 0.7 * disc.width {
             style.subtitle = subtitle;
@@ -268,10 +254,10 @@ impl FrameInputs<'_> {
             request.is_some_and(|request| matches!(request.reply, Some(Reply::Done(Value::Read(_)))));
         if let Some(commit) = self.logs.lost_commits(node).last().filter(|_| !has_read) {
             let entry = format_op_short(&commit.entry.op);
-            return Some((strings::LOST_COMMITTED.fill(lang, &[("entry", &entry)]), ColorToken::Danger));
+            return Some((fill!(strings::LOST_COMMITTED, lang, entry), ColorToken::Danger));
         }
         if let Some(request) = request.filter(|request| is_stale_read(diagram, node.id, request)) {
-            let text = strings::STALE.fill(lang, &[("result", &format_request(request, lang))]);
+            let text = fill!(strings::STALE, lang, result = format_request(request, lang));
             return Some((text, ColorToken::Danger));
         }
         // A server's own writes are already visible in its log.
@@ -282,7 +268,7 @@ impl FrameInputs<'_> {
             let now_us = node.clock.wall_us(diagram.now_us());
             match server.reads.lease_until_us.saturating_sub(now_us).div_ceil(1_000) {
                 0 => strings::LEASE_EXPIRED.get(lang).to_owned(),
-                left_ms => strings::LEASE_LEFT.fill(lang, &[("ms", &left_ms.to_string())]),
+                left_ms => fill!(strings::LEASE_LEFT, lang, ms = left_ms),
             }
         });
         let parts: Vec<String> = lease.into_iter().chain(request).collect();
@@ -378,7 +364,7 @@ fn format_request(request: &LatestCommand, lang: Lang) -> String {
         (Command::Read { key }, Some(Reply::Done(Value::Read(value)))) => {
             let value =
                 value.map_or_else(|| strings::NO_VALUE.get(lang).to_owned(), |value| value.to_string());
-            strings::GOT.fill(lang, &[("key", &key_name(key)), ("value", &value)])
+            fill!(strings::GOT, lang, key = key_name(key), value)
         }
         (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, lang)),
         (_, Some(reply)) => strings::reply(&reply, lang),

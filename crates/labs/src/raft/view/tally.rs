@@ -1,30 +1,11 @@
 //! What a candidate or leader is counting towards a majority: first votes, then the replicas of its newest entry.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::diagram::{Diagram, Tint, Vote, VoteState, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::raft::{LogOperation, MemberSet, Message, Role, Server, Value};
-use faultscope_scene::{ColorToken, Point, Rect};
-use faultscope_sim::Status;
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::raft::{MemberSet, Message, Role, Server, Value};
 
-use super::history::RaftHistory;
+use super::history::{RaftHistory, Subject, supporters};
 use crate::raft::World;
 use crate::raft::strings::{self, format_op_short};
-
-/// The thing that a tally counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Subject {
-    /// The votes or pre-votes in the server's term.
-    Votes,
-    /// The servers that are known to have stored the leader's newest entry.
-    Replicas,
-    /// The servers that a leader can reach, if they are too few and it has nothing to commit. Its past successes
-    /// would suggest that it still has a majority.
-    Reachable,
-    /// As `Reachable`, for a leader whose messages still reach a majority but whose responses are lost.
-    Heard,
-}
 
 /// The tally of a candidate or leader.
 pub(super) struct Tally<'a> {
@@ -37,29 +18,6 @@ pub(super) struct Tally<'a> {
     pub(super) counted: MemberSet,
     /// Whether the servers that count, with all that the leader can still reach, are too few for a majority.
     is_stuck: bool,
-}
-
-/// Returns the servers whose votes or acknowledgements `server` has counted. A new leader keeps its votes until
-/// it has a command to replicate, or learns of a replica of an entry that no earlier leader has committed.
-pub(super) fn supporters(history: &RaftHistory, id: NodeId, server: &Server) -> (Subject, MemberSet) {
-    let last_index = server.log.last_index();
-    let has_command = server
-        .log
-        .get(last_index)
-        .is_some_and(|entry| entry.term == server.current_term && entry.op != LogOperation::Noop);
-    // Such an entry is drawn solid, which a count of its replicas would seem to contradict.
-    let is_inherited = history.commits().next_back().is_some_and(|commit| {
-        commit.leader_term < server.current_term
-            && commit.index == last_index
-            && server.log.get(last_index) == Some(&commit.entry)
-    });
-    let has_replica = !is_inherited && server.match_index.values().any(|&index| index > 0);
-    if server.role == Role::Leader && (has_command || has_replica) {
-        let followers = server.match_index.iter().filter(|&(_, &index)| index >= last_index);
-        (Subject::Replicas, followers.map(|(&follower, _)| follower).collect::<MemberSet>().with(id))
-    } else {
-        (Subject::Votes, server.votes_granted.iter().copied().collect())
-    }
 }
 
 impl<'a> Tally<'a> {
@@ -127,13 +85,10 @@ impl<'a> Tally<'a> {
         let entry = server.log.get(last_index);
         let entry = entry.map_or_else(|| format!("#{last_index}"), |entry| format_op_short(&entry.op));
         let (count, voters) = self.score();
-        let values = [
-            ("entry", &*entry),
-            ("n", &count.to_string()),
-            ("m", &voters.to_string()),
-            ("t", &server.current_term.to_string()),
-        ];
-        (text.fill(lang, &values), if self.is_stuck { Severity::Warn } else { Severity::Normal })
+        (
+            fill!(text, lang, entry, n = count, m = voters, t = server.current_term),
+            if self.is_stuck { Severity::Warn } else { Severity::Normal },
+        )
     }
 
     /// Draws one row of seats for each configuration that must agree. `arrivals` are the supporters in the order

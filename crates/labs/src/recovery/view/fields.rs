@@ -1,7 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{Client, RecoveryNode};
-use serde_json::{Map, Value, json};
 
 use crate::recovery::Node;
 use crate::recovery::query::{format_event, phase, storage};

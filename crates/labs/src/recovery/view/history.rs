@@ -4,10 +4,8 @@
 //! and the next pause a second. A position keeps the order of events and leaves space to draw each one; its unit
 //! is about a pixel.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{BankBranch, Message, Note, RecoveryNode};
-use faultscope_sim::{History, StepKind};
 
 use crate::recovery::{Step, World, query};
 
@@ -113,13 +111,6 @@ pub(in crate::recovery) struct Timelines {
     front: u64,
 }
 
-fn push_bounded<T>(marks: &mut Vec<T>, mark: T, limit: usize) {
-    if marks.len() >= limit {
-        marks.remove(0);
-    }
-    marks.push(mark);
-}
-
 impl Timelines {
     /// Returns the first position after all events.
     pub(super) fn end(&self) -> u64 {
@@ -150,7 +141,7 @@ impl Timelines {
         let restored = self.checkpoints.iter().rfind(|mark| mark.branch == id && Some(mark.number) == number);
         let to = restored.map_or(0, |mark| mark.position);
         let from = self.place(id, 0, FAULT_WIDTH);
-        push_bounded(&mut self.faults, FaultMark::Rollback { branch: id, from, to }, MAX_MARKS / 3);
+        self.faults.push_bounded(FaultMark::Rollback { branch: id, from, to }, MAX_MARKS / 3);
     }
 
     /// Marks the transfers that a branch's account no longer includes.
@@ -200,8 +191,7 @@ impl Timelines {
                 let position = self.place(id, 0, CHECKPOINT_WIDTH) + CHECKPOINT_WIDTH / 2 - EVENT_WIDTH / 2;
                 let (number, balance, state) =
                     (checkpoint.number, checkpoint.account.balance, CheckpointState::Tentative);
-                push_bounded(
-                    &mut self.checkpoints,
+                self.checkpoints.push_bounded(
                     CheckpointMark { branch: id, number, position, balance, channel_state: 0, state },
                     MAX_MARKS,
                 );
@@ -243,7 +233,7 @@ impl Timelines {
                 is_sent: true,
                 is_received: false,
             };
-            push_bounded(&mut self.transfers, mark, MAX_MARKS);
+            self.transfers.push_bounded(mark, MAX_MARKS);
         }
     }
 }
@@ -253,7 +243,7 @@ impl History<RecoveryNode> for Timelines {
         let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else { return };
         if step.kind == StepKind::Crash {
             let position = self.place(node.id, self.end(), FAULT_WIDTH + EVENT_WIDTH) + EVENT_WIDTH;
-            push_bounded(&mut self.faults, FaultMark::Crash { branch: node.id, position }, MAX_MARKS / 3);
+            self.faults.push_bounded(FaultMark::Crash { branch: node.id, position }, MAX_MARKS / 3);
         }
         let Some(branch) = query::branch(node) else { return };
         self.record_rollback(node.id, branch);

@@ -6,22 +6,13 @@ mod history;
 mod money;
 mod timelines;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Order, RecoveryNode};
-use faultscope_scene::{Anchor, ColorToken, Rect};
-use faultscope_sim::Action;
-use serde_json::{Map, Value};
 
 use self::history::{Remark, Timelines};
 use self::money::Money;
 use super::model::RecoveryModel;
-use super::query::{self, phase, storage};
+use super::query::{self, Phase, phase, storage};
 use super::strings::{self, branch_letter, command, dollars, evidence, property, timer_name};
 use super::{Node, World};
 
@@ -46,8 +37,8 @@ impl LabView for RecoveryModel {
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match node.id.is_client() {
             true if world.clients().len() == 1 => strings::CLIENT.get(lang).to_owned(),
-            true => strings::NUMBERED_CLIENT.fill(lang, &[("number", &node.id.number().to_string())]),
-            false => strings::BRANCH.fill(lang, &[("letter", &branch_letter(node.id))]),
+            true => fill!(strings::NUMBERED_CLIENT, lang, number = node.id.number()),
+            false => fill!(strings::BRANCH, lang, letter = branch_letter(node.id)),
         }
     }
 
@@ -61,7 +52,7 @@ impl LabView for RecoveryModel {
         };
         match node.machine() {
             Some(RecoveryNode::Client(client)) if client.cash > 0 => {
-                appearance.remark = strings::AMOUNT_CASH.fill(lang, &[("amount", &dollars(client.cash))]);
+                appearance.remark = fill!(strings::AMOUNT_CASH, lang, amount = dollars(client.cash));
             }
             Some(RecoveryNode::Client(client)) if !client.queue.is_empty() => {
                 appearance.remark = strings::WAITING.get(lang).to_owned();
@@ -69,9 +60,9 @@ impl LabView for RecoveryModel {
             Some(RecoveryNode::Branch(branch)) => {
                 appearance.role = dollars(branch.account.balance);
                 let (outline, remark) = match phase(node, branch) {
-                    "recording" => (Outline::Tentative, strings::RECORDING.get(lang)),
-                    "tentative" => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
-                    _ => (Outline::Plain, ""),
+                    Phase::Recording => (Outline::Tentative, strings::RECORDING.get(lang)),
+                    Phase::Tentative => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
+                    Phase::Running => (Outline::Plain, ""),
                 };
                 (appearance.outline, appearance.remark) = (outline, remark.to_owned());
             }
@@ -136,22 +127,14 @@ impl LabView for RecoveryModel {
 
     /// Returns the `total` of the money in running branches, in flight and in cash, in dollars.
     fn summary(&self, world: World<'_>, _: &Timelines, _: &Settings) -> Map<String, Value> {
-        let mut figures = Map::new();
-        figures.insert("total".to_owned(), Money::new(world).total().into());
-        figures
+        merge_fields([json!({ "total": Money::new(world).total() })])
     }
 
     /// Shows a transfer as its amount and labels the other messages. Acknowledgements are background.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let money = |amount| Chip::new(dollars(amount), MONEY);
-        match *message {
+        match *sent.body {
             Message::Order { order: Order::Transfer { amount, .. }, .. } => {
                 labeled(strings::TRANSFER_REQUEST).with_payload(money(amount))
             }
@@ -160,7 +143,7 @@ impl LabView for RecoveryModel {
             }
             Message::Answer { is_done: false, .. } => labeled(strings::REJECTED),
             Message::Answer { number, .. } => {
-                let order = match world.node(to).and_then(Node::machine) {
+                let order = match world.node(sent.to).and_then(Node::machine) {
                     Some(RecoveryNode::Client(client)) if client.orders == number => client.queue.front(),
                     _ => None,
                 };
@@ -226,7 +209,7 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
     if orphaned > 0 {
         let amount =
             if rect.height >= 90.0 || rect.width >= 130.0 { dollars(orphaned) } else { String::new() };
-        strings::ORPHAN.fill(lang, &[("amount", &amount)]).trim_end().clone_into(&mut style.status);
+        fill!(strings::ORPHAN, lang, amount).trim_end().clone_into(&mut style.status);
         (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
     } else if has_just_lost_request(diagram, node) {
         style.status = strings::REQUEST_LOST.get(lang).to_owned();

@@ -1,9 +1,7 @@
 //! The money in all branches: the scale of their coins and their total.
 
-use faultscope_framework::lab::diagram::Diagram;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{OPENING_BALANCE, RecoveryNode, Rule};
-use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
 
 use crate::recovery::strings::{self, dollars};
 use crate::recovery::{Node, World, query};
@@ -63,16 +61,14 @@ impl Money {
             [(strings::AMOUNT_IN_FLIGHT, self.in_flight), (strings::AMOUNT_CASH, self.cash())]
         {
             if amount > 0 {
-                rest = format!("{rest} + {}", text.fill(lang, &[("amount", &dollars(amount))]));
+                rest = format!("{rest} + {}", fill!(text, lang, amount = dollars(amount)));
             }
         }
         let (sum, expected) = (self.total(), OPENING_BALANCE * world.servers().len() as u32);
         let branches = || world.servers().filter_map(query::branch);
         let is_recovering = world.params().is_some_and(|params| params.is_enabled(Rule::UndoOrphans))
             && branches().any(|branch| !branch.saved.unacked_rollbacks.is_empty());
-        let fill = |text: LocalizedText| {
-            text.fill(lang, &[("sum", &dollars(sum)), ("expected", &dollars(expected))])
-        };
+        let fill = |text: LocalizedText| fill!(text, lang, sum = dollars(sum), expected = dollars(expected));
         let is_known = branches().count() == world.servers().len();
         let (total, icon, ink) = match sum == expected {
             _ if !is_known => ("?".to_owned(), None, ColorToken::InkSoft),
@@ -93,7 +89,7 @@ impl Money {
             },
             total,
         ]
-        .map(|sum| strings::TOTAL.fill(lang, &[("sum", &sum)]));
+        .map(|sum| fill!(strings::TOTAL, lang, sum));
         let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
         let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
         let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);

@@ -1,9 +1,7 @@
 //! One timeline per branch, with its checkpoints, the transfers between branches and the recovery line.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, WidgetPainter, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{Account, CheckpointMethod};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::history::{CHECKPOINT_WIDTH, CheckpointMark, CheckpointState, FaultMark, Timelines, TransferMark};
 use super::{CHECKPOINT, MONEY};
@@ -13,29 +11,9 @@ use crate::recovery::{World, query};
 /// The space after the newest event, in positions.
 const LOOKAHEAD: u64 = 16;
 
-/// The mapping from branches and positions to the picture.
-#[derive(Clone, Copy)]
-struct TimelineAxes {
-    rect: Rect,
-    branches: usize,
-    /// The position at the left edge.
-    first: u64,
-    /// Pixels per position.
-    scale: f64,
-}
-
-impl TimelineAxes {
-    fn lane(self, branch: NodeId) -> Rect {
-        self.rect.row(usize::from(branch.number().saturating_sub(1)), self.branches, 0.0)
-    }
-
-    /// Returns the point of an event, clamped to the left edge.
-    fn at(self, branch: NodeId, position: u64) -> Point {
-        Point::new(
-            self.rect.x + self.scale * position.saturating_sub(self.first) as f64,
-            self.lane(branch).center().y,
-        )
-    }
+/// Returns the index of a branch's lane.
+fn index(branch: NodeId) -> usize {
+    usize::from(branch.number().saturating_sub(1))
 }
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, history: &Timelines) {
@@ -45,42 +23,33 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
     let end = history.end() + LOOKAHEAD;
     // A short history is scaled to fit; a longer one scrolls.
     let scale = (rect.width / end as f64).clamp(0.66, 2.4).max((rect.width / 640.0).min(1.5));
-    let axes = TimelineAxes {
-        rect,
-        branches: world.servers().len(),
-        first: end.saturating_sub((rect.width / scale).ceil() as u64),
-        scale,
-    };
+    let first = end.saturating_sub((rect.width / scale).ceil() as u64);
+    let lanes = Lanes::rows(rect, world.servers().len()).scaled(first, scale);
     let line = recovery_line(world, history);
 
     let label = |id: NodeId| match diagram.custom_name(id) {
         Some(name) => (name.to_owned(), id.to_string()),
-        None => (strings::BRANCH.fill(lang, &[("letter", &branch_letter(id))]), branch_letter(id)),
+        None => (fill!(strings::BRANCH, lang, letter = branch_letter(id)), branch_letter(id)),
     };
     let labels: Vec<_> = world.servers().map(|node| label(node.id)).collect();
     let mut widgets = diagram.widgets(None);
     for (node, (name, letter)) in world.servers().zip(labels) {
-        let lane = axes.lane(node.id);
-        widgets.first_fitting(
-            Rect { x: names.x, width: names.width - 2.0, ..lane },
-            &[&name, &letter],
-            font::BODY.bold(),
-            ColorToken::Ink,
-        );
-        widgets.pen().line(lane.at(0.0, 0.5), lane.at(1.0, 0.5), Style::stroke(ColorToken::Control, 1.0));
+        let cell = Rect { x: names.x, width: names.width - 2.0, ..lanes.lane(index(node.id)) };
+        widgets.first_fitting(cell, &[&name, &letter], font::BODY.bold(), ColorToken::Ink);
+        widgets.lane(&lanes, index(node.id), ColorToken::Control);
     }
     for fault in &history.faults {
         if let FaultMark::Rollback { branch, from, to } = *fault
-            && from > axes.first
+            && from > first
         {
-            let (start, end) = (axes.at(branch, to), axes.at(branch, from));
+            let (start, end) = (lanes.at(index(branch), to), lanes.at(index(branch), from));
             widgets.pen().line(start, end, Style::stroke(ColorToken::DangerFill, 8.0));
             widgets.arrow(end, Point::new((end.x - 14.0).max(rect.x), end.y), ColorToken::Danger);
         }
     }
     if let Some(line) = &line {
         let mut points: Vec<Point> =
-            line.positions.iter().map(|&(branch, position)| axes.at(branch, position)).collect();
+            line.positions.iter().map(|&(branch, position)| lanes.at(index(branch), position)).collect();
         let (top_x, bottom_x) =
             (points.first().map_or(rect.x, |at| at.x), points.last().map_or(rect.x, |at| at.x));
         points.insert(0, Point::new(top_x, caption.y));
@@ -107,21 +76,21 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
     let mut covered = Vec::new();
     let transfers = || {
         history.transfers.iter().filter(|mark| {
-            mark.received.is_none_or(|at| at > axes.first)
-                && (mark.is_sent || mark.sent > axes.first || mark.is_orphan())
+            mark.received.is_none_or(|at| at > first)
+                && (mark.is_sent || mark.sent > first || mark.is_orphan())
         })
     };
     let arrows: Vec<_> =
-        transfers().map(|mark| (mark, draw_transfer(&mut widgets, axes, mark, end))).collect();
-    for mark in history.checkpoints.iter().filter(|mark| mark.position >= axes.first + CHECKPOINT_WIDTH / 3) {
-        covered.push(draw_checkpoint(&mut widgets, axes, mark));
+        transfers().map(|mark| (mark, draw_transfer(&mut widgets, &lanes, mark, end))).collect();
+    for mark in history.checkpoints.iter().filter(|mark| mark.position >= first + CHECKPOINT_WIDTH / 3) {
+        covered.push(draw_checkpoint(&mut widgets, &lanes, scale, mark));
     }
     for fault in &history.faults {
         if let FaultMark::Crash { branch, position } = *fault
-            && position > axes.first + 8
+            && position > first + 8
         {
-            widgets.badge(axes.at(branch, position), Icon::Cross, ColorToken::Danger);
-            covered.push(Rect::from_center(axes.at(branch, position), 18.0, 18.0));
+            widgets.badge(lanes.at(index(branch), position), Icon::Cross, ColorToken::Danger);
+            covered.push(Rect::from_center(lanes.at(index(branch), position), 18.0, 18.0));
         }
     }
     // Newer transfers take precedence for the space that labels need.
@@ -139,12 +108,12 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
 /// Draws a transfer's arrow, and returns where to label it and in which colour.
 fn draw_transfer(
     widgets: &mut WidgetPainter<'_>,
-    axes: TimelineAxes,
+    lanes: &Lanes,
     mark: &TransferMark,
     end: u64,
 ) -> (Point, ColorToken) {
-    let from = axes.at(mark.from, mark.sent);
-    let mut to = axes.at(mark.to, mark.received.unwrap_or(end - LOOKAHEAD / 2));
+    let from = lanes.at(index(mark.from), mark.sent);
+    let mut to = lanes.at(index(mark.to), mark.received.unwrap_or(end - LOOKAHEAD / 2));
     let (color, width) = match mark.is_sent {
         _ if mark.is_orphan() => (ColorToken::Danger, 2.5),
         true => (MONEY.stroke(), 1.5),
@@ -159,12 +128,17 @@ fn draw_transfer(
     }
     widgets.pen().line(from, to.towards(from, 5.0), style).arrowhead(from, to, 8.0, 7.0, Style::fill(color));
     // The label goes halfway to the next timeline, where no checkpoint can be.
-    let fraction = (axes.lane(mark.from).height / 2.0 / (to.y - from.y).abs().max(1.0)).min(1.0);
+    let fraction = (lanes.lane(index(mark.from)).height / 2.0 / (to.y - from.y).abs().max(1.0)).min(1.0);
     (from.lerp(to, fraction), color)
 }
 
-/// Draws a checkpoint and returns its bounds.
-fn draw_checkpoint(widgets: &mut WidgetPainter<'_>, axes: TimelineAxes, mark: &CheckpointMark) -> Rect {
+/// Draws a checkpoint and returns its bounds. `scale` is in pixels per position.
+fn draw_checkpoint(
+    widgets: &mut WidgetPainter<'_>,
+    lanes: &Lanes,
+    scale: f64,
+    mark: &CheckpointMark,
+) -> Rect {
     let state = match mark.state {
         CheckpointState::Tentative => ChipState::Pending,
         CheckpointState::Permanent => ChipState::Stored,
@@ -172,16 +146,16 @@ fn draw_checkpoint(widgets: &mut WidgetPainter<'_>, axes: TimelineAxes, mark: &C
         CheckpointState::RolledBack => ChipState::Lost,
     };
     let mut label = dollars(mark.balance);
-    let mut width = (axes.scale * (CHECKPOINT_WIDTH - 8) as f64).min(52.0);
+    let mut width = (scale * (CHECKPOINT_WIDTH - 8) as f64).min(52.0);
     if mark.channel_state > 0 {
         label = format!("{label}+{}", mark.channel_state);
-        width = (font::BODY.width_of(&label) + 2.0).min(axes.scale * CHECKPOINT_WIDTH as f64);
+        width = (font::BODY.width_of(&label) + 2.0).min(scale * CHECKPOINT_WIDTH as f64);
     }
     if font::CAPTION.width_of(&label) > width {
         label.remove(0);
     }
-    let height = (axes.lane(mark.branch).height - 3.0).min(22.0);
-    let rect = Rect::from_center(axes.at(mark.branch, mark.position), width, height);
+    let height = (lanes.lane(index(mark.branch)).height - 3.0).min(22.0);
+    let rect = Rect::from_center(lanes.at(index(mark.branch), mark.position), width, height);
     widgets.chip(rect, &Chip::new(label, CHECKPOINT).with_state(state));
     rect
 }

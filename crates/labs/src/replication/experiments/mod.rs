@@ -2,15 +2,8 @@
 
 mod products;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::Reply;
-use faultscope_sim::Run;
 use strings::{experiment, setting};
 
 use super::query::{self, as_server};
@@ -30,10 +23,6 @@ const SECOND_US: u64 = 1_000_000;
 const START_US: u64 = 3 * SECOND_US;
 /// The time between commands: one round trip plus the client's think time.
 const PERIOD_US: u64 = 50_000;
-
-fn mean_with_reference(value: f64, source: LocalizedText) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(ReferenceValue { value, source }) }]
-}
 
 /// Measures the growth in lag of a standby that applies writes more slowly than they arrive.
 pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
@@ -63,46 +52,37 @@ fn lag_series(apply_us: u64, seconds: u64) -> TrialSeries {
     // Two of three commands are writes.
     let (write_rate, apply_rate) = (2.0 / 3.0 / PERIOD_US as f64, 1.0 / apply_us as f64);
     let lag = (write_rate - apply_rate).max(0.0) * (seconds * SECOND_US) as f64;
-    TrialSeries {
-        name: format!("t = {seconds} s"),
-        measure: SampleUnit::Count,
-        statistics: mean_with_reference(lag, strings::FORMULA),
-        trial: Box::new(move |seed| {
-            let mut run = lag_run(apply_us, seed);
-            let mut lag_at = |at_us: u64| {
-                run.play_with_observer(at_us, u64::MAX, |_, _| {});
-                let world = &run.head().world;
-                let end = query::primary(world.into()).and_then(as_server)?.log.end();
-                let standby = world.node(NodeId::server(2))?;
-                Some(end - query::applied_lsn(standby.into(), as_server(standby.into())?))
-            };
-            let (first, last) = (lag_at(START_US), lag_at(START_US + seconds * SECOND_US));
-            let growth = first.zip(last).map(|(first, last)| last as f64 - first as f64);
-            growth.map_or(TrialSample::Discarded, TrialSample::Value)
-        }),
-    }
+    let statistics = [ReportedStatistic::mean(lag, strings::FORMULA)];
+    TrialSeries::new(format!("t = {seconds} s"), SampleUnit::Count, statistics, move |seed| {
+        let mut run = lag_run(apply_us, seed);
+        let mut lag_at = |at_us: u64| {
+            run.play_with_observer(at_us, u64::MAX, |_, _| {});
+            let world = &run.head().world;
+            let end = query::primary(world.into()).and_then(as_server)?.log.end();
+            let standby = world.node(NodeId::server(2))?;
+            Some(end - query::applied_lsn(standby.into(), as_server(standby.into())?))
+        };
+        let (first, last) = (lag_at(START_US), lag_at(START_US + seconds * SECOND_US));
+        let growth = first.zip(last).map(|(first, last)| last as f64 - first as f64);
+        growth.map_or(TrialSample::Discarded, TrialSample::Value)
+    })
 }
 
 fn latency_ratio_series(apply_us: u64, seconds: u64) -> TrialSeries {
-    TrialSeries {
-        name: format!("Ts/Tr, t = {seconds} s"),
-        measure: SampleUnit::Count,
-        statistics: vec![ReportedStatistic::new(Statistic::Mean)],
-        trial: Box::new(move |seed| {
-            // Total read latency and read count, for n1 and n2.
-            let mut reads = [(0_u64, 0_u64); 2];
-            lag_run(apply_us, seed).play_with_observer(seconds * SECOND_US, u64::MAX, |_, step| {
-                if let (Some(Reply::Found { at, .. }), Some(called_us)) =
-                    (reply_in(step.into()), step.called_us)
-                    && let Some(read) = reads.get_mut(usize::from(at.number()) - 1)
-                {
-                    *read = (read.0 + step.at_us - called_us, read.1 + 1);
-                }
-            });
-            let [source, replica] = reads.map(|(time_us, count)| time_us as f64 / count as f64);
-            if replica > 0.0 { TrialSample::Value(source / replica) } else { TrialSample::Discarded }
-        }),
-    }
+    let statistics = [ReportedStatistic::new(Statistic::Mean)];
+    TrialSeries::new(format!("Ts/Tr, t = {seconds} s"), SampleUnit::Count, statistics, move |seed| {
+        // Total read latency and read count, for n1 and n2.
+        let mut reads = [(0_u64, 0_u64); 2];
+        lag_run(apply_us, seed).play_with_observer(seconds * SECOND_US, u64::MAX, |_, step| {
+            if let (Some(Reply::Found { at, .. }), Some(called_us)) = (reply_in(step.into()), step.called_us)
+                && let Some(read) = reads.get_mut(usize::from(at.number()) - 1)
+            {
+                *read = (read.0 + step.at_us - called_us, read.1 + 1);
+            }
+        });
+        let [source, replica] = reads.map(|(time_us, count)| time_us as f64 / count as f64);
+        if replica > 0.0 { TrialSample::Value(source / replica) } else { TrialSample::Discarded }
+    })
 }
 
 fn reply_in(step: Step<'_>) -> Option<Reply> {

@@ -1,16 +1,8 @@
 //! Experiments that reproduce measurements of real databases: a semi-synchronous commit without a replica,
 //! reads immediately after a commit, and two failovers that lose acknowledged writes.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Note, Reply, Write};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
 use super::strings::{self, experiment};
 use super::{SECOND_US, reply_in};
@@ -83,12 +75,7 @@ fn product_run(
     actions: &[(u64, &str)],
 ) -> Run {
     let set = [&product.overrides(), overrides].concat();
-    let schedule = |&(at_us, action): &(u64, &str)| {
-        Some(ScheduledAction {
-            time: ActionTime { at_us, after_steps: 0 },
-            action: Action::parse(action).ok()?,
-        })
-    };
+    let schedule = |&(at_us, action): &(u64, &str)| Some(at(at_us, Action::parse(action).ok()?));
     trial_run(variant, &set, seed, actions.iter().filter_map(schedule).collect())
 }
 
@@ -103,12 +90,9 @@ fn series(
     reported: ReportedStatistic,
     trial: impl Fn(u64) -> Option<f64> + Send + Sync + 'static,
 ) -> TrialSeries {
-    TrialSeries {
-        name: name.to_owned(),
-        measure,
-        statistics: vec![reported],
-        trial: Box::new(move |seed| trial(seed).map_or(TrialSample::Discarded, TrialSample::Value)),
-    }
+    TrialSeries::new(name, measure, [reported], move |seed| {
+        trial(seed).map_or(TrialSample::Discarded, TrialSample::Value)
+    })
 }
 
 /// Measures commit latency after the only replica crashes.
@@ -148,7 +132,7 @@ pub(in crate::replication) static READ_AFTER_COMMIT: Experiment =
 
 fn stale_read_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let read_series = |name, product, standbys: &'static [u16], reference, source| {
-        let reported = ReportedStatistic::with_reference(Statistic::Mean, reference, source);
+        let reported = ReportedStatistic::mean(reference, source);
         series(name, SampleUnit::Fraction, reported, move |seed| {
             Some(stale_read_rate(seed, product, standbys))
         })
@@ -192,7 +176,7 @@ fn stale_read_rate(seed: u64, product: &'static ProductPreset, standbys: &[u16])
 pub(in crate::replication) static LOST_AT_PROMOTION: Experiment =
     experiment::LOST_AT_PROMOTION.build(20, Vec::new, |_| {
         let share = |name, ask, reference, source| {
-            let reported = ReportedStatistic::with_reference(Statistic::Mean, reference, source);
+            let reported = ReportedStatistic::mean(reference, source);
             series(name, SampleUnit::Fraction, reported, move |seed| {
                 Some(f64::from(u8::from(lost_writes(seed, ask)? > 0)))
             })

@@ -1,7 +1,7 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::appearance::LogCell;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, Manager, Server};
 
 use crate::replication::query::{self, flushed_lsn};
@@ -10,22 +10,13 @@ use crate::replication::{Node, World};
 
 /// Renders the tail of a log and the epoch colour.
 pub(super) fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {
-    let mut newest: Vec<(u64, LogCell)> = (log.iter().rev().take(MAX_VISIBLE_CELLS))
-        .map(|(lsn, record)| {
-            let label = strings::record_label(record);
-            (lsn, LogCell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed })
-        })
-        .collect();
-    newest.reverse();
-    let (lsns, cells): (Vec<u64>, Vec<LogCell>) = newest.into_iter().unzip();
-    NodeAppearance {
-        epoch: epoch.into(),
-        epoch_label: format_epoch(epoch),
-        earlier_cells: lsns.first().map_or(0, |first| *first as usize - 1),
-        log_indices: Some(lsns),
-        cells,
-        ..NodeAppearance::default()
-    }
+    let cells = log.iter().rev().map(|(lsn, record)| {
+        let label = strings::record_label(record);
+        (lsn, LogCell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed })
+    });
+    let tail = NodeAppearance::default().with_log(cells);
+    let earlier_cells = tail.log_indices.iter().flatten().next().map_or(0, |first| *first as usize - 1);
+    NodeAppearance { epoch: epoch.into(), epoch_label: format_epoch(epoch), earlier_cells, ..tail }
 }
 
 pub(super) fn server_appearance(
@@ -61,7 +52,7 @@ pub(super) fn server_appearance(
     };
     let (remark, severity) = match warning {
         Some((text, severity)) => (text.get(lang).to_owned(), severity),
-        None => (strings::POSITION.fill(lang, &[("lsn", &server.log.end().to_string())]), Severity::Normal),
+        None => (fill!(strings::POSITION, lang, lsn = server.log.end()), Severity::Normal),
     };
     NodeAppearance {
         outline,
@@ -76,9 +67,7 @@ pub(super) fn server_appearance(
 
 pub(super) fn manager_appearance(manager: &Manager, lang: Lang) -> NodeAppearance {
     let (remark, severity) = match manager.primary {
-        Some(primary) => {
-            (strings::PRIMARY_IS.fill(lang, &[("primary", &primary.to_string())]), Severity::Normal)
-        }
+        Some(primary) => (fill!(strings::PRIMARY_IS, lang, primary), Severity::Normal),
         None => (strings::FAILING_OVER.get(lang).to_owned(), Severity::Warn),
     };
     NodeAppearance {

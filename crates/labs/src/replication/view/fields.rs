@@ -1,10 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, MANAGER, Manager, Replication, Server, Stable};
-use serde_json::{Map, Value, json};
 
 use crate::replication::Node;
 use crate::replication::query::{applied_lsn, as_server, flushed_lsn};

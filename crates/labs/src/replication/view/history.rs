@@ -1,9 +1,7 @@
 //! The history that the diagram needs: which writes were acknowledged, lost or discarded.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{AckedWrite, Log, Record, Replication, Write};
-use faultscope_sim::History;
 
 use crate::replication::{Step, World, query};
 
@@ -83,10 +81,7 @@ impl History<Replication> for ReplicationHistory {
                 self.rewound = VecMap::new();
                 let log = world.node(by).and_then(query::stored_log);
                 let entry = log.and_then(|log| log.iter().rfind(|(_, record)| record.write == Some(write)));
-                if self.acknowledged.len() == MAX_ACKNOWLEDGED {
-                    self.acknowledged.remove(0);
-                }
-                self.acknowledged.push((entry.map_or(0, |(lsn, _)| lsn), write));
+                self.acknowledged.push_bounded((entry.map_or(0, |(lsn, _)| lsn), write), MAX_ACKNOWLEDGED);
                 self.find_losses(world, self.acknowledged.len() - 1);
             }
             Some(Replication::Server(server)) => {

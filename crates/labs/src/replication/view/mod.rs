@@ -9,19 +9,8 @@ mod fields;
 pub(super) mod history;
 mod routes;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, font, layout,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, MANAGER, Message, Replication, SERVER, Server, Write};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::Status;
-use serde_json::{Map, Value};
 
 use self::appearance::{client_appearance, log_appearance, manager_appearance, server_appearance};
 use self::history::ReplicationHistory;
@@ -89,16 +78,10 @@ impl LabView for ReplicationModel {
         draw_servers(world, history, diagram, area);
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let with_write = |text, write| labeled(text).with_payload(write_chip(world, write));
-        match message {
+        match sent.body {
             Message::Write { write } => with_write(strings::WRITE, Some(*write)),
             Message::Written { is_local: true, .. } => labeled(strings::CANCELLED),
             Message::Written { .. } => labeled(strings::ACK),
@@ -110,7 +93,7 @@ impl LabView for ReplicationModel {
             Message::Row { write, .. } => with_write(strings::READ, *write),
             Message::Replicate { records, .. } | Message::Copy { records, .. } if !records.is_empty() => {
                 let text =
-                    if matches!(message, Message::Copy { .. }) { strings::SNAPSHOT.get(lang) } else { "" };
+                    if matches!(sent.body, Message::Copy { .. }) { strings::SNAPSHOT.get(lang) } else { "" };
                 let epoch = records.last().map_or(0, |record| record.epoch);
                 MessageStyle::labeled(text)
                     .with_payload(Chip::new(strings::format_batch(records), Tint::Epoch(epoch.into())))
@@ -119,15 +102,13 @@ impl LabView for ReplicationModel {
             Message::Ack { flushed, applied, .. }
                 if flushed > applied && world.params().is_some_and(|params| params.wait_for > 0) =>
             {
-                MessageStyle::labeled(strings::FLUSHED_TO.fill(lang, &[("lsn", &flushed.to_string())]))
+                MessageStyle::labeled(fill!(strings::FLUSHED_TO, lang, lsn = flushed))
             }
             Message::Ask { .. } => labeled(strings::ASK_POSITION),
-            Message::At { last, .. } => {
-                MessageStyle::labeled(strings::POSITION.fill(lang, &[("lsn", &last.lsn.to_string())]))
-            }
+            Message::At { last, .. } => MessageStyle::labeled(fill!(strings::POSITION, lang, lsn = last.lsn)),
             Message::Promote { .. } => labeled(strings::PROMOTE),
             Message::Pull => MessageStyle { is_background: true, ..labeled(strings::ASK_SNAPSHOT) },
-            &Message::Follow { epoch, primary } => announcement_style(world, to, epoch, primary, lang),
+            &Message::Follow { epoch, primary } => announcement_style(world, sent.to, epoch, primary, lang),
             _ => MessageStyle::background(),
         }
     }
@@ -174,9 +155,7 @@ fn announcement_style(
         Some(Replication::Client(_)) => strings::REDIRECT,
         _ => return MessageStyle::background(),
     };
-    primary.map_or_else(MessageStyle::background, |primary| {
-        MessageStyle::labeled(text.fill(lang, &[("primary", &primary.to_string())]))
-    })
+    primary.map_or_else(MessageStyle::background, |primary| MessageStyle::labeled(fill!(text, lang, primary)))
 }
 
 /// The state and layout parameters that all server lanes share.
@@ -255,7 +234,7 @@ fn draw_exposure(
         banner.take_right(6.0);
         let caption = match lost.len() {
             ..=SHOWN => strings::LOST.get(lang).to_owned(),
-            _ => strings::LOST_COUNT.fill(lang, &[("count", &lanes.history.lost_count.to_string())]),
+            _ => fill!(strings::LOST_COUNT, lang, count = lanes.history.lost_count),
         };
         let width = widgets.text(banner, &caption, font::TITLE.end(), ColorToken::Danger);
         banner.take_right(width + 12.0);
@@ -306,7 +285,7 @@ fn draw_server(node: Node<'_>, history: &ReplicationHistory, diagram: &mut Diagr
 }
 
 fn epoch_text(epoch: u32, lang: Lang) -> String {
-    strings::EPOCH.fill(lang, &[("epoch", &epoch.to_string())])
+    fill!(strings::EPOCH, lang, epoch)
 }
 
 /// Draws a server's log, its applied or acknowledged position above it, and its lag or a warning below it.
@@ -334,7 +313,7 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
         Some(if is_lost { chip.with_state(ChipState::Lost) } else { chip.pending_if(lsn > flushed) })
     });
     if let Some(record) = log.get(log.end()).filter(|_| log.end() < window.first) {
-        let text = strings::ENDS_AT.fill(lang, &[("record", &strings::record_label(record))]);
+        let text = fill!(strings::ENDS_AT, lang, record = strings::record_label(record));
         widgets.text(strip.inset(8.0, 0.0), &text, font::BODY, ColorToken::InkSoft);
     }
     let Some(server) = server else { return };
@@ -365,7 +344,7 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
         widgets.text(below, &style.status, font::BODY.bold(), style.status_tint.text());
     } else if !discarded.is_empty() {
         below.take_top(2.0);
-        let text = strings::DISCARDED.fill(lang, &[("writes", &strings::format_batch(&discarded))]);
+        let text = fill!(strings::DISCARDED, lang, writes = strings::format_batch(&discarded));
         widgets.text(below, &text, font::BODY.bold(), ColorToken::Warn);
     } else if let Some((_, primary)) =
         lanes.primary.filter(|_| server.leading.is_none() && below.height > 0.0)
@@ -377,7 +356,7 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
             let corners: [Point; 4] =
                 [(0.0, 0.4), (0.0, 1.0), (1.0, 1.0), (1.0, 0.4)].map(|(x, y)| bracket.at(x, y));
             widgets.pen().polyline(&corners, false, Style::stroke(ColorToken::InkSoft, 1.0));
-            let text = strings::BEHIND.fill(lang, &[("count", &(primary.end() - common).to_string())]);
+            let text = fill!(strings::BEHIND, lang, count = primary.end() - common);
             let width = font::BODY.bold().width_of(&text).min(below.width);
             let label = Rect { x: bracket.center().x - width / 2.0, width, ..below }.moved_into(below);
             widgets.text(label, &text, font::CAPTION.bold().middle(), ColorToken::Ink);
@@ -403,7 +382,7 @@ fn position_label(
         (_, 0 | 1) => strings::APPLIED,
         _ => strings::APPLIED_BACKLOG,
     };
-    (applied, text.fill(lang, &[("count", &backlog.to_string())]))
+    (applied, fill!(text, lang, count = backlog))
 }
 
 fn draw_manager(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {

@@ -1,9 +1,8 @@
 //! The paths of messages through the gutter between the servers and their logs. The servers are too close together
 //! for a message to be seen travelling straight from one to the next.
 
-use faultscope_framework::lab::diagram::Diagram;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::SERVER;
-use faultscope_scene::Point;
 
 use crate::replication::World;
 

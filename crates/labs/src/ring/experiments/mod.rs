@@ -4,13 +4,8 @@
 pub(super) mod cli_tool;
 mod proxies;
 
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
-use faultscope_sim::KeyedRandom;
 use strings::{experiment, setting};
 
 mod strings {
@@ -73,15 +68,11 @@ fn lookup_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText>
         };
         let scheme = PlacementScheme { virtual_nodes, ..PlacementScheme::new(Algorithm::Ring) };
         let placement = Placement::new(scheme, node_names(0, nodes));
-        TrialSeries {
-            name: format!("nv = {points}"),
-            measure: SampleUnit::Count,
-            statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
-            trial: Box::new(move |seed| {
-                let key = KeyedRandom::new(seed, "key", 0, 0).in_range(&(0..u64::MAX));
-                TrialSample::Value(f64::from(placement.search(key).1))
-            }),
-        }
+        let statistics = [ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }];
+        TrialSeries::new(format!("nv = {points}"), SampleUnit::Count, statistics, move |seed| {
+            let key = KeyedRandom::new(seed, "key", 0, 0).in_range(&(0..u64::MAX));
+            TrialSample::Value(f64::from(placement.search(key).1))
+        })
     };
     Ok([1, 4, 16, 64, 256].map(series).into())
 }
@@ -98,12 +89,10 @@ fn movement_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
     let series = |algorithm: Algorithm| {
         let value = expected_moved_fraction(algorithm, nodes, keys);
         let reference = ReferenceValue { value, source: strings::FORMULA };
-        TrialSeries {
-            name: algorithm.name().to_owned(),
-            measure: SampleUnit::Fraction,
-            statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
-            trial: Box::new(move |seed| moved_fraction(seed, algorithm, nodes, keys)),
-        }
+        let statistics = [ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }];
+        TrialSeries::new(algorithm.name(), SampleUnit::Fraction, statistics, move |seed| {
+            moved_fraction(seed, algorithm, nodes, keys)
+        })
     };
     // Bounded loads have no formula, and the other omitted algorithms behave like the ring on a join.
     let is_included =

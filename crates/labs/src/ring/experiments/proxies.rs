@@ -1,14 +1,8 @@
 //! Experiments that reproduce measurements of HAProxy and nutcracker: key movement after a config change, and
 //! the balance of numbered keys.
 
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{Placement, PlacementScheme, moved};
-use faultscope_sim::KeyedRandom;
 
 use super::strings::{self, experiment};
 use crate::ring::model::{RingModel, product_scheme};
@@ -66,12 +60,8 @@ fn series(
     (value, source): (f64, LocalizedText),
     trial: impl Fn(u64) -> f64 + Send + Sync + 'static,
 ) -> TrialSeries {
-    TrialSeries {
-        name: name.to_owned(),
-        measure,
-        statistics: vec![ReportedStatistic::with_reference(Statistic::MEDIAN, value, source)],
-        trial: Box::new(move |seed| TrialSample::Value(trial(seed))),
-    }
+    let statistics = [ReportedStatistic::with_reference(Statistic::MEDIAN, value, source)];
+    TrialSeries::new(name, measure, statistics, move |seed| TrialSample::Value(trial(seed)))
 }
 
 /// The fraction of keys that move when the server list changes.

@@ -1,12 +1,8 @@
 //! Summaries of servers and clients.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, status_label};
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::i18n::status_label;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::{Client, Ring, Store, key_name};
-use faultscope_scene::ColorToken;
-use faultscope_sim::Status;
 
 use super::ownership::RingHistory;
 use crate::ring::query::{MemberStatus, items_of, newest_view, view_of};
@@ -56,13 +52,13 @@ pub(super) fn item_count(world: World<'_>, count: u64, lang: Lang) -> String {
         return key_count(count, lang);
     }
     let text = if count == 1 { strings::ONE_REPLICA } else { strings::SEVERAL_REPLICAS };
-    text.fill(lang, &[("count", &format_thousands(count))])
+    fill!(text, lang, count = format_thousands(count))
 }
 
 /// Formats a number of keys with its unit.
 pub(super) fn key_count(count: u64, lang: Lang) -> String {
     let text = if count == 1 { strings::ONE_KEY } else { strings::SEVERAL_KEYS };
-    text.fill(lang, &[("count", &format_thousands(count))])
+    fill!(text, lang, count = format_thousands(count))
 }
 
 pub(super) fn rejected_last_command(node: Node<'_>) -> bool {
@@ -103,7 +99,7 @@ pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
         epoch: view,
         epoch_label: format!("v{view}"),
         role: strings::CLIENT.get(lang).to_owned(),
-        remark: text.fill(lang, &[("key", &key_name(key))]),
+        remark: fill!(text, lang, key = key_name(key)),
         remark_is_input: true,
         severity,
         ..NodeAppearance::default()

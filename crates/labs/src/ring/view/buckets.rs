@@ -1,16 +1,12 @@
 //! Algorithms without a ring: a row of buckets, below the calculation that sends one key to its bucket.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::key_name;
 use faultscope_protocol::ring::placement::{Algorithm, jump_path};
-use faultscope_scene::{
-    Anchor, ColorToken, Identity, MarkRole, Point, Rect, Segment, Style, TextStyle, digest,
-};
+use faultscope_scene::{Identity, MarkRole, digest};
 
 use super::appearance::{key_count, status_remark};
-use super::cluster::{Cluster, KeyLookup, fill, tint};
+use super::cluster::{Cluster, KeyLookup, tint};
 use super::{panel, servers};
 use crate::ring::strings;
 
@@ -107,7 +103,7 @@ fn draw_formula(
     let formula = match cluster.params.algorithm {
         Algorithm::Slots => format!("CRC16({key}) mod 16384 = {position}"),
         Algorithm::Jump => format!("jump(hash({key}), {count}) = {bucket}"),
-        Algorithm::Rendezvous => fill(diagram, strings::HIGHEST_SCORE, &[("key", key)]),
+        Algorithm::Rendezvous => fill!(strings::HIGHEST_SCORE, diagram.lang(), key),
         Algorithm::OffByRing => format!("(hash({key}) mod 128000 + 1) mod {count} = {bucket}"),
         Algorithm::Mod360 => format!("index({key}) mod {count} = {bucket}"),
         _ if key.parse() == Ok(position) => format!("{key} mod {count} = {bucket}"),
@@ -224,11 +220,7 @@ fn draw_bucket(
     let number =
         cluster.view.members_next().iter().position(|&member| member == server).filter(|_| is_numbered);
     let number = number.map_or_else(String::new, |number| number.to_string());
-    let long = if number.is_empty() {
-        String::new()
-    } else {
-        fill(diagram, strings::BUCKET, &[("number", &number)])
-    };
+    let long = if number.is_empty() { String::new() } else { fill!(strings::BUCKET, diagram.lang(), number) };
     let label = cell.take_top(if is_numbered { LABEL_HEIGHT + 2.0 } else { 0.0 });
     diagram.widgets(server).first_fitting(label, &[&long, &number], font::BODY.middle(), ColorToken::InkSoft);
     let footer = cell.take_bottom(LABEL_HEIGHT + 2.0);

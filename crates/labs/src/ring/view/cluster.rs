@@ -1,11 +1,8 @@
 //! The cluster state shared by all parts of the diagram.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint};
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::Placement;
 use faultscope_protocol::ring::{FIRST_NAMED_KEY, KEY_NAMES, Params, Phase, View, key_name};
-use faultscope_sim::Status;
 
 use super::ownership::{KeyOwners, KeyTable, Ownership, RingHistory};
 use crate::ring::World;
@@ -19,11 +16,6 @@ pub(super) const MAX_NAMED_KEYS: u32 = 16;
 /// Returns a server's colour.
 pub(super) fn tint(server: NodeId) -> Tint {
     Tint::owner(usize::from(server.number().saturating_sub(1)))
-}
-
-/// Fills a template with numbers or names.
-pub(super) fn fill(diagram: &Diagram<'_>, text: LocalizedText, values: &[(&str, &str)]) -> String {
-    text.fill(diagram.lang(), values)
 }
 
 /// A key whose lookup the diagram traces.

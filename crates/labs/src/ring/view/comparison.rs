@@ -1,12 +1,9 @@
 //! The running ring beside the placement that `hash(key) mod N` gives the same keys on the same servers.
 
-use faultscope_framework::lab::diagram::{Diagram, Tint, font};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::units::format_thousands;
-use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
+use faultscope_framework::lab::prelude::*;
 
 use super::appearance::key_count;
-use super::cluster::{Cluster, fill, tint};
+use super::cluster::{Cluster, tint};
 use super::hash_ring::{self, RingGeometry};
 use super::ownership::KeyTable;
 use super::panel;
@@ -79,13 +76,9 @@ fn draw_header(
     let (percent, all_text) = (table.moved_percent().to_string(), format_thousands(all));
     let (share, servers, keys) = match cluster.has_change() {
         true => (
-            fill(diagram, strings::PERCENT_MOVE, &[("percent", &percent)]),
+            fill!(strings::PERCENT_MOVE, diagram.lang(), percent),
             format!("N = {before} → {after}"),
-            fill(
-                diagram,
-                strings::SOME_OF_ALL_KEYS,
-                &[("count", &format_thousands(moved)), ("all", &all_text)],
-            ),
+            fill!(strings::SOME_OF_ALL_KEYS, diagram.lang(), count = format_thousands(moved), all = all_text),
         ),
         false => (String::new(), format!("N = {before}"), key_count(all, diagram.lang())),
     };

@@ -2,17 +2,12 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::View;
-use faultscope_sim::{Action, Status};
 
 use crate::ring::query::newest_view;
 use crate::ring::strings::command_name;
 use crate::ring::{Node, World};
-
-fn command(node: NodeId, tokens: &[&str]) -> Action {
-    Action::Command { node, tokens: tokens.iter().map(|&token| token.to_owned()).collect() }
-}
 
 /// Makes a spare server join, or else starts a new one, unless the cluster is full.
 pub(super) fn add_server(world: World<'_>) -> Vec<Action> {
@@ -23,14 +18,14 @@ pub(super) fn add_server(world: World<'_>) -> Vec<Action> {
         is_initial && node.status == Status::Up && newest_view(world).is_some_and(is_unused)
     };
     if let Some(spare) = world.servers().find(is_spare) {
-        return vec![command(spare.id, &[command_name::JOIN])];
+        return vec![Action::command(spare.id, command_name::JOIN)];
     }
     let next = world.servers().len() + 1;
     if next > world.config().max_servers {
         return Vec::new();
     }
     let server = NodeId::server(next as u16);
-    vec![Action::Join(server), command(server, &[command_name::JOIN])]
+    vec![Action::Join(server), Action::command(server, command_name::JOIN)]
 }
 
 /// Removes a crashed member, or else makes the newest member leave. The coordinator always stays.
@@ -40,10 +35,10 @@ pub(super) fn remove_server(world: World<'_>, view: &View) -> Option<Action> {
     let is_crashed = |id: &&NodeId| status(**id) == Some(Status::Down) && !view.dead().contains(*id);
     match others.iter().find(is_crashed) {
         Some(crashed) => (status(coordinator) == Some(Status::Up))
-            .then(|| command(coordinator, &[command_name::REMOVE, &crashed.to_string()])),
+            .then(|| Action::command(coordinator, &format!("{}.{crashed}", command_name::REMOVE))),
         None => {
             let newest = *others.last().filter(|_| view.change().is_none())?;
-            (status(newest) == Some(Status::Up)).then(|| command(newest, &[command_name::LEAVE]))
+            (status(newest) == Some(Status::Up)).then(|| Action::command(newest, command_name::LEAVE))
         }
     }
 }

@@ -2,14 +2,12 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{NodeId, collections};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::{Client, Items, Operation, Phase, RejectReason, Ring, Store, View};
 use serde::Serialize;
-use serde_json::{Map, Value};
 
-use crate::ring::model::COORDINATOR;
 use crate::ring::query::{MemberStatus, durable_store};
-use crate::ring::{Node, strings};
+use crate::ring::{COORDINATOR, Node, strings};
 
 /// Owned keys are listed only in runs with at most this many keys.
 const MAX_LISTED_KEYS: u32 = 300;
@@ -25,7 +23,7 @@ struct StoreFields {
     owned_count: u64,
     incoming: u64,
     outgoing: u64,
-    sending: collections::VecMap<String, [u32; 2]>,
+    sending: VecMap<String, [u32; 2]>,
     writes_pending: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     refused: Option<RejectReason>,

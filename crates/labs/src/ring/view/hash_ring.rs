@@ -2,13 +2,11 @@
 
 use std::f64::consts::TAU;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::diagram::{Chip, Diagram, HashRingArc, Tint, font};
-use faultscope_scene::{ColorToken, Point, Rect, Segment, Style, TextStyle};
+use faultscope_framework::lab::diagram::HashRingArc;
+use faultscope_framework::lab::prelude::*;
 
 use super::appearance::status_remark;
-use super::cluster::{Cluster, KeyLookup, fill, tint};
+use super::cluster::{Cluster, KeyLookup, tint};
 use super::ownership::{ArcOwners, KeyOwners, KeyTable};
 use super::servers::{NodePositions, ServerDisc};
 use crate::ring::strings;
@@ -265,7 +263,7 @@ impl RingGeometry {
         }
         if is_on_ring && self.radius >= 100.0 {
             let style = (if self.radius < 150.0 { font::BODY } else { NOTE_FONT }, ColorToken::Accent);
-            let hash = fill(diagram, strings::HASH_OF, &[("key", &lookup.name)]);
+            let hash = fill!(strings::HASH_OF, diagram.lang(), key = lookup.name);
             self.draw_inner_label(
                 diagram,
                 turn - self.turns(if self.radius < 150.0 { 42.0 } else { 46.0 }),
@@ -310,11 +308,11 @@ impl RingGeometry {
             let Some(end) = end else { return };
             sweep = (end - arc.start).rem_euclid(1.0);
             self.draw_departure(cluster, diagram, (arc.start, sweep), places.diameter / 2.0);
-            fill(diagram, strings::CLOCKWISE_TO, &[("server", &heir)])
+            fill!(strings::CLOCKWISE_TO, diagram.lang(), server = heir)
         } else if cluster.is_switched() {
             return;
         } else {
-            fill(diagram, strings::TAKES_ARC, &[("server", &heir)])
+            fill!(strings::TAKES_ARC, diagram.lang(), server = heir)
         };
         if self.radius >= 150.0 {
             let depth = if is_departure { places.diameter / 2.0 + 38.0 } else { depth };

@@ -13,16 +13,9 @@ mod panel;
 mod servers;
 mod summary;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::{Client, Message, Ring, key_name};
-use serde_json::{Map, Value};
 
 use self::appearance::{client_appearance, item_count, server_appearance};
 use self::cluster::{Cluster, MAX_NAMED_KEYS, tint};
@@ -98,13 +91,8 @@ impl LabView for RingModel {
 
     /// Styles a message, with its key in the colour of the server involved. Membership messages and
     /// acknowledgements are background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let (to, message) = (sent.to, sent.body);
         let has_few_keys = world.params().is_some_and(|params| params.key_count() <= MAX_NAMED_KEYS);
         let carrying = |label: &str, key: String, server: NodeId| {
             MessageStyle::labeled(label).with_payload(Chip::new(key, tint(server)))
@@ -131,12 +119,12 @@ impl LabView for RingModel {
             Message::Value { item, .. } | Message::Replicate { item, .. }
                 if !has_workload && !strings::is_preloaded(item) =>
             {
-                carrying(message.into(), format_thousands(item.value), from)
+                carrying(faultscope_core::Message::name(message), format_thousands(item.value), sent.from)
             }
             Message::Value { .. } if has_few_keys => {
                 let client = world.node(to).and_then(Node::machine).and_then(Ring::as_client);
                 match client.and_then(Client::call) {
-                    Some(call) => carrying("Value", key_name(call.key()), from),
+                    Some(call) => carrying("Value", key_name(call.key()), sent.from),
                     None => MessageStyle::background(),
                 }
             }

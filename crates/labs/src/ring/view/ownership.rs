@@ -5,12 +5,10 @@
 
 use std::sync::{Arc, OnceLock};
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, sort, sort_by_key};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme};
 use faultscope_protocol::ring::{Command, Params, Ring, View, key_name};
-use faultscope_scene::{Point, unit_vector};
-use faultscope_sim::{Action, History, StepKind};
+use faultscope_scene::unit_vector;
 
 use crate::ring::query::newest_view;
 use crate::ring::{Step, World};

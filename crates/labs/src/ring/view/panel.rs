@@ -2,16 +2,12 @@
 
 use std::cmp::Ordering;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, font};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Phase, key_name};
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
 
 use super::appearance::rejected_last_command;
-use super::cluster::{Cluster, ServerLoad, fill, tint};
+use super::cluster::{Cluster, ServerLoad, tint};
 use super::ownership::KeyOwners;
 use crate::ring::query::items_of;
 use crate::ring::strings::{self, property, setting};
@@ -114,13 +110,13 @@ fn draw_headline(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
         let moved = format_thousands(cluster.table.moved());
         let caption = if cluster.is_changing() { strings::KEYS_MOVE } else { strings::KEYS_MOVED };
         (
-            fill(diagram, strings::SOME_OF_ALL, &[("count", &moved), ("all", &all)]),
-            fill(diagram, caption, &[]),
+            fill!(strings::SOME_OF_ALL, diagram.lang(), count = moved, all),
+            diagram.localize(caption).to_owned(),
         )
     } else {
         let count = cluster.members().len();
         let caption = if count == 1 { strings::ON_ONE_SERVER } else { strings::ON_SERVERS };
-        (all, fill(diagram, caption, &[("count", &count.to_string())]))
+        (all, fill!(caption, diagram.lang(), count))
     };
     diagram.widgets(None).headline(rect, &figure, &caption, Tint::Neutral);
 }
@@ -128,7 +124,8 @@ fn draw_headline(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
 /// Returns the remarks below the headline, most important first, for lines that are `width` pixels wide.
 fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(String, ColorToken)> {
     let mut remarks = Vec::new();
-    let counted = |text, count: u64| fill(diagram, text, &[("count", &format_thousands(count))]);
+    let counted =
+        |text: LocalizedText, count: u64| fill!(text, diagram.lang(), count = format_thousands(count));
     let fitting = |full, short, count| {
         Some(counted(full, count))
             .filter(|text| font::BODY.width_of(text) <= width)
@@ -138,9 +135,9 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
         let server = cluster.params.server_name(lookup.owner);
         let values = [("key", lookup.name.as_str()), ("server", &server)];
         if lookup.is_violation {
-            remarks.push((fill(diagram, strings::TOO_FEW_REPLICAS, &values[..1]), ColorToken::Danger));
+            remarks.push((strings::TOO_FEW_REPLICAS.fill(diagram.lang(), &values[..1]), ColorToken::Danger));
         } else if !diagram.settings().read(setting::LOOK_UP).is_empty() {
-            remarks.push((fill(diagram, strings::BELONGS_TO, &values), ColorToken::Accent));
+            remarks.push((strings::BELONGS_TO.fill(diagram.lang(), &values), ColorToken::Accent));
         }
     }
     remarks.extend(request_remark(cluster, diagram));
@@ -163,9 +160,8 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
     // Virtual nodes even out the shares of the ring, which the counts of a dozen keys cannot show.
     if has_virtual_nodes && cluster.has_few_keys() {
         let (low, high) = cluster.share_range_percent();
-        let values = [("low", &*low.to_string()), ("high", &*high.to_string())];
-        remarks.push((fill(diagram, strings::RING_SHARES, &values), ColorToken::Ink));
-        remarks.push((fill(diagram, strings::FEW_KEYS, &[]), ColorToken::InkSoft));
+        remarks.push((fill!(strings::RING_SHARES, diagram.lang(), low, high), ColorToken::Ink));
+        remarks.push((diagram.localize(strings::FEW_KEYS).to_owned(), ColorToken::InkSoft));
     }
     // This count changes with the membership, so it takes precedence over the comparison when space is short.
     if cluster.params.algorithm == Algorithm::FixedTotal {
@@ -189,7 +185,7 @@ fn request_remark(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Option<(Strin
     let name = |server| cluster.params.server_name(server);
     if let Some(node) = cluster.world.servers().find(|&node| rejected_last_command(node)) {
         return Some((
-            fill(diagram, strings::REQUEST_REJECTED, &[("server", &name(node.id))]),
+            fill!(strings::REQUEST_REJECTED, diagram.lang(), server = name(node.id)),
             ColorToken::Danger,
         ));
     }
@@ -201,17 +197,26 @@ fn request_remark(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Option<(Strin
             replicas
                 .extend(written.map(|item| format!("{}: {}", name(server), format_thousands(item.value))));
         }
-        let values = [("key", &*key_name(key)), ("replicas", &*replicas.join(" · "))];
-        return (!replicas.is_empty())
-            .then(|| (fill(diagram, strings::KEY_REPLICAS, &values), ColorToken::Ink));
+        return (!replicas.is_empty()).then(|| {
+            (
+                fill!(
+                    strings::KEY_REPLICAS,
+                    diagram.lang(),
+                    key = key_name(key),
+                    replicas = replicas.join(" · ")
+                ),
+                ColorToken::Ink,
+            )
+        });
     }
     let owners = &cluster.history.read_owners;
     let is_hot = diagram.settings().read(setting::READS) == setting::Reads::Hot && owners.len() > 1;
     let owner = cluster.lookup.as_ref().filter(|_| is_hot)?.owner;
     let count = owners.iter().filter(|&&server| server == owner).count();
-    let values =
-        [("server", &*name(owner)), ("count", &*count.to_string()), ("all", &*owners.len().to_string())];
-    Some((fill(diagram, strings::RECENT_READS, &values), ColorToken::Ink))
+    Some((
+        fill!(strings::RECENT_READS, diagram.lang(), server = name(owner), count, all = owners.len()),
+        ColorToken::Ink,
+    ))
 }
 
 /// Returns the index of the phase of rebalancing, which is 3 after the last, or `None` if reads switch at once.
@@ -230,7 +235,7 @@ fn current_phase(cluster: &Cluster<'_>) -> Option<usize> {
 pub(super) fn draw_current_phase(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect) {
     let Some(current) = current_phase(cluster).filter(|&current| current < PHASES.len()) else { return };
     let (name, font) = (diagram.localize(PHASES[current]), font::CAPTION.bold());
-    let number = fill(diagram, strings::PHASE_NUMBER, &[("number", &(current + 1).to_string())]);
+    let number = fill!(strings::PHASE_NUMBER, diagram.lang(), number = current + 1);
     let width = font.width_of(name).max(font::CAPTION.width_of(&number));
     let mut rect = Rect { width: width + 2.0, height: 28.0, ..bounds };
     if diagram.is_free(rect) {

@@ -3,11 +3,8 @@
 
 use std::f64::consts::TAU;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Outline;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, Proxy};
-use faultscope_scene::{Point, Rect};
 
 use super::cluster::{Cluster, tint};
 

@@ -1,8 +1,7 @@
 //! The diagram's figures as JSON, which lessons quote as `{run.KEY}`.
 
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::key_name;
-use serde_json::{Map, Value};
 
 use super::cluster::Cluster;
 use crate::ring::strings::setting;

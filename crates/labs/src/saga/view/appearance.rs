@@ -1,7 +1,6 @@
 //! The summaries shown outside the diagram. The tint identifies the order.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{Order, OrderService, Params, Service, StepAction};
 
 use crate::saga::strings::{self, dollars};
@@ -29,9 +28,8 @@ pub(super) fn describe_orders(
         StepAction::Cancel => strings::CANCELLED_COUNT,
         StepAction::Publish => strings::WAITS_FOR_EVENTS,
     };
-    let [step, done, all] =
-        [step.unwrap_or(0), total - progress.pending.len(), total].map(|count| count.to_string());
-    appearance.remark = text.fill(lang, &[("step", &step), ("done", &done), ("all", &all)]);
+    appearance.remark =
+        fill!(text, lang, step = step.unwrap_or(0), done = total - progress.pending.len(), all = total);
     if progress.action.is_rollback() {
         appearance.severity = Severity::Warn;
     }
@@ -46,8 +44,7 @@ pub(super) fn describe_service(
     lang: Lang,
 ) -> Option<Order> {
     let text = if service.is_seller { strings::BALANCE_AND_STOCK } else { strings::BALANCE };
-    appearance.remark =
-        text.fill(lang, &[("balance", &dollars(service.balance)), ("stock", &service.stock.to_string())]);
+    appearance.remark = fill!(text, lang, balance = dollars(service.balance), stock = service.stock);
     appearance.remark_is_input = true;
     // A reservation that outlives its order is never released.
     if service.holds.iter().any(|&order| !query::is_open(world, order)) {

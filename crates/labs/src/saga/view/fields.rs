@@ -1,7 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{OrderService, PAYMENT, Saga, Service};
-use serde_json::{Map, Value, json};
 
 use crate::saga::Node;
 use crate::saga::query::{current_state, newest_open_order, reserved_amount};

@@ -1,10 +1,8 @@
 //! The orders that the diagram shows. A service records only whether a step is in effect, so whether it was
 //! rejected or applied and then undone is taken from the run's steps.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{Message, Note, Order, Reply, Saga, Service, State};
-use faultscope_sim::History;
 
 use crate::saga::{Step, World, query};
 

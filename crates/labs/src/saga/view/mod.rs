@@ -7,18 +7,10 @@ mod history;
 mod service;
 mod steps;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, Message, ORDER_SERVICE, PAYMENT_SERVICE, Params, Saga, State, price,
 };
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
-use serde_json::{Map, Value};
 
 use self::appearance::{TINT_SHIFT, describe_orders, describe_service, order_epoch};
 use self::history::{OrderHistory, OrderRecord};
@@ -56,7 +48,7 @@ impl LabView for SagaModel {
             5 => strings::CAR_RENTAL,
             _ => strings::TOUR_OPERATOR,
         };
-        name.fill(lang, &[("number", &node.id.number().to_string())])
+        fill!(name, lang, number = node.id.number())
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -68,7 +60,7 @@ impl LabView for SagaModel {
             (Some(Saga::Service(service)), _) => describe_service(&mut appearance, world, service, lang),
             (Some(Saga::Client(client)), _) => {
                 let text = if client.trips == 1 { strings::ONE_TRIP } else { strings::TRIPS };
-                appearance.remark = text.fill(lang, &[("count", &client.trips.to_string())]);
+                appearance.remark = fill!(text, lang, count = client.trips);
                 appearance.remark_is_input = true;
                 client.open
             }
@@ -148,30 +140,19 @@ impl LabView for SagaModel {
     fn summary(&self, world: World<'_>, _: &OrderHistory, _: &Settings) -> Map<String, Value> {
         let money = MoneyBreakdown::from_world(world);
         let price = world.params().map_or(0, |params| price(params.sellers));
-        let figures = [("price", price), ("total", money.sum()), ("in_transit", money.in_transit)];
-        let mut summary = Map::new();
-        for (key, amount) in figures {
-            summary.insert(key.to_owned(), amount.into());
-        }
-        summary
+        merge_fields([json!({ "price": price, "total": money.sum(), "in_transit": money.in_transit })])
     }
 
-    /// Labels a message with its action and the change that it makes to the balance of the service `to`.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let order = message.order();
-        let amount = world.params().map_or(0, |params| params.amount(order, to));
+    /// Labels a message with its action and the change that it makes to the balance of its recipient.
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let order = sent.body.order();
+        let amount = world.params().map_or(0, |params| params.amount(order, sent.to));
         let with_amount = |label: &str, amount, tint| {
             MessageStyle::labeled(label).with_payload(Chip::new(signed_dollars(amount), tint))
         };
-        let action = |amount: i32| steps::action_labels(to == PAYMENT_SERVICE, amount).1.get(lang);
+        let action = |amount: i32| steps::action_labels(sent.to == PAYMENT_SERVICE, amount).1.get(lang);
         let bare = |label: &str, tint| MessageStyle::default().with_payload(Chip::new(label, tint));
-        match message {
+        match sent.body {
             // A traveller repeats the request until the order ends, which changes nothing.
             Message::Begin { .. } if query::is_open(world, order) => MessageStyle::background(),
             Message::Ended { is_done: true, .. } if query::is_open(world, order) => {
@@ -289,7 +270,7 @@ fn order_state(
         return (text.get(lang).to_owned(), tint);
     }
     let template = if order.is_return { strings::RETURNING } else { strings::BOOKING };
-    (template.fill(lang, &[("price", &dollars(price(params.sellers))), ("state", text.get(lang))]), tint)
+    (fill!(template, lang, price = dollars(price(params.sellers)), state = text.get(lang)), tint)
 }
 
 /// Draws the sum of the balances, reservations and money in transit.
@@ -301,14 +282,18 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
     {
         if amount != 0 {
             rest += if amount < 0 { " − " } else { " + " };
-            rest += &text.fill(lang, &[("amount", &dollars(amount.abs()))]);
+            rest += &fill!(text, lang, amount = dollars(amount.abs()));
         }
     }
     let (total, icon, color, ink) = if money.sum() == money.initial {
         (dollars(money.initial), Icon::Tick, ColorToken::Ok, ColorToken::Ink)
     } else {
-        let values = [("sum", &*dollars(money.sum())), ("expected", &*dollars(money.initial))];
-        (strings::WRONG_TOTAL.fill(lang, &values), Icon::Cross, ColorToken::Danger, ColorToken::Danger)
+        (
+            fill!(strings::WRONG_TOTAL, lang, sum = dollars(money.sum()), expected = dollars(money.initial)),
+            Icon::Cross,
+            ColorToken::Danger,
+            ColorToken::Danger,
+        )
     };
     let balances: Vec<String> =
         world.servers().skip(1).map(|node| dollars(service::holdings(node).0)).collect();
@@ -317,7 +302,7 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
         if rest.is_empty() { total.clone() } else { format!("{}{rest} = {total}", dollars(money.accounts)) },
         total,
     ]
-    .map(|sum| strings::TOTAL.fill(lang, &[("sum", &sum)]));
+    .map(|sum| fill!(strings::TOTAL, lang, sum));
     let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
     let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
     let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);

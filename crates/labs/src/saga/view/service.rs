@@ -1,9 +1,8 @@
 //! The box of a payment service or seller: its balance and stock, and its ledger for one order.
 
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{CoordinationStyle, Message, PAYMENT, Params, Rule, Saga, Service, State};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style as Stroke};
+use faultscope_scene::Style as Stroke;
 
 use super::history::{OrderRecord, ledger};
 use super::{BACKWARD, FORWARD};
@@ -64,7 +63,7 @@ pub(super) fn draw(
     let mut top = inside.take_top((0.46 * inside.height).max(34.0));
     let is_payment = node.role() == PAYMENT;
     let captions = [caption, if is_payment { caption } else { strings::FREE_SHORT }]
-        .map(|text| text.fill(lang, &[("count", &stock.to_string())]));
+        .map(|text| fill!(text, lang, count = stock));
     let color = if stock <= 0 && !is_payment { ColorToken::Warn } else { ColorToken::InkSoft };
     widgets.first_fitting(
         top.take_bottom(15.0),

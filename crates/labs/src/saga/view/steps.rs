@@ -2,13 +2,10 @@
 //! upper row is Try and the lower is Confirm or Cancel. While the order is open, a step is drawn as done only once
 //! the orchestrator knows that it is.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, WidgetPainter, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, ORDER_SERVICE, Order, PAYMENT_SERVICE, Params, Saga, State, StepAction,
 };
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::history::OrderRecord;
 use super::{BACKWARD, FORWARD, is_rolling_back};
@@ -155,7 +152,7 @@ fn labels(service: NodeId, amount: i32, is_try: bool, lang: Lang) -> [String; 2]
         false if service != PAYMENT_SERVICE && amount > 0 => (long, item.as_str()),
         false => (long, short.get(lang)),
     };
-    [long.fill(lang, &[("item", &item)]), short.to_owned()]
+    [fill!(long, lang, item), short.to_owned()]
 }
 
 /// Draws a step as a blank chip with the first label that fits, and a tick once it has committed.

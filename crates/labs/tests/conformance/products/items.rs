@@ -1,12 +1,11 @@
 //! Lists a lab's presets, settings, variants, algorithms and lessons, and finds the products that they name.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::{Setting, SettingKind};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Setting;
 use faultscope_framework::lab::units::format_time;
-use faultscope_framework::lab::{Correctness, Lab, Variant};
 use faultscope_protocol::ring::placement::Algorithm;
+
+use crate::prelude::*;
 
 /// The products to look for, including some that no lab names yet. Words after a `/` are other names of the same
 /// product. Case matters, because some names are also ordinary words.

@@ -11,12 +11,11 @@ mod page;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use faultscope_framework::lab::Lab;
 use faultscope_labs::all_labs;
 
 use self::entries::Entry;
 use self::items::{Item, products_in};
-use super::harness::{Check, once};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     once!(every_product_name_is_audited),

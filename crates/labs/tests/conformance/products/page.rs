@@ -1,11 +1,9 @@
 //! Renders the audit as Markdown.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-
 use super::entries::Entry;
 use super::items::Item;
 use super::{MEASURED, is_url};
+use crate::prelude::*;
 
 pub(super) const INTRODUCTION: &str = "\
 # Products

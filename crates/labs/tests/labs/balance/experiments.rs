@@ -4,10 +4,10 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::experiment::TrialSample;
 use faultscope_labs::balance::LAB;
 use faultscope_protocol::balance::{Balance, Note, Status};
-use faultscope_sim::MonitorStatus;
 
 use crate::testing::{
-    all_series, named_series, observe, product, reference_value, trial_mean, trial_value, trial_values,
+    all_series, is_triggered, machine_of, named_series, notes_of, play, product, reference_value, trial_mean,
+    trial_value, trial_values,
 };
 
 /// The reference values are 1/(1−λ) and those in the paper's table.
@@ -56,13 +56,8 @@ fn one_request_ejects_all_servers() {
     assert!((9.0..10.0).contains(&restarted), "{restarted}");
     // Without a request during the restarts, no server is ejected.
     let has_rejection = |spec: &str| {
-        let mut has_rejection = false;
-        observe(spec, 20_000_000, |_, step| {
-            let mut notes = step.notes.iter().filter_map(|note| note.get());
-            has_rejection |=
-                notes.any(|note| matches!(note, Note::Ended { status: Status::Unavailable, .. }));
-        });
-        has_rejection
+        let notes = notes_of(spec, 20_000_000);
+        notes.iter().any(|(.., note)| matches!(note, Note::Ended { status: Status::Unavailable, .. }))
     };
     let restarts = product(&LAB, "nginx 1.22.1, 3 restarts").run;
     assert!(has_rejection(restarts) && !has_rejection(&restarts.replace("@1300000do.c1.get.usual;", "")));
@@ -95,17 +90,16 @@ fn preset_runs_show_measured_behavior() {
         ("nginx 1.22.1, proxy_read_timeout 1s", 10, (0, true, false)),
         ("nginx 1.22.1, 3 restarts", 10, (0, true, false)),
     ] {
-        let mut session = faultscope_labs::open(product(&LAB, name).run).expect("the run spec should open");
-        session.play_ahead(until_s * 1_000_000, 200_000);
-        session.seek_step(session.len());
-        let is_triggered = |id: &str| {
-            let property = session.properties().iter().find(|property| property.id == id);
-            matches!(property.expect("the property should exist").status, MonitorStatus::Triggered { .. })
+        let session = play(product(&LAB, name).run, until_s * 1_000_000);
+        let Balance::Balancer(balancer) = machine_of(&session, NodeId::server(1)) else {
+            panic!("n1 should be a balancer")
         };
-        let balancer = session.world().node(NodeId::server(1)).and_then(|node| node.machine());
-        let Some(Balance::Balancer(balancer)) = balancer else { panic!("n1 should be a running balancer") };
         let up = balancer.backends.iter().filter(|backend| backend.is_available()).count();
-        assert_eq!((up, is_triggered("all-out"), is_triggered("burst")), expected, "{name}");
+        assert_eq!(
+            (up, is_triggered(&session, "all-out"), is_triggered(&session, "burst")),
+            expected,
+            "{name}"
+        );
     }
 }
 

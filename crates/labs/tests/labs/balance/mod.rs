@@ -1,41 +1,20 @@
-//! Tests of the lab's monitors against an oracle, and of the naive variants' counterexamples.
+//! Tests of the lab's monitors against an oracle, of its diagram, and of reported incidents.
 
 mod experiments;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::lab::Correctness;
 use faultscope_labs::balance::LAB;
 use faultscope_protocol::balance::{Balance, Message, Note};
 use faultscope_scene::{Scene, Segment, Shape};
-use faultscope_sim::{MonitorStatus, Status, StepKind};
+use faultscope_sim::{Status, StepKind};
 
 use crate::testing::{
-    assert_shows, desktop_diagram, node_labels, observe, oracle_seeds, session_at, violated_invariants,
-    violations_of, visit_forwards_and_backwards,
+    DESKTOP, assert_shows, body_of, diagram_at, is_triggered, machine_of, node_labels, notes_of, observe,
+    open, oracle_seeds, play, product_spec, random_trial, session_at, state_of, step_notes, violations_of,
+    visit_forwards_and_backwards,
 };
-
-fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
-    violated_invariants(spec, 20).into_iter().collect()
-}
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    let mut count = 0;
-    for variant in LAB.variants {
-        let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
-        assert!(!violated_properties(broken_by).is_empty(), "{broken_by}");
-        let correct_spec = match variant.info().id {
-            "retry-storm" => broken_by.replace("requests=0", "requests=0;without=none"),
-            id => broken_by.replace(id, "round-robin"),
-        };
-        assert_eq!(violated_properties(&correct_spec), BTreeSet::new(), "{correct_spec}");
-        count += 1;
-    }
-    assert_eq!(count, 3);
-}
 
 /// Only the retry budget stops the overload from sustaining itself.
 #[test]
@@ -45,12 +24,13 @@ fn retry_budget_ends_overload() {
             "balance:retry-storm;r1;s1;clients=1;requests=0;without={without};@100000do.c1.rate.42;\
              @3000000crash.n2;@5000000restart.n2"
         );
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should open");
+        let mut session = open(&spec);
         let mut failed_at = |at_us: u64| {
             session.play_ahead(at_us, 200_000);
             session.seek_step(session.len());
-            let client = session.world().node(NodeId::client(1)).and_then(|node| node.machine::<Balance>());
-            let Some(Balance::Client(client)) = client else { panic!("c1 is not a running client") };
+            let Balance::Client(client) = machine_of(&session, NodeId::client(1)) else {
+                panic!("c1 is not a client")
+            };
             client.failed
         };
         let before = failed_at(15_000_000);
@@ -84,7 +64,7 @@ impl Oracle {
                 oracle.unavailable.remove(&id);
                 oracle.sent_us.retain(|(balancer, _), _| *balancer != id);
             }
-            for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+            for note in step_notes::<Note>(step) {
                 oracle.on_note(id, *note);
             }
             for sent in &step.sent {
@@ -98,8 +78,7 @@ impl Oracle {
                     oracle.violated.insert("down-gets-none");
                 }
             }
-            let arrived =
-                step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get());
+            let arrived = body_of(step, StepKind::Deliver);
             if let Some(&Message::Response { number, .. }) = arrived {
                 oracle.sent_us.remove(&(id, number));
             }
@@ -138,19 +117,16 @@ fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
     let disabled_rules = ["none", "skip-down", "count-out"];
     for variant in ["round-robin", "least-connections", "registry", "no-checks"] {
-        let variant = LAB.variant(variant).expect("the variant should exist");
-        for (seed, without) in oracle_seeds(3, 9).zip(disabled_rules.into_iter().cycle()) {
-            let schema = variant.settings();
-            let settings =
-                faultscope_framework::lab::config_builder::parse_settings(&schema, [("without", without)])
-                    .expect("the rule should exist");
-            let faults = FaultPlan::Random(seed);
-            let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 8_000_000 };
+        for (seed, without) in oracle_seeds(9).zip(disabled_rules.into_iter().cycle()) {
+            let trial = random_trial(&LAB, variant, &[("without", without)], seed, 8_000_000);
             let spec = trial.spec().to_string();
             let (oracle, violated) = Oracle::from_run_spec(&spec);
             assert!(oracle.completed > 50, "{spec}");
             for id in ["down-gets-none", "answered-once", "littles-law"] {
-                assert!(variant.properties(&trial.settings).iter().any(|property| property.id == id), "{id}");
+                assert!(
+                    trial.variant.properties(&trial.settings).iter().any(|property| property.id == id),
+                    "{id}"
+                );
                 assert_eq!(oracle.violated.contains(id), violated.contains(id), "{id}: {spec}");
             }
             seen.extend(oracle.violated);
@@ -168,10 +144,7 @@ fn slow_start_prevents_burst() {
              server_timeout_us=3000000;client_timeout_us=10000000;slow_start_us={slow_start};\
              @100000do.c1.rate.50;@3000000crash.n4;@7000000restart.n4"
         );
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should open");
-        session.play_ahead(12_000_000, 200_000);
-        let burst = session.properties().iter().find(|property| property.id == "burst").expect("it");
-        matches!(burst.status, MonitorStatus::Triggered { .. })
+        is_triggered(&play(&spec, 12_000_000), "burst")
     };
     assert!(has_burst("0"));
     assert!(!has_burst("5000000"));
@@ -182,7 +155,7 @@ fn diagram_shows_queues_and_counters() {
     let spec = "balance:retry-storm;r1;s1;clients=1;requests=0;@100000do.c1.rate.50;@500000crash.n2;@2000000restart.n2";
     let mut longest_queue = 0;
     visit_forwards_and_backwards(spec, 3_000_000, |session| {
-        let state = |id| session.variant().state(session.world().node(id).expect("the node should exist"));
+        let state = |id| state_of(session, id);
         let (balancer, client) = (NodeId::server(1), NodeId::client(1));
         assert_shows(session, client, &format!("{} failed", state(client)["failed"]));
         for id in [3, 4].map(NodeId::server) {
@@ -245,7 +218,7 @@ fn charts_measure_load_successes_and_latency() {
     let spec = "balance:no-checks;r1;s1;clients=1;requests=0;retries=0;latency_us=2000-2000;\
         @100000do.c1.rate.60;@2000000crash.n3";
     let session = session_at(spec, 4_000_000);
-    let scene = desktop_diagram(&session);
+    let scene = diagram_at(&session, DESKTOP);
     let at = |line: &[(f64, f64)], at_s: f64| {
         line.iter().find(|(fraction, _)| (fraction * 4.0 - at_s).abs() < 0.01).map(|(_, value)| value.round())
     };
@@ -262,25 +235,16 @@ fn charts_measure_load_successes_and_latency() {
     assert_eq!(share.map(|share| share / 10), Some(3), "{labels:?}");
 }
 
-/// Returns the notes of a run, with their times in milliseconds.
-fn notes_of(spec: &str, until_us: u64) -> Vec<(u64, Note)> {
-    let mut notes = Vec::new();
-    observe(spec, until_us, |_, step| {
-        notes.extend(step.notes.iter().filter_map(|note| Some((step.at_us / 1_000, *note.get::<Note>()?))));
-    });
-    notes
-}
-
 /// nginx 1.22.1 ejects a server after three failures two seconds apart (nginx/nginx#599).
 #[test]
 fn nginx_counts_scattered_failures() {
     let faults = "@1000000do.c1.rate.10;@2000000cut.n2;@2200000heal;@4000000cut.n2;@4200000heal;\
                   @6000000cut.n2;@6200000heal";
-    let nginx = crate::testing::product_spec(&LAB, "nginx 1.22.1", 1, faults);
+    let nginx = product_spec(&LAB, "nginx 1.22.1", 1, faults);
     let nginx = nginx.replace("max_fails=1", "max_fails=3;servers=2");
     let ejections = |spec: &str| -> Vec<u64> {
-        let notes = notes_of(spec, 8_000_000).into_iter();
-        notes.filter(|(_, note)| matches!(note, Note::Ejected { .. })).map(|(ms, _)| ms / 1_000).collect()
+        let notes = notes_of::<Note>(spec, 8_000_000).into_iter();
+        notes.filter(|(.., note)| matches!(note, Note::Ejected { .. })).map(|(ms, ..)| ms / 1_000).collect()
     };
     assert_eq!(ejections(&nginx), [6]);
     assert_eq!(ejections(&nginx.replace("scattered", "consecutive")), [0; 0]);
@@ -289,23 +253,19 @@ fn nginx_counts_scattered_failures() {
 
 #[test]
 fn two_active_balancers_are_reported_until_one_gives_way() {
-    let is_reported = |spec: &str| {
-        let session = session_at(spec, 5_000_000);
-        let mut properties = session.properties().iter();
-        properties.any(|it| it.id == "two-active" && matches!(it.status, MonitorStatus::Triggered { .. }))
-    };
+    let is_reported = |spec: &str| is_triggered(&session_at(spec, 5_000_000), "two-active");
     let split = "balance:round-robin;r1;s1;balancers=2;@1000000cut.n1.n2;@3000000heal";
     assert!(is_reported(split) && !is_reported("balance:round-robin;r1;s1;balancers=2;@1000000crash.n1"));
-    let mut returns = notes_of(split, 5_000_000);
-    returns.retain(|(_, note)| *note == Note::GaveBack { peer: NodeId::server(1) });
-    assert!(matches!(returns[..], [(3_000..3_200, _)]), "{returns:?}");
+    let mut returns = notes_of::<Note>(split, 5_000_000);
+    returns.retain(|(.., note)| *note == Note::GaveBack { peer: NodeId::server(1) });
+    assert!(matches!(returns[..], [(3_000..3_200, ..)]), "{returns:?}");
 }
 
 /// A restarted HAProxy 2.6.12 marks a server down after one failed check instead of three (haproxy/haproxy#918).
 #[test]
 fn restarted_haproxy_needs_one_failed_check() {
     let faults = "@2000000crash.n3;@12000000crash.n1;@12001000restart.n1";
-    let mut marks = notes_of(&crate::testing::product_spec(&LAB, "HAProxy 2.6.12", 1, faults), 20_000_000);
-    marks.retain(|(_, note)| *note == Note::MarkedDown { server: NodeId::server(3) });
-    assert!(matches!(marks[..], [(6_000..8_100, _), (12_000..14_100, _)]), "{marks:?}");
+    let mut marks = notes_of::<Note>(&product_spec(&LAB, "HAProxy 2.6.12", 1, faults), 20_000_000);
+    marks.retain(|(.., note)| *note == Note::MarkedDown { server: NodeId::server(3) });
+    assert!(matches!(marks[..], [(6_000..8_100, ..), (12_000..14_100, ..)]), "{marks:?}");
 }

@@ -3,49 +3,34 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::render::diagram::{hotspots, render};
+use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::opening::seek_start;
 use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Shape};
 
-fn options(session: &Session) -> RenderOptions {
-    RenderOptions { width: 870.0, height: 570.0, now_us: session.now_us(), ..RenderOptions::default() }
-}
+use crate::testing::{LAPTOP_SCREEN, Page, marks_of, open, render_options, texts_at, texts_of};
 
 /// Taps the hotspot whose label contains all of `words`, and plays for `duration_us`.
-fn tap(session: &mut Session, words: &[&str], duration_us: u64) {
-    let mut all = hotspots(session, &options(session)).into_iter().map(|placed| placed.hotspot);
-    let found = all.find(|hotspot| words.iter().all(|word| hotspot.label.contains(word)));
-    let Some(Interaction::Act(actions)) = found.map(|hotspot| hotspot.interaction) else {
-        panic!("no hotspot for {words:?}")
-    };
-    session.apply_actions(&actions).expect("the actions should apply");
-    session.advance(session.now_us() + duration_us, 1_000);
+fn tap(page: &mut Page, words: &[&str], duration_us: u64) {
+    page.tap_where(|label| words.iter().all(|word| label.contains(word)), duration_us);
 }
 
 /// Carol greets, and Alice asks a question that does not reach Carol. Bob answers while Alice adds a detail.
-fn conversation(variant: &str) -> Session {
+fn conversation(variant: &str) -> Page {
     let spec = format!("broadcast:{variant};r1;s1;automatic=off;relay=off");
-    let mut session = faultscope_labs::open(&spec).expect("the run should open");
-    session.advance(1_000, 1_000);
-    tap(&mut session, &["Send", "Carol"], 40_000);
-    tap(&mut session, &["Send", "Alice"], 1_000);
-    tap(&mut session, &["Hold", "to Carol"], 30_000);
-    tap(&mut session, &["Send", "Bob"], 1_000);
-    tap(&mut session, &["Send", "Alice"], 40_000);
-    session
+    let mut page = Page::open(&spec, 1_000, LAPTOP_SCREEN);
+    tap(&mut page, &["Send", "Carol"], 40_000);
+    tap(&mut page, &["Send", "Alice"], 1_000);
+    tap(&mut page, &["Hold", "to Carol"], 30_000);
+    tap(&mut page, &["Send", "Bob"], 1_000);
+    tap(&mut page, &["Send", "Alice"], 40_000);
+    page
 }
 
 /// Returns the texts of a server, or else the shared ones, in drawing order.
 fn texts(session: &Session, server: Option<u16>, is_question_open: bool) -> String {
-    let target = server.map_or(HitTarget::None, |number| HitTarget::Node(NodeId::server(number).code()));
-    let scene = render(session, &RenderOptions { is_question_open, ..options(session) });
-    let texts = scene.marks().filter_map(|mark| match &mark.shape {
-        Shape::Text(text) if mark.hit_target == target => Some(&*text.content),
-        _ => None,
-    });
-    texts.collect::<Vec<&str>>().join("|")
+    let scene =
+        render(session, &RenderOptions { is_question_open, ..render_options(session, LAPTOP_SCREEN) });
+    texts_of(marks_of(&scene, server.map(NodeId::server))).join("|")
 }
 
 #[test]
@@ -55,7 +40,7 @@ fn each_order_holds_back_different_messages() {
         ("fifo", 1, "Yes to what?"),
         ("causal", 2, "Nothing out of order"),
     ] {
-        let session = conversation(variant);
+        let session = conversation(variant).session;
         let (carol, asked) = (texts(&session, Some(3), false), texts(&session, Some(3), true));
         assert_eq!(carol.matches("waits for|Alice #1").count(), waiting, "{carol}");
         assert!(carol.contains(verdict), "{carol}");
@@ -65,9 +50,9 @@ fn each_order_holds_back_different_messages() {
 
 #[test]
 fn releasing_the_question_empties_the_queue() {
-    let mut session = conversation("causal");
-    tap(&mut session, &["Release"], 30_000);
-    let carol = texts(&session, Some(3), false);
+    let mut page = conversation("causal");
+    tap(&mut page, &["Release"], 30_000);
+    let carol = texts(&page.session, Some(3), false);
     assert!(
         carol.contains("Hi all!|Alice #1|Lunch at noon?|") && carol.contains("Nothing is waiting"),
         "{carol}"
@@ -76,15 +61,15 @@ fn releasing_the_question_empties_the_queue() {
 
 #[test]
 fn only_a_process_that_delivered_the_question_answers_it() {
-    let mut session = conversation("causal");
-    tap(&mut session, &["Send", "Carol"], 30_000);
-    let alice = texts(&session, Some(1), false);
+    let mut page = conversation("causal");
+    tap(&mut page, &["Send", "Carol"], 30_000);
+    let alice = texts(&page.session, Some(1), false);
     assert!(alice.contains("Bob #1|Yes, count me in!|Carol #2|Pizza, anyone?"), "{alice}");
 }
 
 #[test]
 fn only_total_order_prevents_a_swap() {
-    let is_swapped = |variant| texts(&conversation(variant), None, false).contains("swapped");
+    let is_swapped = |variant| texts(&conversation(variant).session, None, false).contains("swapped");
     assert_eq!(["fifo", "causal", "total"].map(is_swapped), [true, true, false]);
 }
 
@@ -92,7 +77,7 @@ fn only_total_order_prevents_a_swap() {
 fn opening_soon_holds_back_an_answer_that_fifo_order_delivers() {
     for (variant, text) in [("causal", "!|waits for"), ("fifo", "Yes to what?")] {
         let spec = faultscope_labs::broadcast::LAB.opening.replace("causal", variant);
-        let mut session = faultscope_labs::open(&spec).expect("the run should open");
+        let mut session = open(&spec);
         seek_start(&mut session);
         let is_shown =
             |session: &Session| (1..=3).any(|server| texts(session, Some(server), false).contains(text));
@@ -104,7 +89,7 @@ fn opening_soon_holds_back_an_answer_that_fifo_order_delivers() {
 fn missed_message_is_marked_until_it_is_delivered() {
     let spec = "broadcast:best-effort;r1;s1;automatic=off;@5000cut.n3;@10000do.n1.broadcast;@40000crash.n1;\
                 @60000heal;@70000restart.n1;t0";
-    let mut session = faultscope_labs::open(spec).expect("the run should open");
+    let mut session = open(spec);
     for (at_us, is_missed) in [(30_000, false), (50_000, true), (100_000, false)] {
         session.advance(at_us, 1_000);
         let is_marked = |server| texts(&session, Some(server), false).contains("Alice #1|never arrived");
@@ -114,41 +99,38 @@ fn missed_message_is_marked_until_it_is_delivered() {
 
 #[test]
 fn button_reverses_the_arrivals() {
-    let mut session = conversation("best-effort");
-    tap(&mut session, &["Send", "Bob"], 2_000);
-    tap(&mut session, &["Send", "Bob"], 2_000);
+    let mut page = conversation("best-effort");
+    tap(&mut page, &["Send", "Bob"], 2_000);
+    tap(&mut page, &["Send", "Bob"], 2_000);
+    let session = &mut page.session;
     let control = session.variant().controls(session.world(), session.settings()).remove(1);
     let ControlKind::Button(actions) = control.kind else { panic!("{control:?}") };
     session.apply_actions(&actions).expect("the actions should apply");
     session.advance(session.now_us() + 30_000, 1_000);
-    assert!(texts(&session, Some(1), false).contains("Bob #3 before Bob #2"));
+    assert!(texts(session, Some(1), false).contains("Bob #3 before Bob #2"));
 }
 
 #[test]
 fn hint_suggests_only_moves_of_the_exercise() {
-    let session = conversation("causal");
-    let mark_count = |verb: &str| {
-        let options = RenderOptions { exercise_verbs: Some(vec![verb.to_owned()]), ..options(&session) };
-        render(&session, &options).marks().count()
+    let mut page = conversation("causal");
+    let mut mark_count = |verb: &str| {
+        page.options.exercise_verbs = Some(vec![verb.to_owned()]);
+        page.scene().len()
     };
     assert_eq!(mark_count("release"), mark_count("crash") + 1);
 }
 
 #[test]
 fn narrow_queue_shows_the_vector() {
-    let session = conversation("causal");
-    let scene = render(&session, &RenderOptions { width: 344.0, height: 320.0, ..options(&session) });
-    assert!(
-        scene.marks().any(|mark| matches!(&mark.shape, Shape::Text(text) if &*text.content == "B1 [1,0,1]"))
-    );
+    assert!(texts_at(&conversation("causal").session, (344.0, 320.0)).contains(&"B1 [1,0,1]".to_owned()));
 }
 
 #[test]
 fn messages_have_no_hotspot_in_an_exercise_without_holding() {
-    let session = conversation("causal");
-    let hotspot_count = |verb: &str| {
-        let options = RenderOptions { exercise_verbs: Some(vec![verb.to_owned()]), ..options(&session) };
-        hotspots(&session, &options).len()
+    let mut page = conversation("causal");
+    let mut hotspot_count = |verb: &str| {
+        page.options.exercise_verbs = Some(vec![verb.to_owned()]);
+        page.hotspots().len()
     };
     assert_eq!(hotspot_count("release"), hotspot_count("drop") + 1);
 }

@@ -7,7 +7,7 @@ use faultscope_labs::broadcast::LAB;
 use faultscope_protocol::broadcast::{BroadcastId, Note, Process};
 use faultscope_sim::{Run, Step, World};
 
-use crate::testing::{observe, oracle_seeds, oracle_trials, violated_properties, violations_of};
+use crate::testing::{observe, oracle_seeds, oracle_trials, step_notes, violated_properties, violations_of};
 
 const UNTIL_US: u64 = 4_000_000;
 const DELIVERY_PROPERTIES: [&str; 4] = ["integrity", "fifo-order", "causal-order", "total-order"];
@@ -23,7 +23,7 @@ struct Trace {
 impl Trace {
     fn observe(&mut self, world: &World, step: &Step) {
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
-        for &note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for &note in step_notes::<Note>(step) {
             match note {
                 Note::Broadcast { id } => {
                     let own = self.causes.keys().filter(|earlier| earlier.sender == node.id);
@@ -69,7 +69,7 @@ impl Trace {
 }
 
 /// Plays a run, and asserts that each monitor of deliveries fails at the same step as the oracle.
-fn play(spec: &str) -> (Run, Trace) {
+fn audit(spec: &str) -> (Run, Trace) {
     let mut trace = Trace::default();
     let run = observe(spec, UNTIL_US, |state, step| {
         trace.observe(&state.world, step);
@@ -85,7 +85,7 @@ fn play(spec: &str) -> (Run, Trace) {
 #[test]
 fn order_and_integrity_agree_with_the_trace() {
     let mut violated = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(3, 10), UNTIL_US) {
+    for trial in oracle_trials(&LAB, &[], 10, UNTIL_US) {
         let flaw = match trial.variant.info().id {
             "reliable" => "without=deduplicate",
             "causal" | "fifo" | "total" | "isis" => "without=hold-back",
@@ -93,7 +93,7 @@ fn order_and_integrity_agree_with_the_trace() {
         };
         for settings in [flaw, "processes=4;disk_us=1000-9000"] {
             let spec = trial.spec().to_string().replacen(";@", &format!(";{settings};@"), 1);
-            violated.extend(violations_of(&play(&spec).0));
+            violated.extend(violations_of(&audit(&spec).0));
         }
     }
     assert!(DELIVERY_PROPERTIES.iter().all(|id| violated.contains(id)), "{violated:?}");
@@ -102,7 +102,7 @@ fn order_and_integrity_agree_with_the_trace() {
 #[test]
 fn deliveries_whose_write_survives_a_crash_are_counted() {
     for (node, at_us) in [("n1", 12_000), ("n2", 27_000)] {
-        let (run, trace) = play(&format!(
+        let (run, trace) = audit(&format!(
             "broadcast:total;r1;s1;automatic=off;disk_us=5000-5000;@10000do.n1.broadcast;@{at_us}crash.{node}.1;\
              @40000restart.{node};@80000do.n2.broadcast"
         ));
@@ -114,7 +114,7 @@ fn deliveries_whose_write_survives_a_crash_are_counted() {
 #[test]
 fn crash_reports_exactly_the_surviving_writes() {
     for kept in 0..=2 {
-        let (_, trace) = play(&format!(
+        let (_, trace) = audit(&format!(
             "broadcast:reliable;r1;s1;automatic=off;disk_us=5000-5000;@1000do.n1.broadcast;@2000do.n1.broadcast;\
              @3000crash.n1.{kept}"
         ));
@@ -145,10 +145,10 @@ fn agreement_predicts_the_final_deliveries() {
     ] {
         let counted = &processes[usize::from(property == "agreement")..];
         let mut has_failed = false;
-        for seed in oracle_seeds(40, 80) {
+        for seed in oracle_seeds(80) {
             let fault = format!("@20500pause.n3;@{}crash.n1;@80000resume.n3;", 21_000 + seed % 8 * 5_000);
             let spec = lossy_run(variant, settings, seed, &fault);
-            let (run, trace) = play(&spec);
+            let (run, trace) = audit(&spec);
             let expected =
                 trace.lacks(&processes[1..], counted.iter().flat_map(|&process| trace.log(process)));
             assert_eq!(violations_of(&run).contains(property), expected, "{spec}");
@@ -162,8 +162,8 @@ fn agreement_predicts_the_final_deliveries() {
 fn validity_agrees_with_the_final_deliveries() {
     let mut failing = BTreeSet::new();
     for variant in LAB.variants.iter().map(|variant| variant.info().id) {
-        for spec in oracle_seeds(10, 40).map(|seed| lossy_run(variant, "", seed, "")) {
-            let (_, trace) = play(&spec);
+        for spec in oracle_seeds(40).map(|seed| lossy_run(variant, "", seed, "")) {
+            let (_, trace) = audit(&spec);
             let expected = trace.lacks(&[1, 2, 3].map(NodeId::server), trace.causes.keys());
             assert_eq!(violated_properties(&spec, 10).contains(&"validity"), expected, "{spec}");
             failing.extend(expected.then_some(variant));

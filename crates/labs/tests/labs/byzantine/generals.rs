@@ -5,7 +5,7 @@ use faultscope_framework::analysis::assumptions::{is_excused, violations};
 use faultscope_protocol::byzantine::{General, Note, Order, Reply};
 use faultscope_sim::TypedStep;
 
-use crate::testing::{observe, session_at, violations_of};
+use crate::testing::{notes_of, observe, session_at, violations_of};
 
 const ATTACK: &str = "@10000do.n1.order.attack";
 
@@ -15,15 +15,12 @@ fn manual(variant: &str, changes: &str) -> String {
 
 /// Returns the time in milliseconds and the order of each of n2's decisions.
 fn decisions(changes: &str) -> Vec<(u64, Order)> {
-    let mut found = Vec::new();
-    observe(&manual("oral", changes), 1_000_000, |_, step| {
-        for note in step.notes.iter().filter(|_| step.node == Some(NodeId::server(2))) {
-            if let Some(&Note::Decided { order, .. }) = note.get() {
-                found.push((step.at_us / 1_000, order));
-            }
-        }
-    });
-    found
+    let notes = notes_of(&manual("oral", changes), 1_000_000).into_iter();
+    let decision = |(at_ms, node, note)| match note {
+        Note::Decided { order, .. } if node == NodeId::server(2) => Some((at_ms, order)),
+        _ => None,
+    };
+    notes.filter_map(decision).collect()
 }
 
 /// Tries both orders with every choice of what to send on `links`, and counts the runs that the traitors win.

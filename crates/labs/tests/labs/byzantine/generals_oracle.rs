@@ -120,7 +120,7 @@ fn every_configuration_decides_as_in_the_paper_and_fails_only_outside_its_assump
             let changes = format!("commander={commander};traitors={traitors};latency_us=1000-10000");
             let spec = format!("byzantine:{variant};r1;s1;generals={generals};depth={m};{changes}");
             let assumptions = violations(&session_at(&spec, 0), u64::MAX);
-            for id in oracle_seeds(1, 8).flat_map(|seed| audit(variant, generals, m, &changes, seed)) {
+            for id in oracle_seeds(8).flat_map(|seed| audit(variant, generals, m, &changes, seed)) {
                 assert!(id != "algorithm" && is_excused(&assumptions, id), "{spec}: {id}");
                 seen.insert((variant, id));
             }
@@ -135,7 +135,7 @@ fn oracle_and_monitors_detect_lost_messages_and_accepted_forgeries() {
         [("oral", "loss_ppm=300000"), ("oral", "@1000cut.n2"), ("signed", "without=verify-signatures")]
     {
         let changes = format!("commander=loyal;{change}");
-        let failures = oracle_seeds(4, 40).flat_map(|seed| audit(variant, 4, 1, &changes, seed));
+        let failures = oracle_seeds(40).flat_map(|seed| audit(variant, 4, 1, &changes, seed));
         assert_eq!(BTreeSet::from_iter(failures), ["agreement", "algorithm", "validity"].into(), "{change}");
     }
 }

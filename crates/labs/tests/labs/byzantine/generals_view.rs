@@ -1,40 +1,19 @@
 //! Plays the traitor through the switches in the generals' diagram.
 
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::control::ControlKind;
 use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::render::diagram::{hotspots, render};
-use faultscope_framework::run::session::Session;
-use faultscope_scene::Shape;
 
-fn options(session: &Session, width: f64) -> RenderOptions {
-    RenderOptions { width, height: 570.0, now_us: session.now_us(), ..RenderOptions::default() }
-}
+use crate::testing::{LAPTOP_SCREEN, Page, violations_of};
 
 /// Opens a run in the middle of an instance with random lies.
-fn running(spec: &str) -> Session {
-    let mut session = faultscope_labs::open(spec).expect("the run should open");
-    session.advance(75_000, 1_000);
-    session
+fn running(spec: &str, width: f64) -> Page {
+    Page::open(spec, 75_000, (width, 570.0))
 }
 
 /// Taps the switch whose label ends in `choice`, and returns the diagram's text a second later.
-fn tap(session: &mut Session, width: f64, choice: &str) -> String {
-    let found = hotspots(session, &options(session, width))
-        .into_iter()
-        .find(|placed| placed.hotspot.label.ends_with(choice));
-    let Some(Interaction::Act(actions)) = found.map(|placed| placed.hotspot.interaction) else {
-        panic!("no switch for {choice}")
-    };
-    session.apply_actions(&actions).expect("the actions should apply");
-    session.advance(session.now_us() + 1_000_000, 1_000);
-    let scene = render(session, &options(session, width));
-    scene
-        .marks()
-        .filter_map(|mark| {
-            if let Shape::Text(text) = &mark.shape { Some(format!("{}\n", text.content)) } else { None }
-        })
-        .collect()
+fn tap(page: &mut Page, choice: &str) -> String {
+    page.tap_where(|label| label.ends_with(choice), 1_000_000);
+    page.texts().join("\n")
 }
 
 #[test]
@@ -46,7 +25,7 @@ fn one_tap_beats_only_three_generals_with_oral_orders() {
         ("byzantine:signed;r1;s1;generals=3;commander=loyal", "A: Retreat", "Your lie failed"),
     ] {
         for width in [390.0, 870.0] {
-            let text = tap(&mut running(spec), width, choice);
+            let text = tap(&mut running(spec, width), choice);
             assert!(text.contains(headline), "{spec} at {width} px: {text}");
         }
     }
@@ -62,7 +41,7 @@ fn failed_oral_lie_among_four_suggests_three_generals() {
         ("byzantine:three-generals;r1;s1", "A: Retreat", false),
     ] {
         for width in [870.0, 390.0] {
-            let text = tap(&mut running(spec), width, choice);
+            let text = tap(&mut running(spec, width), choice);
             assert_eq!(text.contains("Try three"), is_suggested, "{spec} at {width} px: {text}");
         }
     }
@@ -70,29 +49,22 @@ fn failed_oral_lie_among_four_suggests_three_generals() {
 
 #[test]
 fn opening_leads_to_a_win_that_is_the_users_own() {
-    let session = running(faultscope_labs::byzantine::LAB.opening);
+    let opening = |width| running(faultscope_labs::byzantine::LAB.opening, width);
     let three = Interaction::Set("generals", "3".to_owned());
     for width in [390.0, 870.0] {
-        assert!(
-            hotspots(&session, &options(&session, width))
-                .iter()
-                .any(|placed| placed.hotspot.interaction == three)
-        );
+        assert!(opening(width).hotspots().iter().any(|placed| placed.hotspot.interaction == three));
     }
-    let mut spec = session.spec_without_cursor();
+    let mut spec = opening(870.0).session.spec_without_cursor();
     spec.settings.push(("generals".to_owned(), "3".to_owned()));
-    let mut session = running(&spec.to_string());
-    session.advance(2_000_000, 10_000);
-    for property in session.properties() {
-        assert!(!property.is_violated(), "{}", property.id);
-    }
-    assert!(tap(&mut session, 870.0, "A: Retreat").contains("Your lie worked"));
+    let mut page = Page::open(&spec.to_string(), 2_000_000, LAPTOP_SCREEN);
+    assert_eq!(violations_of(page.session.run()), [].into());
+    assert!(tap(&mut page, "A: Retreat").contains("Your lie worked"));
 }
 
 #[test]
 fn choosing_oral_or_signed_keeps_the_generals_and_the_traitor() {
     let controls = |variant: &str| {
-        let session = running(&format!("byzantine:{variant}"));
+        let session = running(&format!("byzantine:{variant}"), 870.0).session;
         session.variant().controls(session.world(), session.settings())
     };
     for before in ["oral", "signed", "three-generals", "three-signed"].map(controls) {
@@ -106,13 +78,13 @@ fn choosing_oral_or_signed_keeps_the_generals_and_the_traitor() {
 
 #[test]
 fn none_of_the_commanders_eight_choices_wins() {
-    let mut session = running("byzantine:oral;r1;s1");
-    let mut text = tap(&mut session, 870.0, "A: Attack");
+    let mut page = running("byzantine:oral;r1;s1", 870.0);
+    let mut text = tap(&mut page, "A: Attack");
     assert!(text.contains("1 OF 8"), "random lies are not attempts: {text}");
     for combination in 0..8 {
         for (bit, letter) in ["A", "B", "C"].into_iter().enumerate() {
             let order = ["Attack", "Retreat"][(combination >> bit) & 1];
-            text = tap(&mut session, 870.0, &format!("{letter}: {order}"));
+            text = tap(&mut page, &format!("{letter}: {order}"));
         }
     }
     assert!(text.contains("8 OF 8") && text.contains("none wins"), "{text}");
@@ -120,13 +92,9 @@ fn none_of_the_commanders_eight_choices_wins() {
 
 #[test]
 fn exercise_offers_to_capture_or_deliver_a_messenger() {
-    let mut session = running("byzantine:two-generals;r1;s1");
-    session.advance(165_000, 1_000);
-    let options = RenderOptions {
-        exercise_verbs: Some(vec!["drop".into(), "deliver".into()]),
-        ..options(&session, 344.0)
-    };
-    let [capture, deliver] = &hotspots(&session, &options)[..] else { panic!("expected two buttons") };
+    let mut page = Page::open("byzantine:two-generals;r1;s1", 165_000, (344.0, 570.0));
+    page.options.exercise_verbs = Some(vec!["drop".into(), "deliver".into()]);
+    let [capture, deliver] = &page.hotspots()[..] else { panic!("expected two buttons") };
     assert_eq!(deliver.hotspot.label, "Deliver");
     assert!(capture.bounds.right() < deliver.bounds.x);
 }

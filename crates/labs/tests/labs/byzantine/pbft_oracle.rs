@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_labs::byzantine::LAB;
 use faultscope_protocol::byzantine::pbft::{
     Certificate, Message, Note, PbftNode, Proposal, Reply, Request, Service,
@@ -111,10 +110,7 @@ fn audit(spec: &str, until_us: u64) -> Oracle {
 }
 
 fn audit_random(values: &[(&str, &str)], seed: u64) -> Oracle {
-    let variant = LAB.variant("pbft").expect("the variant should exist");
-    let mut trial = random_trial(&LAB, variant, seed, 6_000_000);
-    trial.settings =
-        parse_settings(&variant.settings(), values.iter().copied()).expect("the settings should parse");
+    let trial = random_trial(&LAB, "pbft", values, seed, 6_000_000);
     audit(&trial.spec().to_string(), trial.until_us)
 }
 
@@ -127,7 +123,7 @@ fn tolerated_traitors_break_nothing_under_random_faults() {
     ];
     for values in configurations {
         let (mut tickets, mut views) = (0, 0);
-        for seed in oracle_seeds(3, 20) {
+        for seed in oracle_seeds(20) {
             let oracle = audit_random(values, seed);
             assert!(oracle.failures.is_empty(), "{values:?}, seed {seed}: {:?}", oracle.failures);
             tickets += oracle.tickets.len();
@@ -139,7 +135,7 @@ fn tolerated_traitors_break_nothing_under_random_faults() {
 
 #[test]
 fn two_random_traitors_among_four_sell_a_ticket_twice() {
-    let failures = oracle_seeds(8, 20).flat_map(|seed| audit_random(&[("traitors", "2")], seed).failures);
+    let failures = oracle_seeds(20).flat_map(|seed| audit_random(&[("traitors", "2")], seed).failures);
     assert_eq!(
         BTreeSet::from_iter(failures),
         ["same-order", "same-state", "sold-once", "valid-result"].into()

@@ -2,14 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::render::diagram::hotspots;
 use faultscope_labs::byzantine::LAB;
 use faultscope_protocol::byzantine::two_generals::General;
 
-use crate::testing::{any_contains, node_labels, observe, oracle_seeds, random_trial, session_at};
+use crate::testing::{DESKTOP, Page, any_contains, node_labels, observe, oracle_seeds, random_trial};
 
 /// Returns the decisions of A and B in each round, from their states. Asserts that the monitor, which reads notes,
 /// reports the first disagreement.
@@ -48,9 +44,8 @@ fn only_losing_the_last_message_makes_its_sender_attack_alone() {
 
 #[test]
 fn monitor_agrees_with_oracle_under_random_faults() {
-    let variant = LAB.variant("two-generals").expect("the variant should exist");
-    let specs =
-        oracle_seeds(8, 40).map(|seed| random_trial(&LAB, variant, seed, 8_000_000).spec().to_string());
+    let specs = oracle_seeds(40)
+        .map(|seed| random_trial(&LAB, "two-generals", &[], seed, 8_000_000).spec().to_string());
     let rounds: Vec<_> = specs.flat_map(|spec| decisions(&spec, 8_000_000)).collect();
     for outcome in [[true, true], [false, false], [false, true]] {
         assert!(rounds.contains(&outcome.map(Some)), "{outcome:?}");
@@ -64,17 +59,9 @@ fn capture_button_drops_a_message_in_flight_or_in_the_past() {
         (75_000, "ack 3", "General B attacks alone"),
         (75_000, "plan", "Neither attacks"),
     ] {
-        let mut session = session_at("byzantine:two-generals;r1;s1", now_us);
-        let buttons = hotspots(&session, &RenderOptions { now_us, ..RenderOptions::default() });
-        let button = buttons.into_iter().find(|it| it.hotspot.label.ends_with(label)).expect(label);
-        let result = match button.hotspot.interaction {
-            Interaction::Act(actions) => session.apply_actions(&actions),
-            Interaction::Insert(actions) => session.rewrite(session.actions_with(&actions)),
-            other => panic!("{label}: {other:?}"),
-        };
-        result.expect(label);
-        session.advance(80_000, 100);
-        let labels = node_labels(&session, None::<NodeId>);
+        let mut page = Page::open("byzantine:two-generals;r1;s1", now_us, DESKTOP);
+        page.tap_where(|button| button.ends_with(label), 80_000 - now_us);
+        let labels = node_labels(&page.session, None);
         assert!(
             any_contains(&labels, verdict) && any_contains(&labels, &format!("{label}: captured")),
             "{labels:?}"

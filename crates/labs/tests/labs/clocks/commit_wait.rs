@@ -3,15 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_framework::analysis::assumptions::{is_excused, violations};
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::config_builder::parse_settings;
-use faultscope_framework::render::diagram::render;
 use faultscope_labs::clocks::LAB;
 use faultscope_protocol::clocks::commit_wait::Server;
-use faultscope_scene::Shape;
 
-use crate::testing::{observe, oracle_seeds, violated_properties};
+use crate::testing::{observe, oracle_seeds, random_trial, session_at, texts_at, violated_properties};
 
 /// The start or commit of a transaction.
 struct Event {
@@ -68,17 +63,8 @@ fn post_at_108_is_followed_by_101_without_the_wait_and_109_with_it() {
 /// Returns the timestamps in a diagram of the post at 100 ms, from the top.
 fn drawn_stamps(variant: &str, changes: &str, width: f64) -> Vec<String> {
     let spec = format!("clocks:{variant};r1;s1;post_interval_us=100000{changes}");
-    let mut session = faultscope_labs::open(&spec).expect("the run should open");
-    session.seek_time(150_000);
-    let scene = render(
-        &session,
-        &RenderOptions { width, height: 570.0, now_us: 150_000, ..RenderOptions::default() },
-    );
-    let stamps = scene.marks().filter_map(|mark| match &mark.shape {
-        Shape::Text(text) => text.content.strip_prefix("stamp ").map(str::to_owned),
-        _ => None,
-    });
-    stamps.collect()
+    let texts = texts_at(&session_at(&spec, 150_000), (width, 570.0));
+    texts.iter().filter_map(|text| text.strip_prefix("stamp ").map(str::to_owned)).collect()
 }
 
 #[test]
@@ -115,9 +101,7 @@ fn clock_outside_the_bound_is_a_violated_assumption() {
         ("uncertainty_us=3000", true),
         ("@1000step.n2.-3000", true),
     ] {
-        let mut session = faultscope_labs::open(&format!("clocks:commit-wait;r1;s1;{change}"))
-            .expect("the run should open");
-        session.advance(1_000_000, u64::MAX);
+        let session = session_at(&format!("clocks:commit-wait;r1;s1;{change}"), 1_000_000);
         assert_eq!(session.properties()[0].is_violated(), is_outside, "{change}");
         assert_eq!(
             is_excused(&violations(&session, u64::MAX), "external-consistency"),
@@ -131,18 +115,9 @@ fn clock_outside_the_bound_is_a_violated_assumption() {
 fn monitor_agrees_with_pairwise_oracle_under_random_faults() {
     let mut violating = BTreeSet::new();
     for (id, behind_us) in [("commit-wait", "4000"), ("commit-wait", "5100"), ("no-commit-wait", "0")] {
-        let variant = LAB.variant(id).expect("the variant should exist");
-        for seed in oracle_seeds(8, 40) {
+        for seed in oracle_seeds(40) {
             let values = [("b_behind_us", behind_us), ("latency_us", "1000-12000")];
-            let settings = parse_settings(&variant.settings(), values).expect("the settings should parse");
-            let trial = Trial {
-                lab: &LAB,
-                variant,
-                settings,
-                seed,
-                faults: FaultPlan::Random(seed),
-                until_us: 8_000_000,
-            };
+            let trial = random_trial(&LAB, id, &values, seed, 8_000_000);
             let spec = trial.spec().to_string();
             let (events, reported_us) = record(&spec, trial.until_us);
             assert!(events.len() > 100, "{spec}");

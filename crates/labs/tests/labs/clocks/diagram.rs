@@ -1,63 +1,24 @@
 //! Tests of the space-time diagram's gestures and verdicts.
 
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::interaction::{Interaction, PlacedHotspot};
-use faultscope_framework::render::diagram::{hotspots, render};
-use faultscope_framework::run::session::Session;
-use faultscope_scene::Shape;
+use faultscope_framework::lab::interaction::Interaction;
+
+use crate::testing::Page;
 
 /// A has three events, of which the second sends to B. B then sends to C, which has had one event.
 const FIGURE: &str = "r1;s1;automatic=off;@10000do.n1.event;@20000do.n1.send.n2;@35000do.n3.event;\
                       @40000do.n1.event;@50000do.n2.send.n3";
 const SIZES: [(f64, f64); 2] = [(870.0, 570.0), (390.0, 480.0)];
 
-struct Page {
-    session: Session,
-    options: RenderOptions,
+fn figure(variant: &str, actions: &str, size: (f64, f64)) -> Page {
+    Page::open(&format!("clocks:{variant};{FIGURE}{actions}"), 100_000, size)
 }
 
-impl Page {
-    fn open(variant: &str, actions: &str, (width, height): (f64, f64)) -> Self {
-        let session = faultscope_labs::open(&format!("clocks:{variant};{FIGURE}{actions}"))
-            .expect("the run should open");
-        let mut page = Self { session, options: RenderOptions { width, height, ..RenderOptions::default() } };
-        page.play();
-        page
-    }
-
-    fn play(&mut self) {
-        self.options.now_us += 100_000;
-        self.session.seek_time(self.options.now_us);
-        self.session.advance(self.options.now_us, 1_000);
-    }
-
-    /// Returns the earliest hotspot whose label starts with `label`.
-    fn find(&self, label: &str) -> Option<PlacedHotspot> {
-        hotspots(&self.session, &self.options).into_iter().find(|it| it.hotspot.label.starts_with(label))
-    }
-
-    fn tap(&mut self, labels: &[&str]) {
-        for label in labels {
-            let result = match self.find(label).expect(label).hotspot.interaction {
-                Interaction::Select(selection) => {
-                    self.options.selection = selection;
-                    continue;
-                }
-                Interaction::Act(actions) if label.ends_with("(now)") => self.session.apply_actions(&actions),
-                Interaction::Insert(actions) if !label.ends_with("(now)") => {
-                    self.session.rewrite(self.session.actions_with(&actions))
-                }
-                other => panic!("{label}: {other:?}"),
-            };
-            result.expect(label);
-            self.options.selection.clear();
-            self.play();
-        }
-    }
-
-    fn shows(&self, part: &str) -> bool {
-        let scene = render(&self.session, &self.options);
-        scene.marks().any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content.contains(part)))
+/// Taps each hotspot in turn. Only those whose labels say so may act in the present.
+fn tap(page: &mut Page, labels: &[&str]) {
+    for label in labels {
+        let interaction = page.find(label).expect(label).hotspot.interaction;
+        assert_eq!(matches!(interaction, Interaction::Act(_)), label.ends_with("(now)"), "{label}");
+        page.tap(label, if matches!(interaction, Interaction::Select(_)) { 0 } else { 100_000 });
     }
 }
 
@@ -66,8 +27,8 @@ fn two_taps_compare_events_unless_a_question_is_open() {
     for size in SIZES {
         for (other, verdict) in [("A3", "No: concurrent"), ("A1", "Yes: A1 → B2"), ("C2", "No: B2 → C2")]
         {
-            let mut page = Page::open("vector", "", size);
-            page.tap(&["Select B2", &format!("Compare {other}")]);
+            let mut page = figure("vector", "", size);
+            tap(&mut page, &["Select B2", &format!("Compare {other}")]);
             let expected = [verdict, "Past: 3", "Concurrent: 2", "Future: 1"];
             assert_eq!(expected.map(|text| page.shows(text)), [true; 4]);
             page.options.is_question_open = true;
@@ -79,10 +40,10 @@ fn two_taps_compare_events_unless_a_question_is_open() {
 #[test]
 fn an_event_in_the_past_renumbers_later_ones() {
     for size in SIZES {
-        let mut page = Page::open("vector", "", size);
-        page.tap(&["Add an event to A (now)"]);
+        let mut page = figure("vector", "", size);
+        tap(&mut page, &["Add an event to A (now)"]);
         assert!(page.find("Select A4").is_some() && page.find("Select C2, stamped (2, 2, 2)").is_some());
-        page.tap(&["Add an event to A"]);
+        tap(&mut page, &["Add an event to A"]);
         assert!(page.find("Select C2, stamped (3, 2, 2)").is_some());
     }
 }
@@ -90,7 +51,7 @@ fn an_event_in_the_past_renumbers_later_ones() {
 #[test]
 fn a_drag_previews_the_receipt_and_only_goes_forwards() {
     for size in SIZES {
-        let mut page = Page::open("vector", "", size);
+        let mut page = figure("vector", "", size);
         let start = page.find("Add an event to C (now)").and_then(|it| it.hotspot.drag_selection);
         page.options.selection = start.expect("a drag should start here");
         let target = page.find("Send to A").expect("A should be a target");
@@ -98,7 +59,7 @@ fn a_drag_previews_the_receipt_and_only_goes_forwards() {
         assert!(page.find("Send to C").is_none() && !page.shows("max(3, 6) + 1"));
         page.options.hovered = Some(target.bounds.center());
         assert!(page.shows("max(3, 6) + 1"));
-        page.tap(&["Send to A (now)"]);
+        tap(&mut page, &["Send to A (now)"]);
         assert!(page.find("Select A4, stamped (4, 2, 3)").is_some());
     }
 }
@@ -108,38 +69,38 @@ fn a_drag_from_an_event_sends_after_it() {
     for (event, target, receipt) in
         [("Select C2", "Send to A (now)", "(4, 2, 3)"), ("Select C1", "Send to A (5", "(4, 0, 2)")]
     {
-        let mut page = Page::open("vector", "", SIZES[0]);
+        let mut page = figure("vector", "", SIZES[0]);
         page.options.selection = page.find(event).and_then(|it| it.hotspot.drag_selection).expect(event);
-        page.tap(&[target]);
+        tap(&mut page, &[target]);
         assert!(page.find(&format!("Select A4, stamped {receipt}")).is_some(), "{event}");
     }
 }
 
 #[test]
 fn the_count_of_past_events_says_when_some_are_out_of_view() {
-    let mut page = Page::open("vector", "", SIZES[0]);
-    page.tap(&["Select A3"]);
+    let mut page = figure("vector", "", SIZES[0]);
+    tap(&mut page, &["Select A3"]);
     assert!(page.shows("Past: 2") && !page.shows("shown"));
-    page.tap(&["Add an event to A (now)"; 20]);
-    page.tap(&["Select A23"]);
+    tap(&mut page, &["Add an event to A (now)"; 20]);
+    tap(&mut page, &["Select A23"]);
     assert!(page.shows("shown"));
 }
 
 #[test]
 fn a_message_in_the_past_arrives_where_it_was_drawn() {
-    let mut page = Page::open("vector", "", SIZES[0]);
-    page.tap(&["Send…", "Send from C", "Send to A (5"]);
+    let mut page = figure("vector", "", SIZES[0]);
+    tap(&mut page, &["Send…", "Send from C", "Send to A (5"]);
     assert!(page.find("Select A4, stamped (4, 0, 1)").is_some(), "{}", page.session.spec());
     assert!(page.session.world().active_faults().is_empty());
 
-    let mut page = Page::open("wall-clock", ";@1step.n3.500000", SIZES[0]);
-    page.tap(&["Send…", "Send from C", "Send to A (5"]);
+    let mut page = figure("wall-clock", ";@1step.n3.500000", SIZES[0]);
+    tap(&mut page, &["Send…", "Send from C", "Send to A (5"]);
     assert!(page.find("Select C3, stamped 560 ms").is_some(), "the clock fault should remain");
 }
 
 #[test]
 fn only_flawed_clocks_show_a_violation() {
     for (variant, is_flawed) in [("lamport", false), ("no-maximum", true), ("lamport-causality", true)] {
-        assert_eq!(Page::open(variant, "", SIZES[0]).shows("mislead"), is_flawed, "{variant}");
+        assert_eq!(figure(variant, "", SIZES[0]).shows("mislead"), is_flawed, "{variant}");
     }
 }

@@ -108,9 +108,8 @@ fn monitors_agree_with_the_event_graph() {
     let naive = ["wall-clock", "no-maximum", "lamport-causality", "volatile-counter"];
     let mut broken = BTreeSet::new();
     for id in ["vector", "lamport", "hybrid"].into_iter().chain(naive) {
-        let variant = LAB.variant(id).expect("the variant should exist");
-        for seed in oracle_seeds(8, 10) {
-            let spec = random_trial(&LAB, variant, seed, UNTIL_US).spec().to_string();
+        for seed in oracle_seeds(10) {
+            let spec = random_trial(&LAB, id, &[], seed, UNTIL_US).spec().to_string();
             let slow_disks = spec.replacen(";@", ";processes=4;disk_us=5000-40000;@", 1);
             broken.extend([spec, slow_disks].iter().filter(|spec| is_violated(spec)).map(|_| id));
         }

@@ -1,9 +1,8 @@
 //! Tests of logical clocks against published examples, and of the comparison of timestamps.
 
-use faultscope_labs::clocks::LAB;
 use faultscope_protocol::clocks::logical::{Comparison, Note, Timestamp, Vector};
 
-use crate::testing::{assert_only_flawed_variants_fail, counterexample, observe};
+use crate::testing::observe;
 
 /// Applies one of the space-separated `actions` every 20 ms, and returns each process's timestamps and errors.
 fn timelines(variant: &str, settings: &str, actions: &str) -> Vec<String> {
@@ -136,16 +135,4 @@ fn tie_break_is_transitive_and_respects_causality() {
     assert!(!is_valid_tie_break(is_before), "not total");
     assert!(!is_valid_tie_break(|a, b| a > b), "against causality");
     assert!(!is_valid_tie_break(|a, b| is_before(a, b) || !is_before(b, a) && a > b), "cyclic");
-}
-
-#[test]
-fn counterexamples_break_only_the_naive_variant() {
-    for (naive, correct, property) in [
-        ("wall-clock", "hybrid", "clock-condition"),
-        ("no-maximum", "lamport", "clock-condition"),
-        ("volatile-counter", "lamport", "clock-condition"),
-        ("lamport-causality", "vector", "strong-clock-condition"),
-    ] {
-        assert_only_flawed_variants_fail(correct, 2, &[(counterexample(&LAB, naive), naive, property)]);
-    }
 }

@@ -2,16 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::render::diagram::hotspots;
 use faultscope_labs::clocks::LAB;
 use faultscope_protocol::clocks::ntp::{Correction, LAPTOP, Measurement, Note, NtpNode, Sample};
 
-use crate::testing::{counterexample, observe, oracle_seeds, violations_of};
+use crate::testing::{counterexample, observe, open, oracle_seeds, random_trial, violations_of};
 
 const MANUAL: &str = "clocks:ntp;r1;s1;polling=off;drift_ppm=0;latency_us=10000-10000";
 
@@ -104,19 +102,8 @@ fn monitors_agree_with_an_oracle_under_random_faults() {
         ("wall-clock-duration", Some("nonnegative-duration")),
     ];
     for (id, expected) in cases {
-        let (variant, mut seen) = (LAB.variant(id).expect("the variant should exist"), BTreeSet::new());
-        for seed in oracle_seeds(40, 40) {
-            let settings = parse_settings(&variant.settings(), []).expect("the defaults should parse");
-            let trial = Trial {
-                lab: &LAB,
-                variant,
-                settings,
-                seed,
-                faults: FaultPlan::Random(seed),
-                until_us: 8_000_000,
-            };
-            seen.extend(judge(&trial.spec().to_string()));
-        }
+        let trials = oracle_seeds(40).map(|seed| random_trial(&LAB, id, &[], seed, 8_000_000));
+        let seen = BTreeSet::from_iter(trials.flat_map(|trial| judge(&trial.spec().to_string())));
         assert_eq!(seen, BTreeSet::from_iter(expected), "{id}");
         if expected.is_some() {
             assert_eq!(judge(counterexample(&LAB, id)), seen);
@@ -127,7 +114,7 @@ fn monitors_agree_with_an_oracle_under_random_faults() {
 
 #[test]
 fn taps_set_a_clock_and_a_latency() {
-    let session = faultscope_labs::open(&format!("{MANUAL};t3")).expect("the run should open");
+    let session = open(&format!("{MANUAL};t3"));
     for (width, height) in [(870.0, 570.0), (344.0, 320.0)] {
         let tap = |labels: &[&str]| {
             let (mut options, mut spec) = (

@@ -1,34 +1,28 @@
 //! Tests that compare the diagram with the nodes' state.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::render::diagram::render;
-use faultscope_framework::run::session::Session;
 use faultscope_labs::commit::LAB;
 use faultscope_protocol::commit::{Commit, PARTICIPANT, ParticipantTransaction, Stable};
-use faultscope_scene::{HitTarget, Shape};
+use faultscope_scene::{Scene, Shape};
 use faultscope_sim::Status;
 
-use crate::testing::{any_contains, node_labels, random_trial};
+use crate::testing::{
+    any_contains, diagram_at, marks_of, node_labels, session_at, texts_of, visit_random_run,
+};
 
 #[test]
 fn diagram_matches_the_banks_under_faults() {
     let (mut locked, mut blocked) = (0, 0);
     for id in ["2pc", "2pc-cooperative", "3pc", "paxos-commit"] {
-        let variant = LAB.variant(id).expect("the variant should exist");
-        let spec = random_trial(&LAB, variant, 3, 3_000_000).spec();
-        let mut session = Session::open(&LAB, &spec).expect("the run should open");
-        session.play_ahead(3_000_000, 20_000);
-        for sample in (0..60).rev() {
-            session.seek_step(session.len() * sample / 60);
-            let context = format!("{spec};t{}", session.step());
-            let shared = node_labels(&session, None);
+        visit_random_run(&LAB, id, 3_000_000, 60, |session| {
+            let context = session.link();
+            let shared = node_labels(session, None);
             assert!(
                 !any_contains(&shared, "should be") && !any_contains(&shared, "Not atomic"),
                 "{context}: {shared:?}"
             );
             for node in session.world().servers().filter(|node| node.role() == PARTICIPANT) {
-                let shown = node_labels(&session, Some(node.id));
+                let shown = node_labels(session, node.id);
                 let balance = |account| match node.durable::<Stable>() {
                     Some(Stable::Participant(disk)) => disk.balances.get(&account).copied().unwrap_or(100),
                     _ => 100,
@@ -52,7 +46,7 @@ fn diagram_matches_the_banks_under_faults() {
                 locked += usize::from(is_locked);
                 blocked += usize::from(is_blocked);
             }
-        }
+        });
     }
     assert!(locked > 0 && blocked > 0, "{locked} locked, {blocked} blocked");
 }
@@ -61,8 +55,7 @@ fn diagram_matches_the_banks_under_faults() {
 fn diagram_marks_the_bank_that_violates_atomicity() {
     let spec = "commit:impatient;r1;s1;participants=3;clients=1;transfers=0;latency_us=10000-10000;\
                 disk_us=1000-1000;prepare_work_us=0;@10000do.c1.transfer.20.n2.n3.n4;@41500cut.n4";
-    let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-    session.advance(400_000, 1_000);
+    let session = session_at(spec, 400_000);
     let shared = node_labels(&session, None);
     assert!(
         any_contains(&shared, "Not atomic")
@@ -74,24 +67,18 @@ fn diagram_marks_the_bank_that_violates_atomicity() {
     assert_eq!([2, 3, 4].map(is_marked), [false, false, true]);
 }
 
-fn at(spec: &str, at_us: u64) -> Session {
-    let mut session = faultscope_labs::catalogue::open_at_start(spec).expect("the run spec should parse");
-    session.advance(at_us, 10_000);
-    session
+/// Counts the coins of a bank.
+fn coins(scene: &Scene, number: u16) -> usize {
+    marks_of(scene, NodeId::server(number)).filter(|mark| matches!(mark.shape, Shape::Path(_))).count()
 }
 
 #[test]
 fn overdraft_is_named_and_leaves_equal_balances_with_equal_stacks() {
-    let session = at("commit:2pc;r1;s1;participants=8;clients=3", 184_000);
+    let session = session_at("commit:2pc;r1;s1;participants=8;clients=3", 184_000);
     let shared = node_labels(&session, None).join(" ");
     assert!(shared.contains("H tries to pay $4M, more than it has"), "{shared}");
-    let options =
-        RenderOptions { width: 1_000.0, height: 520.0, now_us: 184_000, ..RenderOptions::default() };
-    let scene = render(&session, &options);
-    let coins = [2, 3, 4, 5, 6, 7, 8, 9].map(|number| {
-        let bank = HitTarget::Node(NodeId::server(number).code());
-        scene.marks().filter(|mark| mark.hit_target == bank && matches!(mark.shape, Shape::Path(_))).count()
-    });
+    let scene = diagram_at(&session, (1_000.0, 520.0));
+    let coins = [2, 3, 4, 5, 6, 7, 8, 9].map(|number| coins(&scene, number));
     assert!(coins[0] >= 8 && coins.iter().all(|&count| count == coins[0]), "{coins:?}");
 }
 
@@ -108,7 +95,7 @@ fn phase_that_never_ran_is_drawn_as_skipped() {
         ("2pc", ";@11000do.n3.refuse", None),
         ("impatient", ";@35000crash.n1", Some("Decide (skipped)")),
     ] {
-        let shared = node_labels(&at(&format!("commit:{variant};{run}{fault}"), 900_000), None);
+        let shared = node_labels(&session_at(&format!("commit:{variant};{run}{fault}"), 900_000), None);
         let is_shown = any_contains(&shared, skipped.unwrap_or("skipped"));
         assert_eq!(is_shown, skipped.is_some(), "{variant}{fault}: {shared:?}");
     }
@@ -119,7 +106,8 @@ fn crash_loses_only_votes_that_had_arrived() {
     let run = "commit:2pc;r1;s1;participants=2;clients=1;transfers=0;latency_us=10000-10000;disk_us=5000-5000;\
                prepare_work_us=0;@10000do.c1.transfer.20.n2.n3";
     for (crash_us, caption) in [(40_000, "no votes"), (47_000, "votes lost in the crash")] {
-        let shown = node_labels(&at(&format!("{run};@{crash_us}crash.n1"), 60_000), NodeId::server(1));
+        let shown =
+            node_labels(&session_at(&format!("{run};@{crash_us}crash.n1"), 60_000), NodeId::server(1));
         assert!(any_contains(&shown, caption), "{crash_us}: {shown:?}");
     }
 }
@@ -132,25 +120,22 @@ fn bank_that_aborts_when_asked_is_not_said_to_have_voted() {
     let spec = format!(
         "commit:2pc-cooperative;{TWO_BANKS};@5000cut.n1.n3;@10000do.c1.transfer.20.n2.n3;@35000crash.n1"
     );
-    let shown = node_labels(&at(&spec, 400_000), NodeId::server(3));
+    let shown = node_labels(&session_at(&spec, 400_000), NodeId::server(3));
     assert!(any_contains(&shown, "aborted when asked"), "{shown:?}");
 }
 
 #[test]
 fn phases_announce_an_abort_only_once_it_is_decided() {
     let spec = format!("commit:2pc;{TWO_BANKS};disk_us=0-0;@5000do.n3.refuse;@10000do.c1.transfer.20.n2.n3");
-    let is_announced = |at_us| any_contains(&node_labels(&at(&spec, at_us), None), "2: abort");
+    let is_announced = |at_us| any_contains(&node_labels(&session_at(&spec, at_us), None), "2: abort");
     assert_eq!([35_000, 45_000].map(is_announced), [false, true]);
 }
 
 #[test]
 fn coins_follow_the_balance_and_not_the_height() {
     let coins = |at_us, height| {
-        let session = at(&format!("commit:2pc;{TWO_BANKS};@10000do.c1.transfer.60.n2.n3"), at_us);
-        let options = RenderOptions { width: 760.0, height, now_us: at_us, ..RenderOptions::default() };
-        let bank = HitTarget::Node(NodeId::server(3).code());
-        let scene = render(&session, &options);
-        scene.marks().filter(|mark| mark.hit_target == bank && matches!(mark.shape, Shape::Path(_))).count()
+        let session = session_at(&format!("commit:2pc;{TWO_BANKS};@10000do.c1.transfer.60.n2.n3"), at_us);
+        coins(&diagram_at(&session, (760.0, height)), 3)
     };
     assert!(coins(500_000, 520.0) > coins(5_000, 520.0));
     assert_eq!(coins(5_000, 400.0), coins(5_000, 520.0));
@@ -159,16 +144,10 @@ fn coins_follow_the_balance_and_not_the_height() {
 #[test]
 fn acceptor_shows_its_votes_and_decision_on_a_phone() {
     let run = format!("commit:paxos-commit;{TWO_BANKS};@10000do.c1.transfer.20.n2.n3;@38000crash.n1");
-    let acceptor = HitTarget::Node(NodeId::server(4).code());
     for (width, height) in [(360.0, 330.0), (374.0, 314.0), (390.0, 354.0)] {
         for (now_us, label) in [(60_000, "B"), (400_000, "COMMIT")] {
-            let scene = render(
-                &at(&run, now_us),
-                &RenderOptions { width, height, now_us, ..RenderOptions::default() },
-            );
-            let mut marks = scene.marks().filter(|mark| mark.hit_target == acceptor);
-            let is_shown =
-                marks.any(|mark| matches!(&mark.shape, Shape::Text(text) if &*text.content == label));
+            let scene = diagram_at(&session_at(&run, now_us), (width, height));
+            let is_shown = texts_of(marks_of(&scene, NodeId::server(4))).contains(&label.to_owned());
             assert!(is_shown, "{width} × {height} lacks {label}");
         }
     }
@@ -177,7 +156,7 @@ fn acceptor_shows_its_votes_and_decision_on_a_phone() {
 #[test]
 fn acceptors_name_each_phase_of_a_takeover() {
     let run = format!("commit:paxos-commit;{TWO_BANKS};@10000do.c1.transfer.20.n2.n3;@38000crash.n1");
-    let mut session = at(&run, 900_000);
+    let mut session = session_at(&run, 900_000);
     let mut shown = Vec::new();
     for step in 0..session.len() {
         session.seek_step(step);

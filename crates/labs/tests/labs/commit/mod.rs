@@ -7,23 +7,23 @@ mod diagram;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
+use faultscope_framework::analysis::check::{Trial, TrialResult};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_labs::commit::LAB;
 use faultscope_protocol::commit::{
     Decision, Message, Note, ParticipantRecord, Reply, Rule, Stable, TransactionId,
 };
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
-use faultscope_testing::by_tier;
 use serde_json::Value;
 
-use crate::testing::{observe, oracle_seeds, random_trial, violations_of};
+use crate::testing::{
+    body_of, counterexample, notes_of, observe, open, oracle_trials, play, random_trial, step_notes,
+    violations_of,
+};
 
 /// Returns a trial with default settings and faults generated from `seed`.
 fn seeded_trial(variant: &str, seed: u64) -> Trial {
-    let variant = LAB.variant(variant).expect("the variant should exist");
-    random_trial(&LAB, variant, seed, 12_000_000)
+    random_trial(&LAB, variant, &[], seed, 12_000_000)
 }
 
 fn check_seed(variant: &str, seed: u64) -> TrialResult {
@@ -33,8 +33,7 @@ fn check_seed(variant: &str, seed: u64) -> TrialResult {
 /// Runs to `until_us` and returns the IDs of violated *always*, unmet *eventually* and observed *sometimes*
 /// properties.
 fn flagged_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
-    let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-    session.play_ahead(until_us, u64::MAX);
+    let session = play(spec, until_us);
     let properties = session.properties().iter();
     let flagged = properties.filter(|property| match property.kind {
         PropertyKind::Eventually => property.status == MonitorStatus::Undecided,
@@ -71,7 +70,7 @@ fn paxos_commit_shows_a_received_abort_only_once_it_is_durable() {
 #[test]
 fn two_phase_commit_holds_under_every_fault() {
     let mut seen = BTreeSet::new();
-    for seed in 100..by_tier(112, 160, 160) {
+    for seed in 100..160 {
         let report = check_seed("2pc", seed);
         for result in report.properties {
             assert!(!result.is_violated(), "seed {seed}: {result:?}");
@@ -86,7 +85,7 @@ fn two_phase_commit_holds_under_every_fault() {
 #[test]
 fn other_correct_variants_hold_under_their_assumptions() {
     for name in ["2pc-cooperative", "3pc", "paxos-commit"] {
-        for seed in 100..100 + by_tier(4, 30, 30) {
+        for seed in 100..130 {
             for result in check_seed(name, seed).properties {
                 assert!(!result.is_violated(), "{name}, seed {seed}: {result:?}");
             }
@@ -134,9 +133,7 @@ fn blocked_locks_are_counted() {
             "commit:{variant};r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
              @30000do.c1.transfer.10.n2.n3.n4.n5;@62000crash.n1"
         );
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should parse");
-        session.play_ahead(until_us, u64::MAX);
-        session.seek_step(session.len());
+        let session = play(&spec, until_us);
         let reason = session.variant().stall_reason(session.world(), session.settings());
         reason.map(|reason| reason.describe(Lang::En))
     };
@@ -180,8 +177,7 @@ fn short_timeout_violates_ac4_and_dead_coordinator_ac5() {
 #[test]
 fn trace_states_suffice_to_check_agreement() {
     let conflicts = |spec: &str| -> BTreeSet<String> {
-        let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-        session.play_ahead(6_000_000, u64::MAX);
+        let session = play(spec, 6_000_000);
         let mut decisions: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         let variant = session.variant();
         session.run().replay(1, session.len(), |sim_state, step| {
@@ -201,7 +197,7 @@ fn trace_states_suffice_to_check_agreement() {
             .map(|(transaction, _)| transaction)
             .collect()
     };
-    for seed in 0..by_tier(2, 20, 20) {
+    for seed in 0..20 {
         let spec = seeded_trial("2pc", seed).spec().to_string();
         assert_eq!(conflicts(&spec), BTreeSet::new(), "{spec}");
     }
@@ -228,15 +224,13 @@ impl DiskOracle {
         let run = observe(spec, until_us, |sim_state, step| {
             let Some(node) = step.node.and_then(|id| sim_state.world.node(id)) else { return };
             oracle.scan_disk(node);
-            for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+            for note in step_notes::<Note>(step) {
                 if let Note::Decided { transaction, decision, .. } = note {
                     oracle.record_decision(*transaction, node.id, *decision);
                 }
             }
             step.sent.iter().for_each(|sent| oracle.on_message(node.id, sent.to, sent.body.get()));
-            let reply =
-                step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get());
-            match reply {
+            match body_of(step, StepKind::Reply) {
                 Some(Reply::Committed { transaction }) => {
                     oracle.record_decision(*transaction, node.id, Decision::Commit);
                 }
@@ -317,27 +311,17 @@ impl DiskOracle {
 #[test]
 fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for variant in LAB.variants {
-        let mut settings = Settings::defaults(&variant.settings());
-        // Limit the workload so that the run ends quiescent.
-        settings.set("transfers", SettingValue::Number(60));
-        for seed in oracle_seeds(3, 8) {
-            let (settings, faults) = (settings.clone(), FaultPlan::Random(seed));
-            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 14_000_000 };
-            let spec = trial.spec().to_string();
-            let (oracle, violations) = DiskOracle::from_run(&spec, 14_000_000);
-            let from_monitors =
-                violations.iter().copied().filter(|id| ["ac1", "ac2", "ac3"].contains(id)).collect();
-            assert_eq!(oracle.violations(), from_monitors, "{spec}");
-            assert!(
-                oracle.change == 0 || violations.contains("money-conserved"),
-                "{}: {spec}",
-                oracle.change
-            );
-            seen.extend(from_monitors);
-            if oracle.change != 0 {
-                seen.insert("money-conserved");
-            }
+    // Limit the workload so that the run ends quiescent.
+    for trial in oracle_trials(&LAB, &[("transfers", "60")], 8, 14_000_000) {
+        let spec = trial.spec().to_string();
+        let (oracle, violations) = DiskOracle::from_run(&spec, 14_000_000);
+        let from_monitors =
+            violations.iter().copied().filter(|id| ["ac1", "ac2", "ac3"].contains(id)).collect();
+        assert_eq!(oracle.violations(), from_monitors, "{spec}");
+        assert!(oracle.change == 0 || violations.contains("money-conserved"), "{}: {spec}", oracle.change);
+        seen.extend(from_monitors);
+        if oracle.change != 0 {
+            seen.insert("money-conserved");
         }
     }
     assert_eq!(seen, BTreeSet::from(["ac1", "ac2", "ac3", "money-conserved"]));
@@ -346,7 +330,7 @@ fn monitors_agree_with_disk_oracle() {
 /// A participant that aborted unilaterally responds to a late COMMIT without violating AC2.
 #[test]
 fn acknowledgement_is_not_a_decision() {
-    for seed in 1000..by_tier(1006, 1030, 1030) {
+    for seed in 1000..1030 {
         let report = check_seed("impatient", seed);
         let reversed = report.properties.iter().find(|result| result.id == "ac2");
         assert!(reversed.is_some_and(|result| !result.is_violated()), "{}", report.run);
@@ -387,10 +371,8 @@ fn restarted_coordinator_completes_partial_commit() {
     let run = "commit:2pc;r1;s1;participants=3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;\
                @10000do.c1.transfer.5.n2.n3.n4;@50000hold.n1-n4.2;@65000crash.n1";
     for (spec, state) in [(format!("{run};@900000restart.n1"), "committed"), (run.to_owned(), "blocked")] {
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should parse");
-        session.play_ahead(5_000_000, 100_000);
+        let session = play(&spec, 5_000_000);
         assert!(session.properties().iter().all(|property| !property.is_violated()), "{spec}");
-        session.seek_step(session.len());
         let fields = session.inspect(NodeId::server(4)).expect("n4 should exist").fields;
         let actual = fields.into_iter().find(|field| field.key == "state").map(|field| field.value);
         assert_eq!(actual, Some(state.into()), "{spec}");
@@ -401,7 +383,7 @@ fn restarted_coordinator_completes_partial_commit() {
 #[test]
 fn one_phase_commit_is_partial_although_the_client_gets_an_error() {
     assert_eq!(flagged_properties("commit:one-phase;r1;s1", 5_000_000), [""; 0]);
-    let crash = crate::testing::counterexample(&LAB, "one-phase");
+    let crash = counterexample(&LAB, "one-phase");
     let refusal = crash.replace("@60000crash.n3;@70000restart.n3", "@20000do.n3.refuse");
     let no_coordinator = crash.replace("crash.n3", "crash.n1").replace("restart.n3", "restart.n1");
     for spec in [crash, &refusal, &no_coordinator] {
@@ -420,15 +402,11 @@ fn coordinator_reports_a_heuristic_rollback() {
     for settings in ["transfers=1", "transfers=40;retry_us=3000000"] {
         let spec =
             format!("commit:impatient;r1;s1;participants=2;clients=1;{settings};@72000cut.n3;@1000000heal");
-        let mut reports = Vec::new();
-        observe(&spec, 5_000_000, |_, step| {
-            reports.extend(step.notes.iter().filter_map(|note| match *note.get()? {
-                Note::HeuristicOutcome { transaction, participant } => {
-                    Some((transaction.serial, participant))
-                }
-                _ => None,
-            }));
-        });
+        let notes = notes_of(&spec, 5_000_000).into_iter();
+        let reports = Vec::from_iter(notes.filter_map(|(.., note)| match note {
+            Note::HeuristicOutcome { transaction, participant } => Some((transaction.serial, participant)),
+            _ => None,
+        }));
         assert_eq!(reports, [(1, NodeId::server(3))], "{spec}");
         assert!(flagged_properties(&spec, 5_000_000).contains(&"heuristic-outcome"), "{spec}");
     }
@@ -441,6 +419,6 @@ fn lost_coordinator_log_leaves_a_partial_transfer() {
                 @110000wipe.n1;@150000restart.n1";
     assert!(flagged_properties(spec, 3_000_000).contains(&"money-conserved"));
     assert_eq!(DiskOracle::from_run(&spec.replace("@110000wipe.n1;", ""), 3_000_000).0.change, 0);
-    let session = faultscope_labs::open(spec).expect("the run spec should parse");
+    let session = open(spec);
     assert_ne!(faultscope_framework::analysis::assumptions::violations(&session, u64::MAX), []);
 }

@@ -6,7 +6,7 @@ use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_labs::crdt::LAB;
 use faultscope_protocol::crdt::{Item, REPLICAS, Replica, Value};
 
-use crate::testing::{session_at, violations_of};
+use crate::testing::{machine_of, session_at, violations_of};
 
 #[test]
 fn turning_the_rule_off_shows_a_failed_merge_at_once() {
@@ -31,8 +31,7 @@ fn turning_the_rule_off_shows_a_failed_merge_at_once() {
         let flawed = session_at(&spec.to_string(), session.now_us());
         assert!(violations_of(flawed.run()).contains(property), "{spec}");
         for (node, expected) in REPLICAS.into_iter().zip(alice_and_bob) {
-            let replica = flawed.world().node(node).and_then(|node| node.machine::<Replica>());
-            assert_eq!(replica.expect(id).state.value(), expected, "{spec}");
+            assert_eq!(machine_of::<Replica>(&flawed, node).state.value(), expected, "{spec}");
         }
     }
 }

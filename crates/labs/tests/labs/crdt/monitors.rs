@@ -9,8 +9,8 @@ use faultscope_protocol::crdt::{Command, Data, Note, Operation, REPLICAS, Replic
 use faultscope_sim::{MonitorStatus, Run, Step, World};
 
 use crate::testing::{
-    counterexample, observe, oracle_seeds, oracle_trials, violated_invariants, violated_properties,
-    violations_of,
+    counterexample, observe, oracle_seeds, oracle_trials, play, property_of, step_notes, violated_in,
+    violated_invariants, violated_properties, violations_of,
 };
 
 const UNTIL_US: u64 = 4_000_000;
@@ -27,7 +27,7 @@ struct Trace {
 impl Trace {
     fn observe(&mut self, world: &World, step: &Step) {
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
-        step.notes.iter().filter_map(|note| note.get()).for_each(|note| self.record(node.id, note));
+        step_notes(step).for_each(|note| self.record(node.id, note));
         let Some(Some(disk)) = node.durable::<Option<Replica>>() else { return };
         let Some((applied, value)) = self.replicas.get(&node.id) else { return };
         assert_eq!(*value, disk.state.value(), "the notes account for the disk at step {}", step.number);
@@ -114,7 +114,7 @@ impl Trace {
 }
 
 /// Plays a run, and asserts that each invariant fails at the same step as the oracle.
-fn play(spec: &str) -> (Run, Trace) {
+fn audit(spec: &str) -> (Run, Trace) {
     let mut trace = Trace::default();
     let run = observe(spec, UNTIL_US, |state, step| {
         trace.observe(&state.world, step);
@@ -129,7 +129,7 @@ fn play(spec: &str) -> (Run, Trace) {
 #[test]
 fn invariants_agree_with_the_trace() {
     let mut violated = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(2, 10), UNTIL_US) {
+    for trial in oracle_trials(&LAB, &[], 10, UNTIL_US) {
         let spec = trial.spec().to_string();
         if !trial.variant.settings().iter().any(|setting| setting.key == "sync_us") {
             continue;
@@ -137,7 +137,7 @@ fn invariants_agree_with_the_trace() {
         for settings in
             ["without=tie-break", "without=tombstones", "disk_us=1000-30000;latency_us=1000-300000"]
         {
-            violated.extend(violations_of(&play(&spec.replacen(";@", &format!(";{settings};@"), 1)).0));
+            violated.extend(violations_of(&audit(&spec.replacen(";@", &format!(";{settings};@"), 1)).0));
         }
     }
     let expected =
@@ -158,15 +158,15 @@ fn convergence_and_intent_are_judged_separately() {
         ("unordered-operations", "or-set-operations", "strong-convergence"),
     ] {
         let spec = counterexample(&LAB, variant);
-        assert_eq!(violations_of(&play(spec).0), [property].into(), "{variant}");
-        assert_eq!(violations_of(&play(&spec.replace(variant, correct)).0), [].into(), "{variant}");
+        assert_eq!(violations_of(&audit(spec).0), [property].into(), "{variant}");
+        assert_eq!(violations_of(&audit(&spec.replace(variant, correct)).0), [].into(), "{variant}");
     }
 }
 
 #[test]
 fn edit_counts_only_if_its_write_survives_a_crash() {
     for kept in 0..=2 {
-        let (run, trace) = play(&format!(
+        let (run, trace) = audit(&format!(
             "crdt:counter;r1;s1;automatic=off;disk_us=5000-5000;@1000do.n1.increment;@2000do.n1.increment;\
              @3000crash.n1.{kept};@9000restart.n1;@20000do.n1.decrement"
         ));
@@ -188,7 +188,7 @@ fn intent_is_checked_after_hundreds_of_offline_edits() {
     let spec = format!(
         "crdt:max-counter;r1;s1;automatic=off;@1000do.n3.increment;@20000cut.n3;@30000do.n3.increment;{edits}@400000heal"
     );
-    assert_eq!(violations_of(&play(&spec).0), ["counts-every-update"].into());
+    assert_eq!(violations_of(&audit(&spec).0), ["counts-every-update"].into());
 }
 
 #[test]
@@ -196,12 +196,12 @@ fn eventual_delivery_agrees_with_the_final_replicas() {
     for variant in ["or-set", "or-set-operations"] {
         for (settings, is_flawed) in [("", false), ("without=anti-entropy;", true)] {
             let mut has_failed = false;
-            for seed in oracle_seeds(8, 30) {
+            for seed in oracle_seeds(30) {
                 let spec = format!(
                     "crdt:{variant};r1;s{seed};automatic=off;{settings}@1000loss.300000;@10000do.n1.add.milk;\
                      @30000do.n2.add.tea;@200000loss.0"
                 );
-                let (_, trace) = play(&spec);
+                let (_, trace) = audit(&spec);
                 let expected = REPLICAS.iter().any(|&id| trace.applied(id).len() < trace.edits.len());
                 assert_eq!(violated_properties(&spec, 10).contains(&"eventual-delivery"), expected, "{spec}");
                 has_failed |= expected;
@@ -223,7 +223,7 @@ fn intent_is_checked_when_a_very_stale_state_arrives() {
         edits(10_000),
         edits(60_000) + &edits(90_000),
     );
-    assert_eq!(violations_of(&play(&spec).0), ["counts-every-update"].into());
+    assert_eq!(violations_of(&audit(&spec).0), ["counts-every-update"].into());
 }
 
 #[test]
@@ -253,7 +253,10 @@ fn edits_started_by_a_command_are_delivered_although_one_is_always_in_flight() {
         let spec = format!(
             "crdt:{variant};r1;s{seed};automatic=off;interval_us=20000-40000;{delay};@1000do.n3.automatic"
         );
-        assert_eq!(violated_properties(&spec, 10), [""; 0], "{spec}");
+        let session = play(&spec, 10_000_000);
+        assert_eq!(violated_in(&session), [""; 0], "{spec}");
+        // Progress alone prevents a violation, even if the obligation never ends.
+        assert!(property_of(&session, "eventual-delivery").held_us > 9_000_000, "{spec}");
     }
 }
 

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::render::diagram::hotspots;
@@ -12,7 +11,8 @@ use faultscope_labs::crdt::LAB;
 use faultscope_protocol::crdt::sessions::{Guarantee, Note};
 
 use crate::testing::{
-    assert_shows, observe, oracle_seeds, random_trial, session_at, violated_properties, violations_of,
+    assert_shows, observe, oracle_seeds, random_trial, session_at, step_notes, violated_properties,
+    violations_of,
 };
 
 const BOUND_US: u64 = 700_000;
@@ -41,7 +41,7 @@ impl Oracle {
     fn of(spec: &str, until_us: u64) -> Self {
         let mut oracle = Self::default();
         let run = observe(spec, until_us, |_, step| {
-            for note in step.notes.iter().filter_map(|note| note.get()) {
+            for note in step_notes(step) {
                 oracle.add(step.node.expect("a note should have a node"), step.at_us, note);
             }
         });
@@ -109,14 +109,11 @@ fn monitors_agree_with_the_definitions_under_random_faults() {
         ("causal", "session", "check-dependencies", "monotonic-writes"),
         ("sessions", "strong", "check-freshness", "fresh-reads"),
     ] {
-        let (variant, mut violated) =
-            (LAB.variant(variant).expect("the variant should exist"), BTreeSet::new());
-        for seed in oracle_seeds(2, 25) {
+        let mut violated = BTreeSet::new();
+        for seed in oracle_seeds(25) {
             let values = [("guarantee", guarantee), ("loss_ppm", "100000"), ("without", rule)];
             let [correct, flawed] = [&values[..2], &values].map(|values| {
-                let mut trial = random_trial(&LAB, variant, seed, 10_000_000);
-                trial.settings = parse_settings(&variant.settings(), values.iter().copied())
-                    .expect("the settings should parse");
+                let trial = random_trial(&LAB, variant, values, seed, 10_000_000);
                 Oracle::of(&trial.spec().to_string(), trial.until_us)
             });
             assert!(correct.violated.is_empty() && correct.reads > 0, "{guarantee}, seed {seed}");

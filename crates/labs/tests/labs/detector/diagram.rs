@@ -1,39 +1,22 @@
 //! Tests that the diagrams agree with the members' state.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::detector::monitor::{MonitoringNode, SampleStatus};
 use faultscope_protocol::detector::{Member, Message, PeerStatus};
-use faultscope_scene::{HitTarget, Shape};
+use faultscope_sim::StepKind;
+
+use crate::testing::{body_of, diagram_at, machine_of, marks_of, play, texts_of};
 
 const FAULTS: &str = "@700000crash.n3;@1300000cut.n4;@2500000restart.n3;@2900000heal";
 
 /// Plays a run, then calls `check` with the session and the texts that belong to n1 at several earlier times.
 fn check_backwards(spec: &str, mut check: impl FnMut(&Session, &[String])) {
-    let mut session = faultscope_labs::open(spec).expect("the run spec should open");
-    session.play_ahead(4_000_000, u64::MAX);
+    let mut session = play(spec, 4_000_000);
     for at_us in (1..=13).rev().map(|index| index * 290_000) {
         session.seek_time(at_us);
-        let options = RenderOptions {
-            width: 860.0,
-            height: 520.0,
-            now_us: session.now_us(),
-            ..RenderOptions::default()
-        };
-        let scene = render(&session, &options);
-        let marks = scene.marks().filter(|mark| mark.hit_target == HitTarget::Node(NodeId::server(1).code()));
-        let texts = marks.filter_map(|mark| match &mark.shape {
-            Shape::Text(text) => Some(text.content.to_string()),
-            _ => None,
-        });
-        check(&session, &texts.collect::<Vec<_>>());
+        check(&session, &texts_of(marks_of(&diagram_at(&session, (860.0, 520.0)), NodeId::server(1))));
     }
-}
-
-fn first_node<M: 'static>(session: &Session) -> &M {
-    session.world().node(NodeId::server(1)).and_then(|node| node.machine()).expect("n1 should be running")
 }
 
 /// Returns the texts that are among `words`, in drawing order.
@@ -49,7 +32,7 @@ fn verdicts_match_the_observer() {
     {
         let mut suspicions = 0;
         check_backwards(&format!("detector:{variant};r1;s1;{FAULTS}"), |session, texts| {
-            let peers = &first_node::<Member>(session).peers;
+            let peers = &machine_of::<Member>(session, NodeId::server(1)).peers;
             let expected: Vec<&str> = peers.values().map(|peer| words[peer.status as usize]).collect();
             assert_eq!(only(texts, &words), expected, "{variant} at {} µs", session.now_us());
             suspicions += peers.values().filter(|peer| peer.status != PeerStatus::Trusted).count();
@@ -67,8 +50,7 @@ fn silence_is_the_time_since_the_last_heartbeat() {
     check_backwards(&format!("detector:heartbeat;r1;s1;{FAULTS}"), |session, texts| {
         let mut heard_us = [0; 3];
         session.run().replay(1, session.step(), |_, step| {
-            let is_heartbeat = step.kind == faultscope_sim::StepKind::Deliver
-                && matches!(step.body.as_ref().and_then(|body| body.get()), Some(Message::Heartbeat { .. }));
+            let is_heartbeat = matches!(body_of(step, StepKind::Deliver), Some(Message::Heartbeat { .. }));
             if let Some(from) = step.from.filter(|_| is_heartbeat && step.node == Some(NodeId::server(1))) {
                 heard_us[usize::from(from.number()) - 2] = step.at_us;
             }
@@ -84,7 +66,9 @@ fn silence_is_the_time_since_the_last_heartbeat() {
 fn monitor_table_matches_its_samples() {
     let spec = "detector:locate-by-trace;r1;s1;@700000crash.n6;@1300000do.n1.remove.n5;@2500000restart.n6";
     check_backwards(spec, |session, texts| {
-        let MonitoringNode::Monitor(monitor) = first_node(session) else { panic!("n1 is not the monitor") };
+        let MonitoringNode::Monitor(monitor) = machine_of(session, NodeId::server(1)) else {
+            panic!("n1 is not the monitor")
+        };
         let expected = monitor.targets.values().map(|target| match target.value {
             SampleStatus::None => "no data",
             SampleStatus::Fresh => "up",

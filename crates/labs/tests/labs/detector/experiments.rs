@@ -5,12 +5,11 @@ use faultscope_framework::lab::experiment::{TrialSample, TrialSeries};
 use faultscope_labs::detector::LAB;
 use faultscope_protocol::detector::Note;
 use faultscope_protocol::detector::monitor::{AlertKind, Message};
-use faultscope_testing::by_tier;
 
-use crate::testing::{all_series, named_series, observe, product_spec, trial_median};
+use crate::testing::{all_series, named_series, notes_of, observe, product_spec, trial_median};
 
 fn median_s(series: &TrialSeries) -> f64 {
-    trial_median(series, by_tier(3, 9, 9)) / 1e6
+    trial_median(series, 9) / 1e6
 }
 
 #[test]
@@ -28,11 +27,9 @@ fn only_long_outages_are_reported() {
     ] {
         let series = named_series(&LAB, "detector-accident", &[], short_outage);
         assert_eq!((series.trial)(1), TrialSample::Value(0.0), "{short_outage}");
-        let mut is_reported = false;
-        observe(&product_spec(&LAB, "serf 0.9.4", 1, long_outage), 40_000_000, |_, step| {
-            let mut notes = step.notes.iter().filter_map(|note| note.get());
-            is_reported |= notes.any(|note| matches!(note, Note::Buried { peer } if peer.number() == 5));
-        });
+        let notes = notes_of(&product_spec(&LAB, "serf 0.9.4", 1, long_outage), 40_000_000);
+        let is_reported =
+            notes.iter().any(|(.., note)| matches!(note, Note::Buried { peer } if peer.number() == 5));
         assert!(is_reported, "{long_outage}");
     }
 }

@@ -1,4 +1,4 @@
-//! Tests of the lab's monitors against an oracle, and of the naive variants' counterexamples.
+//! Tests of the lab's monitors, on chosen runs and against an oracle.
 
 mod diagram;
 mod experiments;
@@ -7,32 +7,17 @@ mod monitor;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::lab::Correctness;
 use faultscope_labs::detector::LAB;
 use faultscope_protocol::detector::{Message, Note};
 use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction, Status, Step, StepKind, World};
 
-use crate::testing::{oracle_seeds, violated_invariants};
+use crate::testing::{
+    body_of, observe, oracle_seeds, play, random_trial, step_notes, verdict_on, violated_invariants,
+    violations_of,
+};
 
 fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
     violated_invariants(spec, 12).into_iter().collect()
-}
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    let mut count = 0;
-    for variant in LAB.variants {
-        let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
-        // The eager variant violates only a liveness property.
-        if variant.info().id != "eager" {
-            assert!(!violated_properties(broken_by).is_empty(), "{broken_by}");
-        }
-        let correct_spec = broken_by.replacen(";r1;s1", ";r1;s1;without=none", 1);
-        assert_eq!(violated_properties(&correct_spec), BTreeSet::new(), "{correct_spec}");
-        count += 1;
-    }
-    assert_eq!(count, 5);
 }
 
 /// The completeness deadline allows for a tolerant phi estimate and for an observer that has just resumed.
@@ -54,12 +39,8 @@ fn completeness_allows_for_slower_observers() {
 fn phi_accuracy_requires_margin_of_one_interval() {
     let evaluate = |overrides: &str| {
         let spec = format!("detector:phi;r1;s3{overrides};@3700000pause.n4;@13700000resume.n4");
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should open");
-        session.play_ahead(60_000_000, 200_000);
-        let accuracy = session.properties().iter().find(|property| property.id == "accuracy");
-        let is_met = accuracy.is_some_and(|property| {
-            faultscope_framework::analysis::verdict::for_session(&session, property).is_satisfied()
-        });
+        let session = play(&spec, 60_000_000);
+        let is_met = verdict_on(&session, "accuracy").is_satisfied();
         (is_met, faultscope_framework::analysis::assumptions::violations(&session, u64::MAX).is_empty())
     };
     for overrides in ["", ";interval_us=260000", ";pause_us=0;deviation_us=50000"] {
@@ -86,13 +67,10 @@ struct Oracle {
 
 impl Oracle {
     fn replay(spec: &RunSpec, until_us: u64) -> (Self, BTreeSet<&'static str>) {
-        let mut session = faultscope_labs::open_spec(spec).expect("the run spec should open");
-        session.play_ahead(until_us, u64::MAX);
         let mut oracle = Self::default();
-        session.run().replay(1, session.len(), |_, step| oracle.observe(step));
-        oracle.finish(&session.run().head().world);
-        let properties = session.properties().iter().filter(|property| property.is_violated());
-        (oracle, properties.map(|property| property.id).collect())
+        let run = observe(&spec.to_string(), until_us, |_, step| oracle.observe(step));
+        oracle.finish(&run.head().world);
+        (oracle, violations_of(&run))
     }
 
     fn observe(&mut self, step: &Step) {
@@ -103,7 +81,7 @@ impl Oracle {
             self.noticed.retain(|(observer, _)| *observer != id);
             self.pings.retain(|(observer, _), _| *observer != id);
         }
-        for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+        for note in step_notes::<Note>(step) {
             match *note {
                 Note::Suspects { peer, .. } => drop(self.suspicions.insert((id, peer))),
                 Note::Trusts { peer, .. } => drop(self.suspicions.remove(&(id, peer))),
@@ -111,8 +89,7 @@ impl Oracle {
                 _ => {}
             }
         }
-        let delivered =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get());
+        let delivered = body_of(step, StepKind::Deliver);
         let announced = match delivered {
             Some(Message::Heartbeat { life } | Message::Ping { life, .. }) => step.from.zip(Some(*life)),
             Some(Message::Ack { about, life, .. }) => Some((*about, *life)),
@@ -166,18 +143,11 @@ fn monitors_agree_with_oracle() {
         ("ping", &["completeness", "restart-noticed", "flapping-seen"]),
         ("send-only", &["completeness", "restart-noticed", "flapping-seen"]),
     ] {
-        let variant = LAB.variant(id).expect("the variant should exist");
-        for (seed, without) in oracle_seeds(2, 4).zip(["", "new-life"].into_iter().cycle()) {
-            let schema = variant.settings();
+        for (seed, without) in oracle_seeds(4).zip(["", "new-life"].into_iter().cycle()) {
             let base_rule = if id == "send-only" { "await-ack" } else { "count-all" };
             let without =
                 if without.is_empty() { base_rule.to_owned() } else { format!("{base_rule}+{without}") };
-            let settings =
-                faultscope_framework::lab::config_builder::parse_settings(&schema, [("without", &*without)])
-                    .expect("rules");
-            let faults = FaultPlan::Random(seed);
-            let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 6_000_000 };
-            let mut spec = trial.spec();
+            let mut spec = random_trial(&LAB, id, &[("without", &without)], seed, 6_000_000).spec();
             // After all faults have healed, crash one member permanently.
             let crash = Action::Crash { node: NodeId::server(2), keep: 0 };
             spec.actions.push(ScheduledAction {

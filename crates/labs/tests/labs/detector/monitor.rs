@@ -8,7 +8,7 @@ use faultscope_labs::detector::LAB;
 use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, Note};
 use faultscope_sim::{Action, Step, StepKind};
 
-use crate::testing::{oracle_seeds, random_trial};
+use crate::testing::{body_of, observe, oracle_seeds, random_trial};
 
 const MONITOR: NodeId = NodeId::server(1);
 const NOTIFIER: NodeId = NodeId::server(2);
@@ -47,8 +47,7 @@ impl Oracle {
                 _ => {}
             }
         }
-        let delivered =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get());
+        let delivered = body_of(step, StepKind::Deliver);
         match (step.node, delivered) {
             (Some(MONITOR), Some(Message::Metrics { number, .. })) if *number == self.round => {
                 step.from.map(|from| self.pending.remove(&from));
@@ -134,16 +133,13 @@ const fn affects_timers(action: &Action) -> bool {
 
 #[test]
 fn alerts_and_pages_agree_with_oracle() {
-    let variant = LAB.variant("scrape").expect("the variant should exist");
     let mut counts = (0, 0);
-    for seed in oracle_seeds(8, 8) {
-        let trial = random_trial(&LAB, variant, seed, 12_000_000);
+    for seed in oracle_seeds(8) {
+        let trial = random_trial(&LAB, "scrape", &[], seed, 12_000_000);
         let mut spec = trial.spec();
         spec.actions.retain(|scheduled| !affects_timers(&scheduled.action));
-        let mut session = faultscope_labs::open_spec(&spec).expect("the run spec should open");
-        session.play_ahead(20_000_000, u64::MAX);
         let mut oracle = Oracle::default();
-        session.run().replay(1, session.len(), |_, step| oracle.observe(step, &trial.settings));
+        observe(&spec.to_string(), 20_000_000, |_, step| oracle.observe(step, &trial.settings));
         counts = (counts.0 + oracle.counts.0, counts.1 + oracle.counts.1);
     }
     assert!(counts.0 > 4 && counts.1 > 4, "{counts:?}");

@@ -1,24 +1,12 @@
 //! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::election::{Election, PARTICIPANT};
-use faultscope_scene::Shape;
 use faultscope_sim::Status;
 use faultscope_sim::TypedWorld;
 
-use crate::testing::{assert_shows, session_at, visit_forwards_and_backwards};
-
-fn texts(session: &Session) -> Vec<String> {
-    let options =
-        RenderOptions { width: 1_000.0, height: 560.0, now_us: session.now_us(), ..Default::default() };
-    let scene = render(session, &options);
-    let text =
-        |shape: &Shape| if let Shape::Text(text) = shape { Some(text.content.to_string()) } else { None };
-    scene.marks().filter_map(|mark| text(&mark.shape)).collect()
-}
+use crate::testing::{DESKTOP, assert_shows, session_at, texts_at, visit_forwards_and_backwards};
 
 fn assert_matches_state(session: &Session) {
     let world: TypedWorld<'_, Election> = session.world().into();
@@ -53,7 +41,7 @@ fn assert_matches_state(session: &Session) {
             _ => {}
         }
     }
-    let texts = texts(session);
+    let texts = texts_at(session, DESKTOP);
     assert_eq!(texts.contains(&"Split brain".to_owned()), leaders.len() > 1, "{}", session.link());
     if let [leader] = leaders[..] {
         assert!(texts.contains(&format!("{leader} leads")), "{}", session.link());
@@ -79,7 +67,7 @@ fn message_counts_match_the_formulas() {
         (bully, &["ELECTION ×10", "OK ×6", "COORDINATOR ×3"][..]),
         ("election:ring;r1;s1;order=descending", &["ELECTION ×15", "ELECTED ×5"]),
     ] {
-        let texts = texts(&session_at(spec, 500_000));
+        let texts = texts_at(&session_at(spec, 500_000), DESKTOP);
         assert!(expected.iter().all(|count| texts.iter().any(|text| text == count)), "{spec}: {texts:?}");
     }
 }
@@ -94,6 +82,6 @@ fn pairwise_leader_shows_its_last_comparison() {
 #[test]
 fn messages_between_neighboring_columns_are_labeled() {
     let spec = "election:bully;r1;s1;start=settled;@120000crash.n5;@120000do.n3.elect";
-    let texts = texts(&session_at(spec, 124_000));
+    let texts = texts_at(&session_at(spec, 124_000), DESKTOP);
     assert_eq!(texts.iter().filter(|text| *text == "ELECTION").count(), 2, "{texts:?}");
 }

@@ -2,7 +2,6 @@
 
 use faultscope_framework::lab::experiment::{SampleUnit, TrialSample};
 use faultscope_labs::election::LAB;
-use faultscope_testing::by_tier;
 
 use crate::testing::{all_series, named_series, reference_value, trial_median, trial_values};
 
@@ -31,7 +30,7 @@ fn deterministic_counts_match_formulas() {
 
 #[test]
 fn random_results_match_formulas() {
-    let trials = by_tier(100, 300, 300);
+    let trials = 300;
     let ties = ["1", "2", "7", "33", "150"]
         .map(|numbers| all_series(&LAB, "random-max-ties", &[("numbers", numbers)]));
     let rings = [4, 6, 9, 15, 24].map(|nodes: u32| {

@@ -5,21 +5,13 @@ mod experiments;
 
 use std::collections::BTreeMap;
 
-use faultscope_framework::run::session::Session;
 use faultscope_labs::election::LAB;
 use faultscope_protocol::election;
 use faultscope_protocol::election::{Election, LeaderView};
 use faultscope_sim::{Node, Payload, Property, World};
-use faultscope_testing::by_tier;
 
 use super::coordination::committed_by_disks;
-use crate::testing::{counterexample, observe, violated_invariants};
-
-fn play(spec: &str, until_us: u64) -> Session {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    session.play_ahead(until_us, 200_000);
-    session
-}
+use crate::testing::{counterexample, observe, play, session_at, violated_invariants};
 
 /// Returns what a running participant believes about the leader.
 fn leader_view(node: &Node) -> Option<LeaderView> {
@@ -142,7 +134,7 @@ fn lowest_durable_znode(world: &World) -> Option<(u32, String)> {
 #[test]
 fn every_leader_owned_lowest_durable_znode() {
     let mut epochs = 0;
-    for seed in 0..by_tier(3, 12, 12) {
+    for seed in 0..12 {
         let mut spec = format!("election:znode;r1;s{seed}");
         for round in 0..4 {
             let (node, from_ms) = ((seed + round) % 5 + 1, 900 + round * 2_300 + seed * 31);
@@ -173,7 +165,7 @@ fn every_leader_owned_lowest_durable_znode() {
         );
         epochs += leaders.len();
     }
-    assert!(epochs > by_tier(5, 20, 20), "{epochs}");
+    assert!(epochs > 20, "{epochs}");
 }
 
 /// As in dCache/dcache#5475, a restarted candidate waits behind its own old znode until that session expires.
@@ -181,7 +173,7 @@ fn every_leader_owned_lowest_durable_znode() {
 fn restarted_candidate_waits_behind_its_old_znode() {
     let spec = "election:znode;r1;s1;participants=1;@1000000crash.n1;@1050000restart.n1";
     let leads_at = |at_us| {
-        let session = crate::testing::session_at(spec, at_us);
+        let session = session_at(spec, at_us);
         let candidate = session.world().servers().next().expect("the run should have a candidate");
         session.variant().state(candidate)["role"] == "leader"
     };

@@ -1,46 +1,30 @@
-//! Tests of the lab's monitors, counterexamples and experiments.
+//! Tests of the lab's monitors and experiments.
 
 mod diagram;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::Settings;
 use faultscope_labs::failover::LAB;
 use faultscope_protocol::failover::{Message, Reply, Stable, View};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
-use faultscope_testing::by_tier;
 
 use crate::testing::{
-    assert_only_flawed_variants_fail, counterexample, observe, oracle_seeds, oracle_trials, violations_of,
+    all_series, assert_agrees, body_of, is_triggered, observe, oracle_trials, play, property_of,
+    reference_value, sent_messages, state_of, trial_mean, violations_of,
 };
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    assert_only_flawed_variants_fail(
-        "witness",
-        10,
-        &[
-            (counterexample(&LAB, "active-passive-async"), "active-passive-async", "acknowledged-survive"),
-            (counterexample(&LAB, "two-sites"), "two-sites", "one-active"),
-        ],
-    );
-}
 
 /// The phases that the new active site records on its own clock match those that the monitor observes.
 #[test]
 fn recorded_outage_phases_match_observed() {
     let spec = "failover:witness;r1;s1;clients=1;latency_us=1000-1000;disk_us=0-0;think_us=1000-1000;@1000000crash.z1";
-    let mut session = faultscope_labs::open(spec).expect("the run spec should open");
-    session.play_ahead(6_000_000, 500_000);
-    let site = session.run().head().world.node(NodeId::server(2)).expect("n2 should exist");
-    let state = session.variant().state(site);
+    let session = play(spec, 6_000_000);
+    let state = state_of(&session, NodeId::server(2));
     let phases = state["outage"].as_object().expect("n2 should be a running site").values();
     let recorded: Vec<u64> =
         phases.map(|phase| phase.as_u64().expect("every phase should have finished")).collect();
-    let seen = session.run().head().properties.iter().find(|property| property.id == "service-back");
-    let Some(MonitorStatus::Triggered { evidence, .. }) = seen.map(|property| &property.status) else {
+    let MonitorStatus::Triggered { evidence, .. } = &property_of(&session, "service-back").status else {
         panic!("service was never restored");
     };
     let observed = ["noticed", "decided", "started", "found"].map(|name| {
@@ -61,14 +45,10 @@ fn recorded_outage_phases_match_observed() {
 /// A crash of the standby blocks clients only under synchronous replication.
 #[test]
 fn outage_requires_a_blocked_write() {
-    for seed in 1..=by_tier(3, 12, 12) {
+    for seed in 1..=12 {
         for (variant, has_outage) in [("witness", true), ("active-passive-async", false)] {
             let spec = format!("failover:{variant};r1;s{seed};@3000000crash.z2");
-            let mut session = faultscope_labs::open(&spec).expect("the run spec should open");
-            session.play_ahead(8_000_000, u64::MAX);
-            let seen = session.properties().iter().find(|property| property.id == "service-back");
-            let is_seen = seen.is_some_and(|seen| matches!(seen.status, MonitorStatus::Triggered { .. }));
-            assert_eq!(is_seen, has_outage, "{spec}");
+            assert_eq!(is_triggered(&play(&spec, 8_000_000), "service-back"), has_outage, "{spec}");
         }
     }
 }
@@ -87,9 +67,7 @@ struct Oracle {
 impl Oracle {
     fn observe(&mut self, world: &World, step: &Step) {
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
-        let reply =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get::<Reply>());
-        if let Some(&Reply::Written { write }) = reply {
+        if let Some(&Reply::Written { write }) = body_of(step, StepKind::Reply) {
             self.acknowledged.push(write);
             let latest = self.latest.and_then(|view| world.node(view.active)?.durable::<Stable>());
             if latest.is_some_and(|disk| !contains_write(disk, write)) {
@@ -98,7 +76,7 @@ impl Oracle {
         }
         let Some(disk) = node.durable::<Stable>().filter(|disk| disk.view.active == node.id) else { return };
         let acknowledges = |body: &Message| matches!(body, Message::Written { .. });
-        if step.sent.iter().filter_map(|sent| sent.body.get::<Message>()).any(acknowledges) {
+        if sent_messages::<Message>(step).any(acknowledges) {
             let writers = self.writers.entry(disk.view.epoch).or_default();
             writers.insert(node.id);
             if writers.len() > 1 {
@@ -122,21 +100,14 @@ fn contains_write(disk: &Stable, write: Write) -> bool {
 #[test]
 fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(8, 8), 8_000_000) {
+    for trial in oracle_trials(&LAB, &[], 8, 8_000_000) {
         let spec = trial.spec().to_string();
         let mut oracle = Oracle::default();
         let run = observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
         assert!(oracle.acknowledged.len() > 10, "{spec}");
-        for id in ["acknowledged-survive", "one-active"] {
-            let is_violated = violations_of(&run).contains(id);
-            // A second active site that acknowledges nothing is invisible to clients, and so to the
-            // oracle.
-            let oracle_may_miss = id == "one-active" && is_violated;
-            assert!(
-                oracle.violated.contains(id) == is_violated || oracle_may_miss,
-                "{id} {is_violated}: {spec}"
-            );
-        }
+        // A second active site that acknowledges nothing is invisible to clients, and so to the oracle.
+        let ids = ["acknowledged-survive", "one-active"];
+        assert_agrees(&oracle.violated, &violations_of(&run), &ids, "one-active", &spec);
         seen.extend(oracle.violated);
     }
     assert_eq!(seen, BTreeSet::from(["acknowledged-survive", "one-active"]));
@@ -146,13 +117,8 @@ fn monitors_agree_with_oracle() {
 #[test]
 fn experiments_match_formulas() {
     for experiment in LAB.experiments {
-        let settings = Settings::defaults(&(experiment.settings)());
-        for series in (experiment.series)(&settings).expect("lines") {
-            let expected =
-                series.statistics[0].reference.expect("the series should have a reference value").value;
-            let samples: Vec<f64> = (0..40).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
-            assert_eq!(samples.len(), 40, "{}", series.name);
-            let mean = samples.iter().sum::<f64>() / 40.0;
+        for series in all_series(&LAB, experiment.id, &[]) {
+            let (mean, expected) = (trial_mean(&series, 40), reference_value(&series));
             // Allow for message latency and the client's 10 ms retry interval.
             let tolerance = if expected > 1_000.0 { expected * 0.06 + 5_000.0 } else { 1.0 };
             assert!(

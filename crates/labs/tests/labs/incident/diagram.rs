@@ -8,36 +8,20 @@ use faultscope_framework::run::session::Session;
 use faultscope_protocol::incident::{IncidentNode, ReplicaPhase, Service};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Scene, Segment, Shape, out_of_view};
 
-use crate::testing::node_labels;
+use crate::testing::{node_labels, render_options, session_at, texts_of};
 
-fn play(spec: &str, until_us: u64) -> Session {
-    let mut session = faultscope_labs::open(spec).expect("the run spec should open");
-    session.play_ahead(until_us, u64::MAX);
-    session.seek_time(until_us);
-    session
-}
-
-fn draw(session: &Session, is_dashboard: bool, (width, height): (f64, f64), lang: Lang) -> Scene {
-    let now_us = session.now_us();
-    render(session, &RenderOptions { width, height, lang, now_us, is_dashboard, ..RenderOptions::default() })
-}
-
-fn texts(scene: &Scene) -> Vec<&str> {
-    let texts = scene.marks().filter_map(|mark| match &mark.shape {
-        Shape::Text(text) => Some(&*text.content),
-        _ => None,
-    });
-    texts.collect()
+fn draw(session: &Session, is_dashboard: bool, size: (f64, f64), lang: Lang) -> Scene {
+    render(session, &RenderOptions { lang, is_dashboard, ..render_options(session, size) })
 }
 
 #[test]
 fn counts_match_the_nodes() {
     let spec = "incident:whole;r1;s1;without=retry;@500000crash.n3;@2500000do.n4.hang;@3000000restart.n3";
-    let mut session = play(spec, 5_000_000);
+    let mut session = session_at(spec, 5_000_000);
     for at_us in (1..=16).rev().map(|index| index * 300_000) {
         session.seek_time(at_us);
         let scene = draw(&session, false, (860.0, 520.0), Lang::En);
-        let texts = texts(&scene);
+        let texts = texts_of(scene.marks());
         let machines = || session.world().nodes().filter_map(|node| node.machine::<IncidentNode>());
         let ready = |service| {
             let is_ready = |machine: &&IncidentNode| {
@@ -46,15 +30,13 @@ fn counts_match_the_nodes() {
             };
             format!("{} of 2", machines().filter(is_ready).count())
         };
-        let shown: Vec<&str> = texts.iter().copied().filter(|text| text.ends_with(" of 2")).collect();
+        let shown: Vec<&str> =
+            texts.iter().map(String::as_str).filter(|text| text.ends_with(" of 2")).collect();
         assert_eq!(shown, [Service::Shop, Service::Stock].map(ready), "at {at_us} µs");
         for machine in machines() {
             if let IncidentNode::Customer(customer) = machine {
                 let (ok, failed) = (format!("{} served", customer.ok), format!("{} failed", customer.failed));
-                assert!(
-                    texts.contains(&if customer.failed > 0 { &failed } else { &ok }.as_str()),
-                    "{texts:?}"
-                );
+                assert!(texts.contains(if customer.failed > 0 { &failed } else { &ok }), "{texts:?}");
             }
         }
     }
@@ -67,7 +49,7 @@ fn streams_never_pass_behind_a_node() {
         let spec = format!(
             "incident:whole;r1;s1;clients=3{settings};@300000crash.n3;@2000000crash.n7;@2100000restart.n3"
         );
-        let mut session = play(&spec, 4_000_000);
+        let mut session = session_at(&spec, 4_000_000);
         for at_us in [3_900_000, 1_900_000, 290_000] {
             session.seek_time(at_us);
             for size in [(860.0, 520.0), (870.0, 400.0), (656.0, 330.0), (390.0, 400.0), (344.0, 320.0)] {
@@ -97,7 +79,7 @@ fn streams_never_pass_behind_a_node() {
 #[test]
 fn only_calls_to_the_crashed_host_are_marked_as_failing() {
     let spec = "incident:whole;r1;s1;clients=3;think_us=1000-8000;latency_us=7000-9000;@600000crash.n3";
-    let scene = draw(&play(spec, 900_000), false, (860.0, 520.0), Lang::En);
+    let scene = draw(&session_at(spec, 900_000), false, (860.0, 520.0), Lang::En);
     let failing =
         scene.layer(Layer::Links).iter().filter(|mark| mark.style.stroke == Some(ColorToken::Danger));
     let [balancer, shop] = [1, 3].map(|number| NodeId::server(number).code());
@@ -108,11 +90,12 @@ fn only_calls_to_the_crashed_host_are_marked_as_failing() {
 #[test]
 fn dashboard_shows_only_what_reached_the_console() {
     let dashboard = |fault: &str| {
-        let session = play(&format!("incident:whole;r1;s1;healer=person;@1000000cut.c2{fault}"), 3_000_000);
+        let session =
+            session_at(&format!("incident:whole;r1;s1;healer=person;@1000000cut.c2{fault}"), 3_000_000);
         draw(&session, true, (860.0, 520.0), Lang::En)
     };
     let healthy = dashboard("");
-    assert!(texts(&healthy).contains(&"Service map"));
+    assert!(texts_of(healthy.marks()).contains(&"Service map".into()));
     for fault in ["crash.n4", "do.n7.hang", "do.n2.deploy", "cut.n1.n6", "do.n2.scenario.tuesday"] {
         assert!(dashboard(&format!(";@1200000{fault}")) == healthy, "{fault}");
     }
@@ -120,11 +103,11 @@ fn dashboard_shows_only_what_reached_the_console() {
 
 #[test]
 fn dashboard_is_complete_and_full_size_on_a_phone() {
-    let session = play("incident:whole;r1;s1;healer=person", 2_000_000);
+    let session = session_at("incident:whole;r1;s1;healer=person", 2_000_000);
     let scene = draw(&session, true, (360.0, 220.0), Lang::En);
-    let texts = texts(&scene);
+    let texts = texts_of(scene.marks());
     assert_eq!(texts.iter().filter(|text| **text == "check passes").count(), 4, "{texts:?}");
-    assert!(texts.contains(&"Error rate (%)"), "{texts:?}");
+    assert!(texts.contains(&"Error rate (%)".into()), "{texts:?}");
     let is_legible = |shape: &Shape| !matches!(shape, Shape::Text(text) if text.text_style.size < 11.0);
     assert!(scene.marks().all(|mark| is_legible(&mark.shape)));
 }
@@ -132,9 +115,12 @@ fn dashboard_is_complete_and_full_size_on_a_phone() {
 #[test]
 fn commands_appear_on_the_dashboard_and_in_the_log() {
     let spec = "incident:whole;r1;s1;healer=person;@500000do.n2.scenario.monday;@2000000do.c2.drain.n5";
-    let session = play(spec, 2_500_000);
+    let session = session_at(spec, 2_500_000);
     for size in [(1_200.0, 520.0), (570.0, 300.0), (344.0, 320.0), (344.0, 220.0)] {
-        assert!(texts(&draw(&session, true, size, Lang::En)).contains(&"drain n5"), "{size:?}");
+        assert!(
+            texts_of(draw(&session, true, size, Lang::En).marks()).contains(&"drain n5".into()),
+            "{size:?}"
+        );
         for scene in Lang::ALL.map(|lang| draw(&session, true, size, lang)) {
             assert!(scene.hidden_texts == 0 && out_of_view(&scene).is_empty(), "{size:?}");
         }
@@ -152,12 +138,15 @@ fn commands_appear_on_the_dashboard_and_in_the_log() {
 /// A host's service changes, so text and buttons use the id that its box shows. Other nodes show no id.
 #[test]
 fn nodes_have_one_name() {
-    let session = play("incident:whole;r1;s1;healer=person;@500000do.n2.scenario.friday", 2_500_000);
+    let session = session_at("incident:whole;r1;s1;healer=person;@500000do.n2.scenario.friday", 2_500_000);
     assert_eq!(session.node_name(NodeId::server(3), Lang::En), "n3");
     for is_dashboard in [false, true] {
         let scene = draw(&session, is_dashboard, (860.0, 520.0), Lang::En);
-        let texts = texts(&scene);
-        assert!(texts.contains(&"n3") && (is_dashboard || texts.contains(&"blocks Monitor")), "{texts:?}");
+        let texts = texts_of(scene.marks());
+        assert!(
+            texts.contains(&"n3".into()) && (is_dashboard || texts.contains(&"blocks Monitor".into())),
+            "{texts:?}"
+        );
         assert!(!texts.iter().any(|text| text.contains("n1") || text.contains("n2")), "{texts:?}");
     }
 }
@@ -166,8 +155,12 @@ fn nodes_have_one_name() {
 fn dashboard_explains_red_arrows_only_if_it_draws_one() {
     for (scenario, has_arrow) in [("monday", true), ("friday", false)] {
         let spec = format!("incident:whole;r1;s1;healer=person;@500000do.n2.scenario.{scenario}");
-        let scene = draw(&play(&spec, 2_500_000), true, (860.0, 520.0), Lang::En);
-        assert_eq!(texts(&scene).iter().any(|text| text.starts_with("Red arrows")), has_arrow, "{scenario}");
+        let scene = draw(&session_at(&spec, 2_500_000), true, (860.0, 520.0), Lang::En);
+        assert_eq!(
+            texts_of(scene.marks()).iter().any(|text| text.starts_with("Red arrows")),
+            has_arrow,
+            "{scenario}"
+        );
     }
 }
 
@@ -176,7 +169,9 @@ fn repaired_replica_is_no_longer_called_the_root_cause() {
     let spec = "incident:whole;r1;s1;clients=3;think_us=1000-8000;latency_us=7000-9000;disk_us=0-900;\
                 @600000do.n4.hang";
     let is_blamed = |at_us| {
-        node_labels(&play(spec, at_us), NodeId::server(4)).iter().any(|label| label.contains("root cause"))
+        node_labels(&session_at(spec, at_us), NodeId::server(4))
+            .iter()
+            .any(|label| label.contains("root cause"))
     };
     assert_eq!([1_500_000, 2_100_000].map(is_blamed), [true, false]);
 }

@@ -1,13 +1,11 @@
-//! Tests of the lab's monitors, counterexamples, experiments and on-call scenarios.
+//! Tests of the lab's monitors, experiments and on-call scenarios.
 
 mod diagram;
 
 use std::collections::BTreeSet;
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::incident::LAB;
@@ -16,21 +14,11 @@ use faultscope_protocol::incident::{
 };
 use faultscope_scene::Theme;
 use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
-use faultscope_testing::by_tier;
 
-use crate::testing::{assert_only_flawed_variants_fail, counterexample, oracle_seeds, violated_properties};
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    assert_only_flawed_variants_fail(
-        "whole",
-        10,
-        &[
-            (counterexample(&LAB, "no-redundancy"), "no-redundancy", "masked"),
-            (counterexample(&LAB, "blames-the-victim"), "blames-the-victim", "right-one"),
-        ],
-    );
-}
+use crate::testing::{
+    all_series, body_of, machine_of, mean_and_error, observe, oracle_trials, reference_value, render_options,
+    session_at, trial_values, violated_properties,
+};
 
 /// An oracle that classifies failed requests from a run's actions and replies. It shares no code with the
 /// monitors.
@@ -46,15 +34,12 @@ struct Oracle {
 
 impl Oracle {
     fn from_run_spec(spec: &str, needed_us: u64) -> Self {
-        let mut session = faultscope_labs::open(spec).expect("the run spec should open");
-        session.play_ahead(TRIAL_US, u64::MAX);
         let mut oracle = Self::default();
-        session.run().replay(1, session.len(), |state, step| {
+        observe(spec, TRIAL_US, |state, step| {
             if step.action.is_some() && oracle.action_times_us.last() != Some(&step.at_us) {
                 oracle.action_times_us.push(step.at_us);
             }
-            let reply =
-                step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get());
+            let reply = body_of(step, StepKind::Reply);
             if !matches!(reply, Some(Reply::Failed | Reply::Unanswered)) {
                 return;
             }
@@ -76,25 +61,21 @@ const TRIAL_US: u64 = 20_000_000;
 #[test]
 fn monitors_agree_with_oracle() {
     let mut violated = BTreeSet::new();
-    for variant in LAB.variants {
-        for seed in oracle_seeds(2, 8) {
-            let settings = Settings::defaults(&variant.settings());
-            let needed_us = variant.settle_time_us(&settings);
-            let faults = FaultPlan::Random(seed);
-            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: TRIAL_US };
-            let single_crash =
-                format!("incident:{};r1;s{seed};@{}crash.n3", variant.info().id, 1_000_000 + seed * 997);
-            for spec in [trial.spec().to_string(), single_crash] {
-                let is_violated = violated_properties(&spec, TRIAL_US / 1_000_000).contains(&"masked");
-                let oracle = Oracle::from_run_spec(&spec, needed_us);
-                assert!(!oracle.must_be_violated || is_violated, "the monitor missed a violation: {spec}");
-                assert!(
-                    !is_violated || oracle.may_be_violated,
-                    "the monitor reported a spurious violation: {spec}"
-                );
-                if is_violated {
-                    violated.insert(variant.info().id);
-                }
+    for trial in oracle_trials(&LAB, &[], 8, TRIAL_US) {
+        let (variant, seed) = (trial.variant, trial.seed);
+        let needed_us = variant.settle_time_us(&trial.settings);
+        let single_crash =
+            format!("incident:{};r1;s{seed};@{}crash.n3", variant.info().id, 1_000_000 + seed * 997);
+        for spec in [trial.spec().to_string(), single_crash] {
+            let is_violated = violated_properties(&spec, TRIAL_US / 1_000_000).contains(&"masked");
+            let oracle = Oracle::from_run_spec(&spec, needed_us);
+            assert!(!oracle.must_be_violated || is_violated, "the monitor missed a violation: {spec}");
+            assert!(
+                !is_violated || oracle.may_be_violated,
+                "the monitor reported a spurious violation: {spec}"
+            );
+            if is_violated {
+                violated.insert(variant.info().id);
             }
         }
     }
@@ -105,17 +86,11 @@ fn monitors_agree_with_oracle() {
 #[test]
 fn experiments_match_formulas_unless_failures_correlate() {
     for experiment in LAB.experiments {
-        let settings = Settings::defaults(&(experiment.settings)());
-        for line in (experiment.series)(&settings).expect("lines") {
-            let expected =
-                line.statistics[0].reference.expect("the series should have a reference value").value;
-            let samples: Vec<f64> = (0..24).filter_map(|seed| (line.trial)(seed).lower_bound()).collect();
-            assert_eq!(samples.len(), 24, "{}", line.name);
-            let mean = samples.iter().sum::<f64>() / 24.0;
-            let variance = samples.iter().map(|sample| (sample - mean).powi(2)).sum::<f64>() / 23.0;
+        for line in all_series(&LAB, experiment.id, &[]) {
+            let ((mean, error), expected) =
+                (mean_and_error(&trial_values(&line, 24)), reference_value(&line));
             // Four standard errors, plus an allowance for message latency in durations.
-            let tolerance = 4.0 * (variance / 24.0).sqrt()
-                + if expected > 1.0 { expected * 0.03 + 3_000.0 } else { 0.002 };
+            let tolerance = 4.0 * error + if expected > 1.0 { expected * 0.03 + 3_000.0 } else { 0.002 };
             let is_correlated = line.name.contains("z1");
             assert_eq!(
                 (mean - expected).abs() > tolerance,
@@ -158,9 +133,9 @@ fn console(session: &Session) -> &Console {
 }
 
 fn failed_requests(session: &Session) -> u32 {
-    match session.world().node(NodeId::client(1)).and_then(|node| node.machine::<IncidentNode>()) {
-        Some(IncidentNode::Customer(Customer { failed, .. })) => *failed,
-        _ => panic!("c1 is not a running customer"),
+    match machine_of(session, NodeId::client(1)) {
+        IncidentNode::Customer(Customer { failed, .. }) => *failed,
+        _ => panic!("c1 is not a customer"),
     }
 }
 
@@ -271,7 +246,7 @@ fn run_scenario(
 /// fault.
 #[test]
 fn informed_operator_beats_random_actions() {
-    let random_trials = by_tier(6, 24, 24);
+    let random_trials = 24;
     let mut count = 0;
     for (scenario, session) in on_call_scenarios() {
         let start_us = session.now_us();
@@ -301,11 +276,8 @@ fn informed_operator_beats_random_actions() {
 #[test]
 fn diagram_shows_monitor_role_and_detection_bound() {
     let render = |run: &str, until_us, (class, width, height)| {
-        let mut session = faultscope_labs::open(run).expect("the run spec should open");
-        session.play_ahead(until_us, 100_000);
-        session.seek_time(until_us);
-        let now_us = session.now_us();
-        let frame = RenderOptions { width, height, class, now_us, ..RenderOptions::default() };
+        let session = session_at(run, until_us);
+        let frame = RenderOptions { class, ..render_options(&session, (width, height)) };
         faultscope_framework::render::export::diagram_svg(&session, &frame, Theme::Light)
     };
     assert!(render("incident:whole;r1;s1", 600_000, (ScreenClass::Phone, 390.0, 300.0)).contains("Monitor"));

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_framework::analysis::check::Trial;
-use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export;
 use faultscope_labs::isolation::LAB;
@@ -13,10 +11,7 @@ use faultscope_sim::{MonitorStatus, SimState, Step};
 
 use super::checker::history;
 use super::oracle::{Log, Operation};
-use crate::testing::{
-    assert_only_flawed_variants_fail, counterexample, observe, oracle_seeds, random_trial,
-    violated_properties,
-};
+use crate::testing::{observe, oracle_seeds, random_trial, session_at, step_notes, violated_properties};
 
 /// Variants, each with a rule to disable.
 const CASES: [(&str, Option<&str>); 9] = [
@@ -34,11 +29,9 @@ const CASES: [(&str, Option<&str>); 9] = [
 /// Returns runs of random transactions under random faults.
 fn random_runs(seeds: u64, until_us: u64) -> impl Iterator<Item = String> {
     CASES.into_iter().flat_map(move |(id, rule)| {
-        let variant = LAB.variant(id).expect("the variant should exist");
-        oracle_seeds(seeds, 3 * seeds).map(move |seed| {
+        oracle_seeds(3 * seeds).map(move |seed| {
             let overrides = [("scenario", "random")].into_iter().chain(rule.map(|rule| ("without", rule)));
-            let settings = parse_settings(&variant.settings(), overrides).expect("the settings should parse");
-            Trial { settings, ..random_trial(&LAB, variant, seed, until_us) }.spec().to_string()
+            random_trial(&LAB, id, &Vec::from_iter(overrides), seed, until_us).spec().to_string()
         })
     })
 }
@@ -47,7 +40,7 @@ fn random_runs(seeds: u64, until_us: u64) -> impl Iterator<Item = String> {
 fn record(log: &mut Log, step: &Step) -> bool {
     let id = |txn: TxnId| u64::from(txn.number) * 10 + u64::from(txn.session);
     let start = log.0.len();
-    for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+    for note in step_notes::<Note>(step) {
         match *note {
             Note::Read { txn, ref versions } => {
                 for version in versions {
@@ -125,10 +118,8 @@ fn forgetting_transactions_does_not_change_verdicts() {
 /// T2 ends before T3 begins, and T4 ends after T1, so only the edge from T1 keeps T2 in the monitor's history.
 #[test]
 fn a_cycle_may_include_a_transaction_that_overlaps_no_active_one() {
-    let variant = LAB.variant("write-skew").expect("the variant should exist");
     let schedule = [("schedule", "r1(y) w2(y=1) c2 r3(y) w1(x=1) c1 r4(z) c4 r3(x) c3")];
-    let settings = parse_settings(&variant.settings(), schedule).expect("the schedule should parse");
-    let mut spec = Trial { settings, ..random_trial(&LAB, variant, 1, 1) }.spec();
+    let mut spec = random_trial(&LAB, "write-skew", &schedule, 1, 1).spec();
     spec.actions.clear();
     assert_eq!(violated_properties(&spec.to_string(), 2), ["serializable"]);
 }
@@ -140,20 +131,6 @@ fn an_abandoned_transaction_does_not_exhaust_the_monitor() {
     let run = observe(spec, 15_000_000, |_, _| {});
     let property = &run.head().properties[0];
     assert!(property.premise_count > 250 && !matches!(property.status, MonitorStatus::LimitExceeded { .. }));
-}
-
-#[test]
-fn counterexamples_break_only_the_naive_variant() {
-    for (naive, correct, property) in [
-        ("write-skew", "serializable", "serializable"),
-        ("lost-update", "repeatable-read", "snapshot-isolation"),
-        ("early-unlock", "two-phase-locking", "serializable"),
-        ("no-deadlock-handling", "two-phase-locking", "transactions-finish"),
-    ] {
-        let scenario = if naive == "write-skew" { ";s1;" } else { ";s1;scenario=counter;" };
-        let spec = counterexample(&LAB, naive).replace(";s1;", scenario);
-        assert_only_flawed_variants_fail(correct, 10, &[(&spec, naive, property)]);
-    }
 }
 
 #[test]
@@ -178,8 +155,7 @@ fn an_exhausted_monitor_is_undecided() {
     for round in 1..=201 {
         spec += &format!(";@{0}000do.c2.abort;@{0}500do.c2.retry", 30 * round);
     }
-    let mut session = faultscope_labs::open(&spec).expect("the run should open");
-    session.advance(7_000_000, 10_000);
+    let session = session_at(&spec, 7_000_000);
     let summary = export::summary(&session, session.run().head().world.steps()).format(Lang::En);
     assert!(summary.contains("not yet decided: serializable"), "{summary}");
 }

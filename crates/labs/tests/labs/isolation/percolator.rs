@@ -3,14 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_labs::isolation::LAB;
 use faultscope_protocol::isolation::percolator::{Ending, Note, Percolator, ROWS, Row};
 use faultscope_sim::{SimState, Step, TypedWorld};
 
 use crate::testing::{
-    assert_only_flawed_variants_fail, assert_shows, counterexample, observe, oracle_seeds, session_at,
+    assert_shows, counterexample, observe, oracle_seeds, random_trial, session_at, violated_properties,
     violations_of,
 };
 
@@ -157,7 +155,8 @@ fn flawed_variants_read_half_of_the_transfer() {
         ("unchecked-commit", "atomic-commit", [3, 2]),
     ] {
         let spec = format!("{};@1000000do.n5.read", counterexample(&LAB, variant));
-        assert_only_flawed_variants_fail("percolator", 2, &[(&spec, variant, property)]);
+        assert!(violated_properties(&spec, 2).contains(&property), "{spec}");
+        assert_eq!(violated_properties(&spec.replace(variant, "percolator"), 2), [""; 0], "{spec}");
         let record = Record::of(&spec, 2_000_000);
         assert_eq!(record.snapshots[&10], balances, "{variant}");
         assert!(!record.is_exact(), "{variant}");
@@ -180,7 +179,6 @@ fn diagram_shows_the_columns_at_the_commit_point() {
 
 #[test]
 fn monitors_agree_with_the_whole_history_under_random_faults() {
-    let variant = LAB.variant("percolator").expect("the variant should exist");
     let mut violated = BTreeSet::new();
     for rule in [
         None,
@@ -189,19 +187,11 @@ fn monitors_agree_with_the_whole_history_under_random_faults() {
         Some("check-primary-lock"),
         Some("prewrite-conflict"),
     ] {
-        for seed in oracle_seeds(6, 40) {
+        for seed in oracle_seeds(40) {
             let timeout = ("lock_timeout_us", if seed % 2 == 0 { "1000" } else { "80000" });
             let values =
                 [timeout, ("latency_us", "1000-20000")].into_iter().chain(rule.map(|id| ("without", id)));
-            let settings = parse_settings(&variant.settings(), values).expect("the settings should parse");
-            let trial = Trial {
-                lab: &LAB,
-                variant,
-                settings,
-                seed,
-                faults: FaultPlan::Random(seed),
-                until_us: 15_000_000,
-            };
+            let trial = random_trial(&LAB, "percolator", &Vec::from_iter(values), seed, 15_000_000);
             let spec = trial.spec().to_string();
             let record = Record::of(&spec, trial.until_us);
             assert!(record.snapshots.len() > 10, "{spec}");
@@ -215,11 +205,7 @@ fn monitors_agree_with_the_whole_history_under_random_faults() {
 
 #[test]
 fn termination_is_decided_on_a_slow_network() {
-    let variant = LAB.variant("percolator").expect("the variant should exist");
-    let settings = parse_settings(&variant.settings(), []).expect("the settings should parse");
-    let seed = 1675;
-    let trial =
-        Trial { lab: &LAB, variant, settings, seed, faults: FaultPlan::Random(seed), until_us: 20_000_000 };
+    let trial = random_trial(&LAB, "percolator", &[], 1675, 20_000_000);
     let result = trial.swarm(&[]).evaluate_swarm().expect("the trial should be valid");
     assert!(result.trial.settings.round_trip_us() > 100_000);
     assert!(result.required().all(|result| !result.verdict.is_undecided() && !result.is_violated()));

@@ -1,62 +1,41 @@
 //! Operates the diagram through its buttons, and reads the result from its text.
 
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::control::ControlKind;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::lab::text_setting;
-use faultscope_framework::render::diagram::{hotspots, render};
 use faultscope_framework::render::export;
-use faultscope_framework::run::session::Session;
-use faultscope_scene::Shape;
+
+use crate::testing::{LAPTOP_SCREEN, Page};
 
 const OPENING: &str = "isolation:repeatable-read;r1;s1";
 
-fn open(spec: &str, until_us: u64) -> Session {
-    let mut session = faultscope_labs::open(spec).expect("the run should open");
-    session.advance(until_us, 10_000);
-    session
+/// Longer than the idle timeout.
+const PAUSE_US: u64 = 600_000;
+
+fn open(spec: &str, at_us: u64) -> Page {
+    Page::open(spec, at_us, LAPTOP_SCREEN)
 }
 
-fn options(session: &Session) -> RenderOptions {
-    RenderOptions { width: 870.0, height: 570.0, now_us: session.now_us(), ..RenderOptions::default() }
+fn assert_shows(page: &Page, part: &str) {
+    assert!(page.shows(part), "{} does not show {part:?}", page.session.spec());
 }
 
-fn shows(session: &Session, options: &RenderOptions, part: &str) -> bool {
-    render(session, options)
-        .marks()
-        .any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content.contains(part)))
-}
-
-fn assert_shows(session: &Session, part: &str) {
-    assert!(shows(session, &options(session), part), "{} does not show {part:?}", session.spec());
-}
-
-/// Taps a button, and waits for longer than the idle timeout.
-fn tap(session: &mut Session, label: &str) {
-    let found = hotspots(session, &options(session)).into_iter().find(|it| it.hotspot.label == label);
-    let Some(Interaction::Act(actions)) = found.map(|it| it.hotspot.interaction) else {
-        panic!("{} has no button {label:?}", session.spec());
-    };
-    session.apply_actions(&actions).expect("the actions should apply");
-    session.advance(session.now_us() + 600_000, 10_000);
-}
-
-fn take_over(at_us: u64, order: &[u8]) -> Session {
-    let mut session = open(OPENING, at_us);
-    tap(&mut session, "Choose the order yourself");
+fn take_over(at_us: u64, order: &[u8]) -> Page {
+    let mut page = open(OPENING, at_us);
+    page.tap("Choose the order yourself", PAUSE_US);
     for number in order {
-        tap(&mut session, &format!("T{number}: run the next statement"));
+        page.tap(&format!("T{number}: run the next statement"), PAUSE_US);
     }
-    session
+    page
 }
 
 #[test]
 fn user_can_take_over_at_any_time() {
     for at_us in (1_000..320_000).step_by(4_000) {
-        let session = take_over(at_us, &[1, 2, 1, 2, 1, 2]);
+        let page = take_over(at_us, &[1, 2, 1, 2, 1, 2]);
         for part in ["0 doctors on call", "not serializable", "step 1 read Bob's row, and missed step 4"] {
-            assert_shows(&session, part);
+            assert_shows(&page, part);
         }
     }
     assert_shows(&take_over(1_000, &[2, 2, 2, 1, 1]), "Serializable · serial order: T2");
@@ -64,7 +43,7 @@ fn user_can_take_over_at_any_time() {
 
 #[test]
 fn same_taps_have_another_outcome_at_each_level() {
-    let session = take_over(200_000, &[1, 2, 1, 2, 1]);
+    let session = take_over(200_000, &[1, 2, 1, 2, 1]).session;
     for (level, part) in [
         ("repeatable-read", "If Bob commits: write skew"),
         ("serializable", "will refuse Bob's commit"),
@@ -77,27 +56,27 @@ fn same_taps_have_another_outcome_at_each_level() {
 
 #[test]
 fn open_question_hides_the_verdict() {
-    let session = take_over(1_000, &[1, 2, 1, 2, 1]);
-    assert_shows(&session, "write skew");
-    assert!(!shows(&session, &RenderOptions { is_question_open: true, ..options(&session) }, "write skew"));
+    let mut page = take_over(1_000, &[1, 2, 1, 2, 1]);
+    assert_shows(&page, "write skew");
+    page.options.is_question_open = true;
+    assert!(!page.shows("write skew"));
 }
 
 #[test]
 fn earlier_taps_do_not_disturb_a_typed_schedule() {
-    let session = take_over(1_000, &[1, 1, 1]);
+    let session = take_over(1_000, &[1, 1, 1]).session;
     let mut spec = session.spec_without_cursor();
-    spec.settings.push(("schedule".to_owned(), "r1(x,y) r2(x,y) w1(x=1) w2(y=2) c1 c2".to_owned()));
-    let mut typed = Session::at_start(session.lab(), &spec).expect("the run should open");
-    typed.advance(session.now_us(), 10_000);
-    assert_shows(&typed, "write skew · not serializable");
+    spec.settings
+        .push(("schedule".to_owned(), text_setting::encode("r1(x,y) r2(x,y) w1(x=1) w2(y=2) c1 c2")));
+    assert_shows(&open(&spec.to_string(), session.now_us()), "write skew · not serializable");
 }
 
-fn play(level: &str, schedule: &str) -> Session {
+fn play(level: &str, schedule: &str) -> Page {
     open(&format!("isolation:{level};r1;s1;schedule={}", text_setting::encode(schedule)), 1_000_000)
 }
 
 /// Replays a run with the first unselected option of the switch at `index`.
-fn switch(session: &Session, index: usize) -> Session {
+fn switch(Page { session, .. }: &Page, index: usize) -> Page {
     let control = session.variant().controls(session.world(), session.settings()).remove(index);
     let ControlKind::Switch(options) = control.kind else { panic!("not a switch") };
     let other = options.into_iter().find(|option| !option.is_selected).map(|option| option.interaction);
@@ -110,20 +89,20 @@ fn switch(session: &Session, index: usize) -> Session {
 
 #[test]
 fn story_switch_leaves_a_typed_schedule() {
-    let session = play("read-uncommitted", "w1(x=11) r2(x) c1 c2");
-    assert_shows(&session, "dirty read: x=11");
-    assert_shows(&switch(&session, 1), "on call");
+    let page = play("read-uncommitted", "w1(x=11) r2(x) c1 c2");
+    assert_shows(&page, "dirty read: x=11");
+    assert_shows(&switch(&page, 1), "on call");
 }
 
 #[test]
 fn postgresql_aborts_the_update_that_mysql_loses() {
-    let mut session = open("isolation:mysql-repeatable-read;r1;s1;scenario=counter;automatic=off", 1_000);
+    let mut page = open("isolation:mysql-repeatable-read;r1;s1;scenario=counter;automatic=off", 1_000);
     for number in [1, 2, 1, 2, 1, 2] {
-        tap(&mut session, &format!("T{number}: run the next statement"));
+        page.tap(&format!("T{number}: run the next statement"), PAUSE_US);
     }
-    assert_shows(&session, "lost update");
+    assert_shows(&page, "lost update");
     for part in ["fails: concurrent update", "Serializable as run"] {
-        assert_shows(&switch(&session, 0), part);
+        assert_shows(&switch(&page, 0), part);
     }
 }
 
@@ -135,8 +114,10 @@ fn retry_waits_for_a_pending_rollback() {
 
 #[test]
 fn diagram_and_summary_locate_the_error_in_a_schedule() {
-    let session = play("serializable", "r1(x) w2(q");
-    assert_shows(&session, "position 10");
-    assert_shows(&session, "Clear the schedule");
-    assert!(export::summary(&session, session.boot_steps()).format(Lang::En).contains("position 10"));
+    let page = play("serializable", "r1(x) w2(q");
+    assert_shows(&page, "position 10");
+    assert_shows(&page, "Clear the schedule");
+    assert!(
+        export::summary(&page.session, page.session.boot_steps()).format(Lang::En).contains("position 10")
+    );
 }

@@ -1,14 +1,13 @@
 //! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::lock::Lock;
-use faultscope_scene::Shape;
 use faultscope_sim::TypedWorld;
 
-use crate::testing::{assert_shows, node_labels, session_at, visit_forwards_and_backwards};
+use crate::testing::{
+    DESKTOP, assert_shows, node_labels, session_at, texts_at, visit_forwards_and_backwards,
+};
 
 fn assert_matches_state(session: &Session) {
     let world: TypedWorld<'_, Lock> = session.world().into();
@@ -77,7 +76,7 @@ fn chubby_is_drawn_in_its_own_terms() {
     let spec = "lock:chubby;r1;s1;clients=2;increments=0;@1000000do.c1.increment;@1010000do.c2.increment";
     let mut seen = std::collections::BTreeSet::new();
     for at_us in (999_000..1_080_000).step_by(2_000) {
-        seen.extend(scene_texts(&session_at(spec, at_us)));
+        seen.extend(texts_at(&session_at(spec, at_us), DESKTOP));
     }
     for term in ["master", "no holder", "c1's session", "Acquire", "Release"] {
         assert!(seen.contains(term), "{term}: {seen:?}");
@@ -85,12 +84,4 @@ fn chubby_is_drawn_in_its_own_terms() {
     for term in ["znode", "create", "Data", "exists", "WatchEvent", "serving"] {
         assert!(!seen.iter().any(|text| text.contains(term)), "{term}: {seen:?}");
     }
-}
-
-fn scene_texts(session: &Session) -> Vec<String> {
-    let options =
-        RenderOptions { width: 1_000.0, height: 560.0, now_us: session.now_us(), ..Default::default() };
-    let text =
-        |shape: &Shape| if let Shape::Text(text) = shape { Some(text.content.to_string()) } else { None };
-    render(session, &options).marks().filter_map(|mark| text(&mark.shape)).collect()
 }

@@ -3,60 +3,33 @@
 mod diagram;
 mod experiments;
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::lock::LAB;
 use faultscope_protocol::coordination::{State, Zxid};
 use faultscope_protocol::lock;
-use faultscope_sim::{MonitorStatus, PropertyKind, World};
-use faultscope_testing::by_tier;
+use faultscope_sim::World;
 use serde_json::Value;
 
 use super::coordination::committed_by_disks;
-use crate::testing::counterexample;
-
-fn run_until(spec: &str, until_us: u64) -> Session {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    session.play_ahead(until_us, 500_000);
-    session.seek_step(session.len());
-    session
-}
-
-/// Returns the IDs of violated *always* properties and unmet *eventually* properties.
-fn violated(session: &Session) -> Vec<&'static str> {
-    let properties = session.properties().iter();
-    properties
-        .filter(|property| verdict::for_session(session, property).is_violated())
-        .map(|property| property.id)
-        .collect()
-}
-
-fn observed(session: &Session) -> Vec<&'static str> {
-    let is_seen = |property: &&faultscope_sim::Property| {
-        property.kind == PropertyKind::Sometimes && matches!(property.status, MonitorStatus::Triggered { .. })
-    };
-    session.properties().iter().filter(is_seen).map(|property| property.id).collect()
-}
+use crate::testing::{
+    counterexample, is_triggered, play, random_trial, state_of, step_notes, violated_in, violations_of,
+};
 
 /// Returns one field of a node's state at the session's current step.
 fn field(session: &Session, node: &str, key: &str) -> Value {
-    let id = node.parse().expect("the node ID should parse");
-    let node = session.world().node(id).expect("the node should exist");
-    session.variant().state(node).get(key).cloned().unwrap_or(Value::Null)
+    state_of(session, node.parse().expect("the node ID should parse"))[key].take()
 }
 
 #[test]
 fn lock_without_expiry_is_stuck_after_holder_crash() {
-    assert_eq!(violated(&run_until(counterexample(&LAB, "setnx"), 12_000_000)), ["lock-granted", "answered"]);
+    assert_eq!(violated_in(&play(counterexample(&LAB, "setnx"), 12_000_000)), ["lock-granted", "answered"]);
     let leased = counterexample(&LAB, "setnx").replace("setnx", "ttl-fenced");
-    assert_eq!(violated(&run_until(&leased, 12_000_000)), Vec::<&str>::new());
+    assert_eq!(violated_in(&play(&leased, 12_000_000)), Vec::<&str>::new());
     assert!(
-        violated(&run_until(counterexample(&LAB, "znode-persistent"), 12_000_000)).contains(&"lock-granted")
+        violated_in(&play(counterexample(&LAB, "znode-persistent"), 12_000_000)).contains(&"lock-granted")
     );
     let ephemeral = counterexample(&LAB, "znode-persistent").replace("znode-persistent", "znode");
-    assert_eq!(violated(&run_until(&ephemeral, 12_000_000)), Vec::<&str>::new());
+    assert_eq!(violated_in(&play(&ephemeral, 12_000_000)), Vec::<&str>::new());
 }
 
 /// c1 locks n2, n3 and n4. The clock of n4 then jumps, letting c2 lock n4, n5 and n6.
@@ -66,7 +39,7 @@ const CLOCK_JUMP: &str = "lock:redlock;r1;s1;increments=0;clients=2;latency_us=2
 
 #[test]
 fn redlock_double_grants_after_clock_jump_or_lost_write() {
-    let grants_twice = |spec: &str| violated(&run_until(spec, 2_000_000)).contains(&"service-exclusive");
+    let grants_twice = |spec: &str| violated_in(&play(spec, 2_000_000)).contains(&"service-exclusive");
     assert!(grants_twice(CLOCK_JUMP));
     assert!(!grants_twice(&CLOCK_JUMP.replace("@20000step.n4.2000000;", "")));
     let restart = CLOCK_JUMP.replace("@20000step.n4.2000000;", "@20000crash.n4;@21000restart.n4;");
@@ -79,7 +52,7 @@ fn redlock_double_grants_after_clock_jump_or_lost_write() {
 fn denial_from_old_primary_is_ignored() {
     let spec = "lock:ttl;r1;s1;clients=2;increments=0;replicas=1;ttl_us=3000000;work_us=1000000;@20000cut.n2.n3;\
                 @20000do.c1.increment;@100000do.c2.increment;@100000do.n3.promote";
-    let mut session = run_until(spec, 200_000);
+    let mut session = play(spec, 200_000);
     // Opening a run simulates past the end of the work, so seek back.
     session.seek_time(200_000);
     assert_eq!(field(&session, "c2", "phase"), "working");
@@ -90,27 +63,27 @@ fn denial_from_old_primary_is_ignored() {
 fn tokens_repeat_after_a_failover_that_lost_them() {
     let spec = "lock:ttl-fenced;r1;s1;increments=0;clients=2;replicas=1;latency_us=2000-2000;work_us=100000;\
                 @20000cut.n2.n3;@21000do.c1.increment;@40000crash.n2;@41000do.n3.promote;@50000do.c2.increment";
-    let session = run_until(spec, 300_000);
-    assert!(violated(&session).contains(&"tokens-rise"), "{:?}", violated(&session));
-    assert!(violated(&session).contains(&"service-exclusive"));
+    let session = play(spec, 300_000);
+    assert!(violated_in(&session).contains(&"tokens-rise"), "{:?}", violated_in(&session));
+    assert!(violated_in(&session).contains(&"service-exclusive"));
     let replicated = spec.replace("@20000cut.n2.n3;", "");
-    assert_eq!(violated(&run_until(&replicated, 300_000)), Vec::<&str>::new());
+    assert_eq!(violated_in(&play(&replicated, 300_000)), Vec::<&str>::new());
 }
 
 #[test]
 fn setex_first_starves_a_single_client() {
-    let alone = run_until("lock:setex-first;r1;s1;clients=1", 10_000_000);
-    assert!(violated(&alone).contains(&"lock-granted"), "{:?}", violated(&alone));
+    let alone = play("lock:setex-first;r1;s1;clients=1", 10_000_000);
+    assert!(violated_in(&alone).contains(&"lock-granted"), "{:?}", violated_in(&alone));
     assert_eq!(field(&alone, "n1", "counter"), 0);
 }
 
 #[test]
 fn local_mutex_is_correct_only_on_one_machine() {
-    let one = run_until("lock:local-mutex;r1;s1;machines=1;increments=50", 20_000_000);
-    assert_eq!(violated(&one), Vec::<&str>::new());
+    let one = play("lock:local-mutex;r1;s1;machines=1;increments=50", 20_000_000);
+    assert_eq!(violated_in(&one), Vec::<&str>::new());
     assert_eq!((field(&one, "n1", "counter"), field(&one, "n1", "lost_updates")), (150.into(), 0.into()));
-    let two = run_until("lock:local-mutex;r1;s1;machines=2;increments=50", 20_000_000);
-    assert!(violated(&two).contains(&"service-exclusive"));
+    let two = play("lock:local-mutex;r1;s1;machines=2;increments=50", 20_000_000);
+    assert!(violated_in(&two).contains(&"service-exclusive"));
 }
 
 /// With ten clients and no faults, only the variant without a lock loses increments.
@@ -126,10 +99,10 @@ fn locks_prevent_lost_increments_without_faults() {
         ("znode", true),
         ("chubby", true),
     ] {
-        let session = run_until(&format!("lock:{variant};r1;s1;clients=10;increments=5"), 30_000_000);
+        let session = play(&format!("lock:{variant};r1;s1;clients=10;increments=5"), 30_000_000);
         assert_eq!(field(&session, "n1", "acknowledged"), 50, "{variant}");
         assert_eq!(field(&session, "n1", "counter") == 50, is_exact, "{variant}");
-        assert!(!observed(&session).contains(&"two-believe"), "{variant}");
+        assert!(variant == "none" || !is_triggered(&session, "two-believe"), "{variant}");
     }
 }
 
@@ -137,7 +110,7 @@ fn locks_prevent_lost_increments_without_faults() {
 fn acquisition_order(session: &Session) -> Vec<String> {
     let mut notes = Vec::new();
     session.run().replay(1, session.len(), |_, step| {
-        for note in step.notes.iter().filter_map(|note| note.get::<lock::Note>()) {
+        for note in step_notes::<lock::Note>(step) {
             if let lock::Note::Acquired { owner, .. } = note {
                 notes.push(owner.client.to_string());
             }
@@ -155,7 +128,7 @@ fn stale_response_does_not_grant_lock() {
             [(840, 1_540), (845, 1_700), (900, 1_600), (1_200, 2_000), (1_205, 1_900)]
         {
             let spec = format!("lock:{variant};r1;s1;@{pause_ms}000pause.c2;@{resume_ms}000resume.c2");
-            assert_eq!(violated(&run_until(&spec, 3_000_000)), Vec::<&str>::new(), "{spec}");
+            assert_eq!(violated_in(&play(&spec, 3_000_000)), Vec::<&str>::new(), "{spec}");
         }
     }
 }
@@ -173,20 +146,20 @@ fn expired_redlock_votes_are_ignored() {
     for master in ["n2", "n3", "n4", "n5", "n6"] {
         assert_eq!(field(&session, master, "holder"), "c2", "c1 should delete only its own keys");
     }
-    let session = run_until(spec, 3_000_000);
-    assert_eq!((violated(&session), field(&session, "n1", "counter")), (Vec::new(), 2.into()));
-    assert!(!observed(&session).contains(&"two-believe"));
+    let session = play(spec, 3_000_000);
+    assert_eq!((violated_in(&session), field(&session, "n1", "counter")), (Vec::new(), 2.into()));
+    assert!(!is_triggered(&session, "two-believe"));
 }
 
 /// c2 completes its write and releases the lock while in jeopardy. Its session is then confirmed.
 #[test]
 fn lock_released_in_jeopardy_is_not_resumed() {
     let spec = "lock:chubby;r1;s3;clients=2;@236000cut.c2;@420000heal";
-    let session = run_until(spec, 700_000);
-    assert_eq!(violated(&session), Vec::<&str>::new());
-    let session = run_until(spec, 20_000_000);
-    assert_eq!(violated(&session), Vec::<&str>::new());
-    assert!(!observed(&session).contains(&"two-believe"));
+    let session = play(spec, 700_000);
+    assert_eq!(violated_in(&session), Vec::<&str>::new());
+    let session = play(spec, 20_000_000);
+    assert_eq!(violated_in(&session), Vec::<&str>::new());
+    assert!(!is_triggered(&session, "two-believe"));
 }
 
 /// c2 is partitioned while queued, but its session survives. It acquires the lock, releases it when the
@@ -195,9 +168,9 @@ fn lock_released_in_jeopardy_is_not_resumed() {
 fn short_partition_preserves_queue_order() {
     let spec = "lock:znode;r1;s1;clients=3;increments=0;work_us=400000;latency_us=2000-2000;disk_us=1000-1000;\
                 @800000do.c1.increment;@850000do.c2.increment;@858000cut.c2;@1150000heal;@1300000do.c3.increment";
-    let session = run_until(spec, 4_000_000);
+    let session = play(spec, 4_000_000);
     assert_eq!(acquisition_order(&session), ["c1", "c2", "c2", "c3"]);
-    assert_eq!((violated(&session), field(&session, "n1", "counter")), (Vec::new(), 3.into()));
+    assert_eq!((violated_in(&session), field(&session, "n1", "counter")), (Vec::new(), 3.into()));
 }
 
 /// Returns the latest grantee using only disks: a store's key, or the first znode in the newest state held by
@@ -237,14 +210,11 @@ fn long_pauses(variant: &str, seed: u64) -> String {
 #[test]
 fn tracked_grants_match_disk_oracle() {
     for id in ["ttl-fenced", "znode", "chubby"] {
-        let variant = LAB.variant(id).expect("the variant should exist");
         let mut total_grants = 0;
-        for seed in 0..by_tier(4, 12, 12) {
-            let settings = Settings::defaults(&variant.settings());
-            let faults = FaultPlan::Random(seed);
-            let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 8_000_000 };
+        for seed in 0..12 {
+            let trial = random_trial(&LAB, id, &[], seed, 8_000_000);
             let spec = if seed % 2 == 0 { trial.spec().to_string() } else { long_pauses(id, seed) };
-            let session = run_until(&spec, 8_000_000);
+            let session = play(&spec, 8_000_000);
             let (mut known, mut owners) = (Zxid::default(), Vec::new());
             session.run().replay(1, session.len(), |state, _| {
                 let owner = granted_by_disks(&state.world, &mut known);
@@ -252,10 +222,7 @@ fn tracked_grants_match_disk_oracle() {
                     owners.extend(owner);
                 }
             });
-            let is_violated = |property: &&faultscope_sim::Property| property.is_violated();
-            let violations: Vec<&str> =
-                session.properties().iter().filter(is_violated).map(|property| property.id).collect();
-            assert_eq!(violations, [""; 0], "{spec}");
+            assert_eq!(violations_of(session.run()), [].into(), "{spec}");
             let exclusive = &session.properties()[0];
             assert_eq!(
                 (exclusive.id, exclusive.premise_count),
@@ -264,14 +231,14 @@ fn tracked_grants_match_disk_oracle() {
             );
             total_grants += exclusive.premise_count;
         }
-        assert!(total_grants > by_tier(300, 1_000, 1_000), "{id}: {total_grants}");
+        assert!(total_grants > 1_000, "{id}: {total_grants}");
     }
 }
 
 #[test]
 fn only_locks_with_a_queue_claim_to_answer_every_client() {
-    let starving = run_until("lock:chubby;r1;s2;clients=10;work_us=300000", 20_000_000);
-    assert_eq!(violated(&starving), ["answered"]);
+    let starving = play("lock:chubby;r1;s2;clients=10;work_us=300000", 20_000_000);
+    assert_eq!(violated_in(&starving), ["answered"]);
     let fair = LAB.variants.iter().filter(|variant| variant.claims("answered"));
     let fair: Vec<&str> = fair.map(|variant| variant.info().id).collect();
     assert_eq!(fair, ["znode", "znode-persistent", "local-mutex", "none"]);

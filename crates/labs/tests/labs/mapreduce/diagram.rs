@@ -1,40 +1,25 @@
 //! Tests that the diagram shows the data that the nodes hold.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::mapreduce::MapReduce;
-use faultscope_scene::Shape;
 use serde_json::Value;
 
-use crate::testing::session_at;
+use crate::testing::{play, session_at, texts_at};
 
-fn texts(session: &Session, (width, height): (f64, f64)) -> Vec<String> {
-    let scene = render(
-        session,
-        &RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() },
-    );
-    let text =
-        |shape: &Shape| if let Shape::Text(text) = shape { Some(text.content.to_string()) } else { None };
-    scene.marks().filter_map(|mark| text(&mark.shape)).collect()
-}
-
-fn play(variant: &str) -> Session {
+fn with_crash(variant: &str) -> Session {
     let spec = format!("mapreduce:{variant};r1;s1;jobs=1;latency_us=5000-5000;@255000crash.n3");
-    let mut session = faultscope_labs::open(&spec).expect("the run should open");
-    session.play_ahead(1_500_000, 100_000);
-    session
+    play(&spec, 1_500_000)
 }
 
 #[test]
 fn words_and_counts_match_node_state() {
     for variant in ["mapreduce", "lineage"] {
-        let (mut session, mut checked) = (play(variant), 0);
+        let (mut session, mut checked) = (with_crash(variant), 0);
         for at_us in [1_500_000, 700_000, 400_000, 250_000] {
             session.seek_time(at_us);
             for size in [(860.0, 520.0), (390.0, 480.0)] {
-                let texts = texts(&session, size);
+                let texts = texts_at(&session, size);
                 for state in session.world().servers().map(|node| session.variant().state(node)) {
                     let outputs = ["map_output", "counts"]
                         .into_iter()
@@ -54,10 +39,10 @@ fn words_and_counts_match_node_state() {
 
 #[test]
 fn map_output_is_lost_from_the_crash_until_it_is_recomputed() {
-    let mut session = play("mapreduce");
+    let mut session = with_crash("mapreduce");
     for (at_us, is_lost) in [(1_500_000, false), (300_000, true), (250_000, false)] {
         session.seek_time(at_us);
-        let texts = texts(&session, (860.0, 520.0));
+        let texts = texts_at(&session, (860.0, 520.0));
         assert_eq!(texts.iter().any(|text| text == "lost with n3"), is_lost, "{at_us}: {texts:?}");
     }
 }
@@ -71,7 +56,7 @@ fn reassigned_task_shows_its_new_worker() {
         session.advance(at_us, 100_000);
         let master = session.world().node(NodeId::server(1)).and_then(|node| node.machine());
         let Some(MapReduce::Master(master)) = master else { panic!("the master should be up") };
-        let texts = texts(&session, (1_000.0, 560.0));
+        let texts = texts_at(&session, (1_000.0, 560.0));
         for (split, state) in master.maps.iter().enumerate().filter(|(_, state)| state.attempts > 1) {
             let [attempt] = &state.runs[..] else { continue };
             let title = format!("Map {}", split + 1);
@@ -91,7 +76,7 @@ fn card_shows_a_backup_and_then_the_ignored_duplicate() {
     let (mut has_backup, mut has_ignored) = (false, false);
     for at_us in (20..200).map(|index| index * 10_000) {
         session.seek_time(at_us);
-        let texts = texts(&session, (390.0, 400.0));
+        let texts = texts_at(&session, (390.0, 400.0));
         assert!(!texts.iter().any(|text| text == "rerun"), "at {at_us} µs: {texts:?}");
         has_backup |= texts.iter().any(|text| text == "backup");
         has_ignored |= texts.iter().any(|text| text == "n2 ignored");
@@ -101,11 +86,11 @@ fn card_shows_a_backup_and_then_the_ignored_duplicate() {
 
 #[test]
 fn worker_is_marked_only_once_the_master_presumes_it_dead() {
-    let mut session = play("mapreduce");
+    let mut session = with_crash("mapreduce");
     for (at_us, is_marked) in [(1_500_000, true), (300_000, false)] {
         session.seek_time(at_us);
         for size in [(870.0, 511.0), (390.0, 354.0)] {
-            let texts = texts(&session, size);
+            let texts = texts_at(&session, size);
             assert_eq!(texts.iter().any(|text| text.ends_with("dead")), is_marked, "{at_us}: {texts:?}");
         }
     }
@@ -115,6 +100,6 @@ fn worker_is_marked_only_once_the_master_presumes_it_dead() {
 fn master_names_every_missing_block() {
     let session =
         session_at("mapreduce:one-rack;r1;s1;jobs=1;latency_us=5000-5000;@100000crash.z2", 1_000_000);
-    let texts = texts(&session, (870.0, 511.0));
+    let texts = texts_at(&session, (870.0, 511.0));
     assert!(texts.iter().any(|text| text == "missing: 2, 4"), "{texts:?}");
 }

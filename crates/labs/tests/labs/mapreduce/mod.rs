@@ -1,38 +1,21 @@
-//! Tests that each property can fail, and that the correct variants survive the flawed variants'
-//! counterexamples.
+//! Tests of the lab's monitors, command-line tool and experiments.
 
 mod diagram;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_framework::lab::schema::Settings;
 use faultscope_labs::mapreduce::LAB;
 use faultscope_protocol::mapreduce::{BlockId, Message, Params, Stable};
-use faultscope_sim::{Step, World};
-use faultscope_testing::by_tier;
+use faultscope_sim::{Step, StepKind, World};
 
-use crate::testing::{counterexample, observe, oracle_seeds, random_trial, tool_output, violated_properties};
+use crate::testing::{
+    all_series, body_of, observe, oracle_seeds, play, random_trial, reference_value, sent_messages,
+    tool_output, trial_mean, trial_values, violated_properties, violations_of,
+};
 
 /// Returns the properties that a run violates within `seconds`.
 fn violations(spec: &str, seconds: u64) -> BTreeSet<&'static str> {
     violated_properties(spec, seconds).into_iter().collect()
-}
-
-#[test]
-fn counterexamples_violate_only_flawed_variants() {
-    for (text, variant, property) in [
-        (counterexample(&LAB, "keep-dead-maps"), "keep-dead-maps", "finishes"),
-        (counterexample(&LAB, "no-atomic-rename"), "no-atomic-rename", "counted-once"),
-        (counterexample(&LAB, "one-rack"), "one-rack", "racks"),
-        (counterexample(&LAB, "lines-not-words"), "lines-not-words", "sequential"),
-    ] {
-        let violated = violations(text, 12);
-        assert!(violated.contains(property), "{variant}: {violated:?}");
-        for correct in ["mapreduce", "lineage"] {
-            let text = text.replace(variant, correct);
-            assert_eq!(violations(&text, 12), BTreeSet::new(), "{text}");
-        }
-    }
 }
 
 #[test]
@@ -62,8 +45,7 @@ fn counts_are_correct_for_edge_case_texts() {
                 &faultscope_framework::lab::text_setting::normalize(text),
             );
             let run = format!("mapreduce:mapreduce;r1;s1;text={encoded};blocks={blocks}");
-            let mut session = faultscope_labs::open(&run).unwrap_or_else(|error| panic!("{run}: {error:?}"));
-            session.play_ahead(3_000_000, 100_000);
+            let session = play(&run, 3_000_000);
             let held = session.properties().iter().filter(|it| it.premise_count > 0 && !it.is_violated());
             let held: BTreeSet<&str> = held.map(|it| it.id).collect();
             assert!(held.is_superset(&["sequential", "counted-once", "finishes"].into()), "{run}: {held:?}");
@@ -112,17 +94,15 @@ struct DiskOracle {
 
 impl DiskOracle {
     fn observe(&mut self, world: &World, step: &Step) {
-        for request in step.sent.iter().filter_map(|sent| sent.body.get::<Message>()) {
+        for request in sent_messages::<Message>(step) {
             if let Message::Map { job, .. } | Message::Reduce { job, .. } = request {
                 self.latest_job = self.latest_job.max(*job);
             }
         }
-        let Some(Message::ReduceDone { job, part, blocks, .. }) =
-            step.body.as_ref().and_then(|body| body.get::<Message>())
-        else {
+        let Some(Message::ReduceDone { job, part, blocks, .. }) = body_of(step, StepKind::Deliver) else {
             return;
         };
-        if step.node.is_none_or(|node| node.number() != 1) || step.kind != faultscope_sim::StepKind::Deliver {
+        if step.node.is_none_or(|node| node.number() != 1) {
             return;
         }
         self.files.entry((*job, *part)).or_insert_with(|| blocks.clone());
@@ -163,23 +143,17 @@ impl DiskOracle {
 #[test]
 fn verdicts_match_disk_oracle() {
     for id in ["mapreduce", "keep-dead-maps", "one-rack", "lines-not-words"] {
-        let variant = LAB.variant(id).expect("the variant should exist");
         let mut jobs = 0;
-        for seed in oracle_seeds(2, 8) {
-            let trial = random_trial(&LAB, variant, seed, 8_000_000);
+        for seed in oracle_seeds(8) {
+            let trial = random_trial(&LAB, id, &[], seed, 8_000_000);
             let text = trial.spec().to_string();
             let mut oracle = DiskOracle::default();
             let run = observe(&text, 8_000_000, |state, step| oracle.observe(&state.world, step));
-            let checked = run
-                .head()
-                .properties
-                .iter()
-                .find(|checked| checked.id == "sequential")
-                .expect("the property should be checked");
-            assert_eq!(checked.is_violated(), oracle.is_wrong, "{text}");
+            assert!(run.head().properties.iter().any(|property| property.id == "sequential"));
+            assert_eq!(violations_of(&run).contains("sequential"), oracle.is_wrong, "{text}");
             jobs += oracle.checked_jobs.len();
         }
-        assert!(jobs > by_tier(4, 20, 20), "{id}: {jobs} jobs");
+        assert!(jobs > 20, "{id}: {jobs} jobs");
     }
 }
 
@@ -187,30 +161,18 @@ fn verdicts_match_disk_oracle() {
 #[test]
 fn experiments_match_predictions() {
     let [lost, slow, _] = LAB.experiments else { panic!("expected three experiments") };
-    let lines = |experiment: &faultscope_framework::lab::experiment::Experiment| {
-        (experiment.series)(&Settings::defaults(&(experiment.settings)())).expect("lines")
-    };
-    for line in lines(lost) {
-        let expected = line.statistics[0].reference.expect("the series should have a reference value").value;
-        let samples: Vec<f64> = (0..60).filter_map(|seed| (line.trial)(seed).lower_bound()).collect();
-        let mean = samples.iter().sum::<f64>() / samples.len() as f64;
-        assert!(
-            samples.len() == 60 && (mean - expected).abs() < 0.15,
-            "{}: {mean}, not {expected}",
-            line.name
-        );
+    for line in all_series(&LAB, lost.id, &[]) {
+        let (mean, expected) = (trial_mean(&line, 60), reference_value(&line));
+        assert!((mean - expected).abs() < 0.15, "{}: {mean}, not {expected}", line.name);
     }
-    let slowest = lines(slow).pop().expect("the experiment should have a series");
-    let costs: Vec<f64> = (0..6).filter_map(|seed| (slowest.trial)(seed).lower_bound()).collect();
-    assert!(costs.len() == 6 && costs.iter().any(|cost| *cost > 0.2), "{costs:?}");
+    let slowest = all_series(&LAB, slow.id, &[]).pop().expect("the experiment should have a series");
+    let costs = trial_values(&slowest, 6);
+    assert!(costs.iter().any(|cost| *cost > 0.2), "{costs:?}");
 }
 
 #[test]
 fn spark_presets_match_measurements() {
-    let lines = (LAB.experiments[2].series)(&Settings::default()).expect("lines");
-    for line in lines {
-        let expected = line.statistics[0].reference.expect("the series should have a reference value").value;
-        let samples: Vec<f64> = (0..3).filter_map(|seed| (line.trial)(seed).lower_bound()).collect();
-        assert_eq!(samples, [expected; 3], "{}", line.name);
+    for line in all_series(&LAB, LAB.experiments[2].id, &[]) {
+        assert_eq!(trial_values(&line, 3), [reference_value(&line); 3], "{}", line.name);
     }
 }

@@ -11,10 +11,11 @@ use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_labs::paxos::LAB;
 use faultscope_protocol::paxos::{Ballot, Message, Reply, Stable, Vote, multi};
-use faultscope_sim::{MonitorStatus, Node, Run, Step, StepKind, stable_hash};
+use faultscope_sim::{Node, Run, Step, StepKind, stable_hash};
 
 use crate::testing::{
-    counterexample, observe, oracle_seeds, oracle_trials, violated_invariants, violations_of,
+    assert_agrees, body_of, counterexample, is_satisfied, is_triggered, observe, oracle_trials, play,
+    sent_messages, violated_invariants, violations_of,
 };
 
 fn violations(spec: &str) -> Vec<&'static str> {
@@ -81,7 +82,7 @@ impl DiskOracle {
                 .iter()
                 .for_each(|(&instance, vote)| self.check_learned(instance, vote.value.to_string()));
         }
-        for message in step.sent.iter().filter_map(|sent| sent.body.get::<Message>()) {
+        for message in sent_messages::<Message>(step) {
             match *message {
                 Message::Accepted { instance, ballot, value } => {
                     self.record_acceptance(node.id, (instance, instance), ballot, value.to_string());
@@ -90,9 +91,7 @@ impl DiskOracle {
                 _ => {}
             }
         }
-        let reply =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get::<Reply>());
-        if let Some(&Reply::Chosen { instance, value }) = reply {
+        if let Some(&Reply::Chosen { instance, value }) = body_of(step, StepKind::Reply) {
             self.check_learned(instance, value.to_string());
         }
     }
@@ -108,7 +107,7 @@ impl DiskOracle {
                 .iter()
                 .for_each(|(&slot, entry)| self.check_learned(slot, format!("{entry:?}")));
         }
-        for message in step.sent.iter().filter_map(|sent| sent.body.get::<multi::Message>()) {
+        for message in sent_messages::<multi::Message>(step) {
             match *message {
                 multi::Message::Accepted { slot, ballot, entry } => {
                     self.record_acceptance(node.id, (slot, 0), ballot, format!("{entry:?}"));
@@ -157,20 +156,13 @@ impl DiskOracle {
 #[test]
 fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(4, 10), 8_000_000) {
+    for trial in oracle_trials(&LAB, &[], 10, 8_000_000) {
         let spec = trial.spec().to_string();
         let oracle = DiskOracle::from_run(&spec);
         assert!(oracle.chosen.len() > 5, "{spec}");
-        for id in ["agreement", "promise-kept", "learned-is-chosen"] {
-            let is_violated = oracle.reported.contains(id);
-            // A proposer can learn an unchosen value without persisting or reporting it, which the oracle
-            // cannot see.
-            let may_be_unobservable = id == "learned-is-chosen" && is_violated;
-            assert!(
-                oracle.violated.contains(id) == is_violated || may_be_unobservable,
-                "{id} {is_violated}: {spec}"
-            );
-        }
+        // A proposer can learn an unchosen value without persisting or reporting it, which the oracle cannot see.
+        let ids = ["agreement", "promise-kept", "learned-is-chosen"];
+        assert_agrees(&oracle.violated, &oracle.reported, &ids, "learned-is-chosen", &spec);
         seen.extend(oracle.violated);
     }
     assert!(seen.contains("agreement"));
@@ -216,12 +208,7 @@ fn validity_detects_unproposed_value() {
 /// Two concurrent proposers without backoff duel. A single proposer cannot.
 #[test]
 fn duel_is_detected_only_on_mutual_preemption() {
-    let seen = |spec: &str| {
-        let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-        session.play_ahead(2_000_000, 100_000);
-        let duel = session.properties().iter().find(|property| property.id == "duel").expect("it");
-        matches!(duel.status, MonitorStatus::Triggered { .. })
-    };
+    let seen = |spec: &str| is_triggered(&play(spec, 2_000_000), "duel");
     let duel = "paxos:single;r1;s1;acceptors=5;clients=0;latency_us=5000-25000;backoff=none;\
                 @5000do.n1.propose.1.7;@5000do.n2.propose.1.8";
     assert!(seen(duel));
@@ -240,11 +227,7 @@ fn only_a_random_backoff_ends_the_livelock() {
              phase_timeout_us=300000;@0disk.n1.0-0;@0disk.n2.0-0;@0disk.n3.0-0;@5000do.n1.propose.1.7;\
              @45000do.n2.propose.1.8"
         );
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should parse");
-        session.play_ahead(20_000_000, 100_000);
-        let liveness =
-            session.properties().iter().find(|property| property.id == "value-learned").expect("it");
-        matches!(liveness.status, MonitorStatus::Satisfied { .. })
+        is_satisfied(&play(&spec, 20_000_000), "value-learned")
     };
     assert!(!learned("backoff=none"));
     assert!(!learned("backoff=symmetric;backoff_us=5000-80000"));
@@ -254,12 +237,7 @@ fn only_a_random_backoff_ends_the_livelock() {
 /// Shows that the liveness check can fail: nothing completes while a majority of acceptors is down.
 #[test]
 fn commands_wait_for_a_majority() {
-    let met = |spec: &str| {
-        let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-        session.play_ahead(8_000_000, 200_000);
-        let liveness = session.properties().iter().find(|property| property.id == "answered").expect("it");
-        matches!(liveness.status, MonitorStatus::Satisfied { .. })
-    };
+    let met = |spec: &str| is_satisfied(&play(spec, 8_000_000), "answered");
     assert!(met("paxos:multi;r1;s1"));
     assert!(!met("paxos:multi;r1;s1;@500000crash.n3;@500000crash.n4"));
     assert!(met("paxos:multi;r1;s1;@500000crash.n3;@500000crash.n4;@2000000restart.n4"));

@@ -1,10 +1,10 @@
 //! Tests Maelstrom's conventions: what is valid in the original challenges passes, and real bugs are found.
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::efficiency::Measurement;
-use faultscope_framework::analysis::failure_report::FailureReport;
-use faultscope_framework::analysis::fault_level::FaultLevel::{self, Crashes, Loss, Partitions};
-use faultscope_framework::analysis::fault_level::{CheckPlan, DEFAULT_DURATION_US, Violation};
+use faultscope_framework::analysis::program::FaultLevel::{self, Crashes, Loss, Partitions};
+use faultscope_framework::analysis::program::{
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, Measurement, Violation,
+};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;
@@ -60,7 +60,7 @@ fn violated(session: &Session, level: FaultLevel, seeds: u64) -> Option<&'static
 fn solutions_pass_under_maelstroms_conventions() {
     for id in LAB.variants.iter().map(|variant| variant.info().id) {
         for level in FaultLevel::ALL {
-            let seeds = by_tier(u64::from(level == Partitions), u64::from(level >= Partitions), 32);
+            let seeds = by_tier(u64::from(level >= Partitions), 32);
             assert_eq!(violated(&maelstrom(id, task(id).solution), level, seeds), None, "{id} at {level:?}");
         }
     }
@@ -143,11 +143,7 @@ fn counter_in_a_service_needs_fresh_reads_and_atomic_updates() {
     for level in FaultLevel::ALL {
         for settings in ["", ";conventions=maelstrom"] {
             let session = open("g-counter", &counter(SYNC, CAS), settings);
-            assert_eq!(
-                violated(&session, level, by_tier(u64::from(level == Loss), 1, 40)),
-                None,
-                "{level:?}{settings}"
-            );
+            assert_eq!(violated(&session, level, by_tier(1, 40)), None, "{level:?}{settings}");
         }
     }
     for source in [counter("", CAS), counter(SYNC, "{ type: 'write', value: to }")] {
@@ -157,7 +153,7 @@ fn counter_in_a_service_needs_fresh_reads_and_atomic_updates() {
 
 #[test]
 fn smallest_and_largest_clusters_are_decided() {
-    for (servers, seeds) in [(1, by_tier(1, 3, 16)), (2, by_tier(1, 3, 16)), (25, by_tier(0, 1, 16))] {
+    for (servers, seeds) in [(1, by_tier(3, 16)), (2, by_tier(3, 16)), (25, by_tier(1, 16))] {
         for conventions in ["auto", "maelstrom"] {
             let settings = format!(";servers={servers};conventions={conventions}");
             let solution = open("broadcast", task("broadcast").solution, &settings);
@@ -199,7 +195,7 @@ fn measure(delay_ms: u64) -> Value {
 fn efficiency_matches_the_analysis_of_a_direct_broadcast() {
     let cases =
         [(1_000, [false, true]), (0, [true, true]), (2_500, [false, false]), (60_000, [false, false])];
-    for (delay_ms, met) in cases.into_iter().take(by_tier(0, 1, 4)) {
+    for (delay_ms, met) in cases.into_iter().take(by_tier(1, 4)) {
         let report = measure(delay_ms);
         assert_eq!([0, 1].map(|goal| report["goals"][goal]["met"] == true), met, "{report}");
         assert_eq!(report["failure"].is_string(), delay_ms > 10_000, "{report}");

@@ -1,7 +1,7 @@
 //! Tests that the fault levels find classic bugs and shortcuts, and accept slow but correct programs.
 
-use faultscope_framework::analysis::fault_level::FaultLevel::{Crashes, Loss, Partitions};
-use faultscope_framework::analysis::fault_level::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
+use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
+use faultscope_framework::analysis::program::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::playground::LAB;
@@ -215,7 +215,7 @@ fn programs_with_timers_of_seconds_pass() {
         ("g-counter", mutant("g-counter", "MS = 500", "MS = 4000")),
     ] {
         for level in [Loss, Partitions, Crashes] {
-            assert_passes(id, &source, level, by_tier(0, u64::from(level == Crashes), DEFAULT_SEEDS));
+            assert_passes(id, &source, level, by_tier(u64::from(level == Crashes), DEFAULT_SEEDS));
         }
     }
 }
@@ -264,7 +264,7 @@ const MUTATIONS: &[(&str, &str, &str)] = &[
 
 #[test]
 fn nine_in_ten_mutants_are_caught() {
-    let mutations = &MUTATIONS[..by_tier(2, 2, MUTATIONS.len())];
+    let mutations = &MUTATIONS[..by_tier(2, MUTATIONS.len())];
     let survivors: Vec<_> =
         mutations.iter().filter(|(id, old, new)| !is_caught(id, &mutant(id, old, new))).collect();
     assert!(10 * survivors.len() <= mutations.len(), "{survivors:#?}");

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::explain::CauseSearch;
-use faultscope_framework::analysis::failure_report::FailureReport;
+use faultscope_framework::analysis::program::FailureReport;
 use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::spacetime::{self, SpacetimeOptions, TimeWindow};
 use faultscope_framework::render::{diagram, export};

@@ -86,7 +86,7 @@ fn replicas_miss_a_servers_own_write_and_then_converge() {
 #[test]
 fn a_full_service_refuses_to_grow() {
     // The interpreter takes seconds to send 4 MiB.
-    if by_tier(true, true, false) {
+    if by_tier(true, false) {
         return;
     }
     let script = "const value = 'a'.repeat(100000);

@@ -1,7 +1,7 @@
 //! Tests the key-value services from a program's point of view.
 
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::analysis::failure_report::FailureReport;
+use faultscope_framework::analysis::program::FailureReport;
 
 use super::names::diagram_text;
 use super::*;
@@ -33,8 +33,7 @@ fn open(source: &str, fields: &str) -> Session {
 fn lost_service_messages(session: &Session) -> usize {
     let mut count = 0;
     session.run().replay_world(session.len(), |world, step| {
-        let has_service =
-            [step.from, step.node].into_iter().flatten().any(|id| world.config().is_service(id));
+        let has_service = [step.from, step.node].into_iter().flatten().any(|id| !world.config().may_fail(id));
         let is_down =
             world.servers().any(|it| Some(it.id) == step.node && it.status == faultscope_sim::Status::Down);
         count += usize::from(step.kind == faultscope_sim::StepKind::Lost && has_service && !is_down);
@@ -44,8 +43,8 @@ fn lost_service_messages(session: &Session) -> usize {
 
 #[test]
 fn a_counter_in_a_service_survives_every_fault() {
-    assert_passes("g-counter", COUNTER, FaultLevel::Crashes, by_tier(1, 5, 100));
-    assert_passes("g-counter", COUNTER, FaultLevel::Partitions, by_tier(0, 2, 100));
+    assert_passes("g-counter", COUNTER, FaultLevel::Crashes, by_tier(5, 100));
+    assert_passes("g-counter", COUNTER, FaultLevel::Partitions, by_tier(2, 100));
 }
 
 #[test]
@@ -63,13 +62,13 @@ fn only_faults_that_name_a_service_affect_it() {
 fn swarm_trials_spare_services() {
     let session = open(COUNTER, ";zones=2");
     let (variant, settings, until_us) = (session.variant(), session.settings(), 2_000_000);
-    for seed in 0..by_tier(8, 24, 400) {
+    for seed in 0..by_tier(24, 400) {
         let trial =
             Trial { lab: &LAB, variant, settings: settings.clone(), seed, faults: FaultPlan::None, until_us };
         let spec = trial.swarm(&["servers", "zones"]).spec();
         let mut session = Session::at_start(&LAB, &spec).unwrap();
         let mut nodes = spec.actions.iter().flat_map(|it| it.action.nodes());
-        assert!(!nodes.any(|id| session.run().config().is_service(id)), "{spec}");
+        assert!(!nodes.any(|id| !session.run().config().may_fail(id)), "{spec}");
         session.play_ahead(until_us, 500);
         assert_eq!((session.world().services().len(), lost_service_messages(&session)), (1, 0), "{spec}");
     }
@@ -107,7 +106,7 @@ fn addressing_a_missing_service_is_an_error() {
     let computed = COUNTER.replace("'lin-kv'", "'lin' + '-kv'");
     for (id, source, advice) in [("lin-kv", COUNTER, "g-counter"), ("g-counter", &computed, "quotes")] {
         let shrunk = assert_fails(id, source, FaultLevel::None, "no-errors").shrink();
-        let message = fault_level::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
+        let message = program::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
         assert!(message.contains("lin-kv") && message.contains(advice), "{message}");
     }
 }

@@ -1,6 +1,6 @@
 //! Tests the requests that a compiled program gets first, and what happens if it does not answer them.
 
-use faultscope_framework::analysis::fault_level::{FaultLevel, describe_failure};
+use faultscope_framework::analysis::program::{FaultLevel, describe_failure};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;

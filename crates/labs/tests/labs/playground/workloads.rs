@@ -1,7 +1,7 @@
 //! Tests that the log and transaction challenges find each anomaly, and accept unusual but correct programs.
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, FaultLevel};
+use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, FaultLevel};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::playground::LAB;
@@ -171,7 +171,7 @@ fn transactions_need_every_server_and_its_disk() {
             if (node.id === 'n1') serve(node, msg.body.proxied ?? msg);
             else node.send('n1', { type: 'proxy', proxied: msg }); }";
     assert_fails(TXN, &source, FaultLevel::Partitions, "total-availability");
-    if by_tier(false, false, true) {
+    if by_tier(false, true) {
         assert_fails(TXN, &mutant(TXN, "node.persist(registers)", ""), FaultLevel::Crashes, "replicated");
     }
 }

@@ -1,20 +1,14 @@
 //! Tests that the diagrams of the log and of the work queue agree with the nodes' states.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::render::diagram::render;
-use faultscope_framework::run::session::Session;
 use faultscope_protocol::queue::Queue;
-use faultscope_scene::Shape;
 use faultscope_sim::TypedWorld;
 use serde_json::Value;
 
-use crate::testing::{assert_shows, node_labels, session_at, visit_forwards_and_backwards};
-
-fn state(session: &Session, id: NodeId) -> Value {
-    Value::Object(session.variant().state(session.world().node(id).expect("the node should exist")))
-}
+use crate::testing::{
+    any_contains, assert_shows, node_labels, session_at, state_of, texts_at, visit_forwards_and_backwards,
+};
 
 #[test]
 fn logs_totals_and_lag_match_the_nodes() {
@@ -22,10 +16,10 @@ fn logs_totals_and_lag_match_the_nodes() {
         @1000000restart.n2";
     let mut lags = 0;
     visit_forwards_and_backwards(spec, 1_500_000, |session| {
-        let consumer = state(session, NodeId::client(2));
+        let consumer = state_of(session, NodeId::client(2));
         assert_shows(session, NodeId::client(2), &format!("Total {}", consumer["sum"].as_u64().unwrap_or(0)));
         for id in (2..=4).map(NodeId::server) {
-            let broker = state(session, id);
+            let broker = state_of(session, id);
             if broker["role"] != "leader" {
                 continue;
             }
@@ -33,7 +27,7 @@ fn logs_totals_and_lag_match_the_nodes() {
             for record in log.iter().rev().take(3).filter_map(Value::as_str) {
                 assert_shows(session, id, record);
             }
-            let committed = state(session, NodeId::server(1))["offsets"]["0"].as_u64();
+            let committed = state_of(session, NodeId::server(1))["offsets"]["0"].as_u64();
             if let (Some(offset), Value::Null) = (committed, &consumer["role"]) {
                 let high_watermark =
                     broker["high_watermark"].as_u64().expect("a leader has a high watermark");
@@ -64,12 +58,12 @@ fn committed_record_is_solid_in_every_log() {
     let mut unaware_followers = 0;
     for at_us in (56_000..80_000).step_by(1_000) {
         let session = session_at(spec, at_us);
-        let is_committed = state(&session, NodeId::server(2))["high_watermark"] == 1;
+        let is_committed = state_of(&session, NodeId::server(2))["high_watermark"] == 1;
         for id in (2..=4).map(NodeId::server) {
             let node = session.world().node(id).expect("the broker should exist");
             let appearance = session.variant().appearance(session.world(), node, Lang::En);
             assert!(appearance.cells.iter().all(|cell| cell.is_tentative != is_committed), "{id} at {at_us}");
-            unaware_followers += usize::from(is_committed && state(&session, id)["high_watermark"] == 0);
+            unaware_followers += usize::from(is_committed && state_of(&session, id)["high_watermark"] == 0);
         }
     }
     assert!(unaware_followers > 0, "no sample fell before the followers learnt of the commit");
@@ -89,11 +83,11 @@ fn producer_shows_only_the_acknowledgements_that_it_received() {
 fn work_queue_matches_the_nodes() {
     let spec = "queue:work-queue;r1;s1;work_us=100000;@300000crash.n2;@900000restart.n2";
     visit_forwards_and_backwards(spec, 1_500_000, |session| {
-        let broker = state(session, NodeId::server(1));
+        let broker = state_of(session, NodeId::server(1));
         let queue = broker["queue"].as_array().expect("the broker should have a queue");
         assert_shows(session, NodeId::server(1), &format!("{} queued", queue.len()));
         queue.iter().take(5).for_each(|value| assert_shows(session, NodeId::server(1), &value.to_string()));
-        let worker = state(session, NodeId::server(3));
+        let worker = state_of(session, NodeId::server(3));
         assert_shows(session, NodeId::server(3), &format!("{} done", worker["processed"]));
     });
 }
@@ -113,8 +107,7 @@ fn small_diagrams_show_each_partitions_offset() {
     let session = session_at("queue:acks-all;r1;s1;partitions=2;consumers=2", 1_500_000);
     let world: TypedWorld<'_, Queue> = session.world().into();
     for (width, height) in [(346.0, 400.0), (420.0, 300.0), (390.0, 480.0)] {
-        let options = RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
-        let scene = render(&session, &options);
+        let texts = texts_at(&session, (width, height));
         for partition in world.params().expect("the run should have a broker").all_partitions() {
             let offset = world.clients().find_map(|node| {
                 let Queue::Consumer(consumer) = node.machine()? else { return None };
@@ -124,9 +117,7 @@ fn small_diagrams_show_each_partitions_offset() {
             });
             let offset = offset.expect("a consumer should own the partition");
             let label = format!("offset {offset}");
-            let is_label =
-                |shape: &Shape| matches!(shape, Shape::Text(text) if text.content.contains(&label));
-            assert!(scene.marks().any(|mark| is_label(&mark.shape)), "{label} at {width} × {height}");
+            assert!(any_contains(&texts, &label), "{label} at {width} × {height}");
         }
     }
 }
@@ -135,11 +126,8 @@ fn small_diagrams_show_each_partitions_offset() {
 fn phone_diagram_of_one_partition_has_no_abbreviations() {
     let session = session_at("queue:eligible-leader-replicas;r1;s1", 300_000);
     for (width, height) in [(390.0, 400.0), (344.0, 320.0), (344.0, 220.0)] {
-        let options = RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
-        let scene = render(&session, &options);
-        let shows = |part: &str| {
-            scene.marks().any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content.contains(part)))
-        };
+        let texts = texts_at(&session, (width, height));
+        let shows = |part| any_contains(&texts, part);
         assert!(shows("sync") && !shows("ISR") && !shows("P0"), "{width} × {height}");
     }
 }

@@ -9,39 +9,24 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::assumptions::AssumptionViolation;
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
+use faultscope_framework::analysis::check::Trial;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::queue::LAB;
 use faultscope_sim::{Payload, StepKind};
-use faultscope_testing::by_tier;
 use serde_json::Value;
 
-use crate::testing::oracle_seeds;
+use crate::testing::{open, oracle_seeds, play, random_trial, state_of};
 
 const UNTIL_US: u64 = 14_000_000;
 
-fn play_to_end(spec: &str) -> Session {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    session.play_ahead(UNTIL_US, 500_000);
-    session.seek_step(session.len());
-    session
-}
-
 fn state(session: &Session, node: &str) -> Value {
-    let node =
-        session.world().node(node.parse().expect("the node ID should parse")).expect("the node should exist");
-    Value::Object(session.variant().state(node))
+    state_of(session, node.parse().expect("the node ID should parse"))
 }
 
 /// Returns a trial with random faults and a bounded workload, so that it ends in a quiescent state.
-fn bounded_trial(variant: &str, overrides: &[(&'static str, SettingValue)], seed: u64) -> Trial {
-    let variant = LAB.variant(variant).expect("the variant should exist");
-    let mut settings = Settings::defaults(&variant.settings());
-    settings.set("sends", SettingValue::Number(100));
-    overrides.iter().for_each(|&(key, value)| settings.set(key, value));
-    Trial { lab: &LAB, variant, settings, seed, faults: FaultPlan::Random(seed), until_us: UNTIL_US }
+fn bounded_trial(variant: &str, overrides: &[(&str, &str)], seed: u64) -> Trial {
+    random_trial(&LAB, variant, &[&[("sends", "100")], overrides].concat(), seed, UNTIL_US)
 }
 
 /// Returns the values in the leader's final log of the only partition, excluding aborted transactions.
@@ -51,10 +36,11 @@ fn final_log(session: &Session) -> Vec<u64> {
 
 /// Like `final_log`, for the partition at the given JSON pointer in node state.
 fn final_log_at(session: &Session, path: &str) -> Vec<u64> {
-    let state_of =
+    let partition_of =
         |node: &str| state(session, node).pointer(path).expect("the partition should exist").clone();
-    let leader = state_of("n1")["leader"].as_str().expect("the partition should have a leader").to_owned();
-    let state = state_of(&leader);
+    let leader =
+        partition_of("n1")["leader"].as_str().expect("the partition should have a leader").to_owned();
+    let state = partition_of(&leader);
     let entries = state["log"]
         .as_array()
         .expect("the log should be an array")
@@ -116,7 +102,7 @@ fn by_incarnation(session: &Session, log: &[u64]) -> BTreeMap<u64, Vec<u64>> {
 fn order_is_not_guaranteed_across_producer_restarts() {
     let late = "r1;s1505;@4200000latency.c1-n2.2637433;@4210000latency.c1-n2.1000-3000;@4700000crash.c1;@4700001restart.c1;\
                 @6200000reordering.182033";
-    let session = play_to_end(&format!("queue:eligible-leader-replicas;{late}"));
+    let session = play(&format!("queue:eligible-leader-replicas;{late}"), UNTIL_US);
     let log = final_log(&session);
     assert!(!log.is_sorted() && by_incarnation(&session, &log).values().all(|log| log.is_sorted()));
     assert!(!session.properties().iter().any(|it| it.id == "in-order" && it.is_violated()));
@@ -128,12 +114,12 @@ fn verdicts_match_log_oracle() {
     let variants =
         ["eligible-leader-replicas", "acks-all", "acks-1", "min-isr-1", "no-idempotence", "fire-and-forget"];
     for variant in variants {
-        for seed in oracle_seeds(4, 8) {
+        for seed in oracle_seeds(8) {
             let result = bounded_trial(variant, &[], seed).evaluate();
             let spec = result.run.to_string();
             let violated: BTreeSet<&str> =
                 result.properties.iter().filter(|it| it.is_violated()).map(|it| it.id).collect();
-            let session = play_to_end(&spec);
+            let session = play(&spec, UNTIL_US);
             let (log, stored) = (final_log(&session), acked_values(&session));
             assert!(stored.len() > 100, "{spec}");
             let unique: BTreeSet<u64> = log.iter().copied().collect();
@@ -161,10 +147,10 @@ fn verdicts_match_log_oracle() {
 #[test]
 fn transactions_are_atomic_across_topics() {
     let mut count = 0;
-    for seed in oracle_seeds(2, 8) {
+    for seed in oracle_seeds(8) {
         let result = bounded_trial("transactional", &[], seed).evaluate();
         let spec = result.run.to_string();
-        let session = play_to_end(&spec);
+        let session = play(&spec, UNTIL_US);
         let topic = |name: &str| -> BTreeSet<u64> {
             final_log_at(&session, &format!("/partitions/{name}")).into_iter().collect()
         };
@@ -173,7 +159,7 @@ fn transactions_are_atomic_across_topics() {
         assert!(!result.properties.iter().any(|it| it.id == "atomic" && it.is_violated()), "{spec}");
         count += orders.len();
     }
-    assert!(count > by_tier(75, 300, 300), "{count}");
+    assert!(count > 300, "{count}");
 }
 
 /// Under faults, the consumer's final sum is at most, at least or exactly the log's sum, depending on the
@@ -181,15 +167,13 @@ fn transactions_are_atomic_across_topics() {
 #[test]
 fn commit_mode_determines_delivery_semantics() {
     let (mut undercounts, mut overcounts) = (0, 0);
-    for seed in 0..by_tier(6, 12, 12) {
-        for (index, mode) in [(1, "before"), (0, "after"), (2, "together")] {
-            let commit = SettingValue::Choice(index, mode);
-            let mut run =
-                bounded_trial("eligible-leader-replicas", &[("offset_commit", commit)], seed).spec();
+    for seed in 0..12 {
+        for mode in ["before", "after", "together"] {
+            let mut run = bounded_trial("eligible-leader-replicas", &[("offset_commit", mode)], seed).spec();
             // Keep polling until the consumer catches up.
             let polls = (0..30).map(|poll| format!(";@{}do.c2.poll", 10_000_000 + poll * 100_000));
             run = (run.to_string() + &polls.collect::<String>()).parse().expect("the run spec should parse");
-            let session = play_to_end(&run.to_string());
+            let session = play(&run.to_string(), UNTIL_US);
             let (sum, total) =
                 (state(&session, "c2")["sum"].as_u64(), final_log(&session).iter().sum::<u64>());
             let sum = sum.expect("the consumer should have a sum");
@@ -208,8 +192,9 @@ fn commit_mode_determines_delivery_semantics() {
 /// Ownership is checked when a commit arrives, not when it becomes durable.
 #[test]
 fn only_current_owner_can_commit() {
-    let is_violated =
-        |spec: &str| play_to_end(spec).properties().iter().any(|it| it.id == "one-owner" && it.is_violated());
+    let is_violated = |spec: &str| {
+        play(spec, UNTIL_US).properties().iter().any(|it| it.id == "one-owner" && it.is_violated())
+    };
     // n1 resumes, accepts c2's commits and reassigns its partition to c3 before any write completes.
     assert!(!is_violated(
         "queue:eligible-leader-replicas;r1;s2;consumers=2;@400000pause.n1;@1200000resume.n1"
@@ -227,7 +212,7 @@ fn only_current_owner_can_commit() {
 #[test]
 fn flawed_settings_violate_correct_variant_assumptions() {
     let violates_assumptions = |spec: &str| {
-        let session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let session = open(spec);
         assumptions::violations(&session, 0).iter().any(|it| matches!(it, AssumptionViolation::Setting(..)))
     };
     for variant in LAB.variants {

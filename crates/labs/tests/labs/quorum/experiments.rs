@@ -1,14 +1,13 @@
 //! Tests the staleness experiment against published results.
 
 use faultscope_labs::quorum::LAB;
-use faultscope_testing::by_tier;
 
 use crate::testing::{all_series, trial_mean};
 
 /// The stale read rate is within sampling error of the paper's, and is zero with overlapping quorums.
 #[test]
 fn staleness_matches_the_paper() {
-    let trials = by_tier(100, 400, 400);
+    let trials = 400;
     let mut published = 0;
     for series in all_series(&LAB, "quorum-staleness", &[]) {
         let Some(reference) = series.statistics[0].reference else { continue };

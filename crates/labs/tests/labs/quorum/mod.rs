@@ -9,16 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::{NodeId, Outcome, Reply as _};
 use faultscope_labs::quorum::LAB;
 use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Stable};
-use faultscope_sim::{MonitorStatus, SimState, Step, StepKind};
+use faultscope_sim::{SimState, Step, StepKind};
 
-use crate::testing::{counterexample, observe, oracle_seeds, oracle_trials};
-
-fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    session.play_ahead(until_us, 100_000);
-    let is_triggered = |verdict: &MonitorStatus| matches!(verdict, MonitorStatus::Triggered { .. });
-    session.properties().iter().filter(|it| is_triggered(&it.status)).map(|property| property.id).collect()
-}
+use crate::testing::{
+    counterexample, observe, oracle_trials, play, sent_messages, triggered_properties, verdict_on,
+};
 
 #[test]
 fn counterexamples_violate_only_flawed_variants() {
@@ -88,7 +83,7 @@ impl Oracle {
             let items = records.iter().flat_map(|record| record.items.iter().copied());
             self.seen.entry(client).or_default().extend(items);
         }
-        for message in step.sent.iter().filter_map(|sent| sent.body.get::<Message>()) {
+        for message in sent_messages::<Message>(step) {
             let Message::Put { records, .. } = message else { continue };
             let new: BTreeSet<u32> = records.iter().flat_map(|record| record.items.iter().copied()).collect();
             let seen = self.seen.entry(client).or_default();
@@ -138,7 +133,7 @@ impl Oracle {
 #[test]
 fn verdicts_match_history_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(8, 8), 8_000_000) {
+    for trial in oracle_trials(&LAB, &[], 8, 8_000_000) {
         let spec = trial.spec().to_string();
         let mut history = Oracle::default();
         let run = observe(&spec, 8_000_000, |state, step| history.observe(state, step));
@@ -178,12 +173,7 @@ fn convergence_requires_anti_entropy() {
     let run = counterexample(&LAB, "no-versions")
         .replace("no-versions;r1;s1", "strict;r1;s1")
         .replace(";@250000do.c2.read.1", "");
-    let does_converge = |run: &str| {
-        let mut session = faultscope_labs::open(run).expect("the run spec should parse");
-        session.play_ahead(20_000_000, 100_000);
-        let converges = session.properties().iter().find(|property| property.id == "converges").expect("it");
-        faultscope_framework::analysis::verdict::for_session(&session, converges).is_satisfied()
-    };
+    let does_converge = |run: &str| verdict_on(&play(run, 20_000_000), "converges").is_satisfied();
     assert!(does_converge(&run));
     assert!(!does_converge(&run.replace("r1;s1", "r1;s1;without=write-back+anti-entropy")));
 }

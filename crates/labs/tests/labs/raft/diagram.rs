@@ -1,17 +1,16 @@
 //! Compares the diagram with the servers' state.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::render::diagram::render;
 use faultscope_framework::render::log_table::log_table;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::raft::LAB;
 use faultscope_protocol::raft::{LogOperation, Raft, Role, key_name};
-use faultscope_scene::Shape;
 use faultscope_sim::TypedWorld;
 
-use crate::testing::{assert_shows, counterexample, node_labels, session_at, visit_forwards_and_backwards};
+use crate::testing::{
+    assert_shows, counterexample, node_labels, session_at, texts_at, visit_forwards_and_backwards,
+};
 
 #[test]
 fn terms_votes_and_logs_match_state() {
@@ -158,12 +157,7 @@ fn phone_shows_what_the_lessons_refer_to() {
         (format!("{SETTLED};@200000crash.n1;@210000fire.n2.0"), 400, "elected"),
         (forgotten.to_owned(), 71, "has not voted"),
     ] {
-        let session = session_at(&spec, at_ms * 1_000);
-        let now_us = session.now_us();
-        let scene =
-            render(&session, &RenderOptions { width: 390.0, height: 354.0, now_us, ..Default::default() });
-        let is_shown =
-            scene.marks().any(|mark| matches!(&mark.shape, Shape::Text(text) if &*text.content == label));
-        assert!(is_shown, "{label} at {at_ms} ms of {spec}");
+        let texts = texts_at(&session_at(&spec, at_ms * 1_000), (390.0, 354.0));
+        assert!(texts.contains(&label.to_owned()), "{label} at {at_ms} ms of {spec}");
     }
 }

@@ -2,7 +2,6 @@
 
 use faultscope_framework::lab::experiment::{TrialSample, TrialSeries};
 use faultscope_labs::raft::{LAB, query};
-use faultscope_testing::by_tier;
 
 use crate::testing::{
     all_series, mean_and_error, named_series, observe, product_spec, reference_value, trial_value,
@@ -267,7 +266,7 @@ fn downtime_matches_oracle() {
             });
             mean_and_error(&trials.collect::<Vec<f64>>())
         };
-        let lab_mean = run_trials(series, by_tier(75, 300, 300));
+        let lab_mean = run_trials(series, 300);
         let correct = model_mean(MeasurementErrors::default());
         println!("{servers} {timeout_us:?} {latency_us:?}: {lab_mean:?}, model {correct:?}");
         for errors in [
@@ -289,7 +288,7 @@ fn first_election_time_matches_oracle() {
             let trials = (1..=1_500)
                 .map(|seed| Model::new(seed, servers, timeout_us, latency_us).first_leader(down).0 as f64);
             let model_mean = mean_and_error(&trials.collect::<Vec<f64>>());
-            let lab_mean = run_trials(&all_series[down], by_tier(75, 300, 300));
+            let lab_mean = run_trials(&all_series[down], 300);
             println!("{servers}, {down} down: {lab_mean:?}, model {model_mean:?}");
             assert!(z_score(lab_mean, model_mean).abs() < 4.5, "{lab_mean:?} {model_mean:?}");
         }
@@ -318,7 +317,7 @@ fn split_vote_rate_matches_oracle() {
             latency_us,
             &[("down", &down.to_string())],
         );
-        let lab_mean = run_trials(&all_series[0], by_tier(100, 400, 400));
+        let lab_mean = run_trials(&all_series[0], 400);
         println!(
             "{servers}, {down} down: {lab_mean:?}, model {model_mean:?}, {:?}",
             all_series[0].statistics

@@ -5,16 +5,18 @@ mod experiments;
 mod partial_connectivity;
 mod reported_bugs;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::schema::Settings;
 use faultscope_labs::raft::{LAB, query};
 use faultscope_protocol::raft::{LogOperation, Raft};
 use faultscope_sim::{MonitorStatus, Run};
-use faultscope_testing::by_tier;
 
-use crate::testing::{counterexample, violated_invariants};
+use crate::testing::{
+    counterexample, is_triggered, observe, play, random_trial, verdict_on, violated_invariants,
+};
 
 fn violations_under_nemesis(variant: &str, seed: u64, until_us: u64) -> Vec<(&'static str, u64)> {
     let variant = LAB.variant(variant).expect("the variant should exist");
@@ -37,7 +39,7 @@ fn violations_under_nemesis(variant: &str, seed: u64, until_us: u64) -> Vec<(&'s
 
 #[test]
 fn basic_has_no_violations_under_random_faults() {
-    for seed in 0..by_tier(10, 60, 60) {
+    for seed in 0..60 {
         assert_eq!(violations_under_nemesis("basic", seed, 12_000_000), [], "seed {seed}");
     }
 }
@@ -67,20 +69,12 @@ fn violations(spec: &str) -> Vec<&'static str> {
 }
 
 #[test]
-fn figure_8_run_violates_only_commit_by_counting() {
-    let spec = counterexample(&LAB, "commit-by-counting");
-    assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
-    assert_eq!(violations(&spec.replace("commit-by-counting", "basic")), Vec::<&str>::new());
-}
-
-#[test]
-fn two_leaders_run_violates_only_forget_vote() {
-    let spec = counterexample(&LAB, "forget-vote");
-    assert_eq!(
-        violations(spec),
-        ["election-safety", "one-vote-a-term", "log-matching", "state-machine-safety"]
-    );
-    assert_eq!(violations(&spec.replace("forget-vote", "basic")), Vec::<&str>::new());
+fn counterexamples_violate_exactly_the_claimed_invariants() {
+    for id in ["commit-by-counting", "forget-vote", "no-log-check", "local-read", "eager-membership"] {
+        let claims = LAB.variant(id).expect("the variant should exist").info().claims;
+        let claims = Vec::from_iter(claims.iter().map(|claim| claim.as_str()));
+        assert_eq!(violations(counterexample(&LAB, id)), claims, "{id}");
+    }
 }
 
 /// Two candidates in one term are not a split vote while either can still win.
@@ -89,11 +83,7 @@ fn split_vote_is_detected_only_if_no_candidate_can_win() {
     let is_split = |actions: &str| {
         let head =
             "raft:basic;r1;s1;clients=0;election_timeout_us=800000-900000;latency_us=10000-10000;disk_us=0-0";
-        let mut session =
-            faultscope_labs::open(&format!("{head};{actions}")).expect("the run spec should parse");
-        session.play_ahead(100_000, 10_000);
-        let split = session.properties().iter().find(|property| property.id == "split-vote").expect("it");
-        matches!(split.status, MonitorStatus::Triggered { .. })
+        is_triggered(&play(&format!("{head};{actions}"), 100_000), "split-vote")
     };
     assert!(!is_split("@10000fire.n1.0;@15000fire.n2.0"), "n1 wins with four votes of five");
     let all = "@10000fire.n1.0;@10000fire.n2.0;@10000fire.n3.0;@10000fire.n4.0;@10000fire.n5.0";
@@ -117,15 +107,14 @@ fn disk_loss_violates_term_monotonicity_and_append_only() {
 /// The scenario of Figure 16: leader n1 has crashed, and only the survivors with the longest logs can win.
 #[test]
 fn with_unequal_logs_two_of_four_survivors_are_electable() {
-    let mut winners = std::collections::BTreeSet::new();
+    let mut winners = BTreeSet::new();
     for seed in 0..60 {
         let spec = format!(
             "raft:basic;r1;s{seed};servers=5;clients=0;starting_logs=unequal;latency_us=2000-4000;disk_us=0-0;\
              @0+5crash.n1"
         );
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should parse");
-        session.play_ahead(3_000_000, 100_000);
-        let (mut first, mut first_contact_us) = (None, std::collections::BTreeMap::new());
+        let session = play(&spec, 3_000_000);
+        let (mut first, mut first_contact_us) = (None, BTreeMap::new());
         session.run().replay(1, session.len(), |state, step| {
             first = first.or_else(|| query::election_winner((&state.world).into(), step.into()));
             if let Some((node, leader, term)) = query::delivered_append_entries(step.into()) {
@@ -143,46 +132,15 @@ fn with_unequal_logs_two_of_four_survivors_are_electable() {
     assert_eq!(winners, [2, 3].into());
 }
 
-#[test]
-fn stale_candidate_run_violates_only_no_log_check() {
-    let spec = counterexample(&LAB, "no-log-check");
-    assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
-    assert_eq!(violations(&spec.replace("no-log-check", "basic")), Vec::<&str>::new());
-}
-
 /// The same network elects a leader once timeouts are randomised.
 #[test]
 fn only_fixed_timeout_fails_to_elect() {
-    let never_elects = |spec: &str| {
-        let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-        session.play_ahead(20_000_000, 500_000);
-        let property =
-            session.properties().iter().find(|property| property.id == "leader-elected").expect("it");
-        faultscope_framework::analysis::verdict::for_session(&session, property).is_violated()
-    };
+    let never_elects = |spec: &str| verdict_on(&play(spec, 20_000_000), "leader-elected").is_violated();
     assert!(never_elects("raft:fixed-timeout;r1;s1"));
     assert!(never_elects(
         "raft:fixed-timeout;r1;s1;servers=9;election_timeout_us=20000-20000;latency_us=8000-15000"
     ));
     assert!(!never_elects("raft:basic;r1;s1;election_timeout_us=150000-300000;latency_us=10000-10000"));
-}
-
-#[test]
-fn stale_read_run_violates_only_local_read() {
-    let spec = counterexample(&LAB, "local-read");
-    assert_eq!(violations(spec), ["linearizable"]);
-    for correct in ["basic", "read-index", "lease", "prevote"] {
-        assert_eq!(violations(&spec.replace("local-read", correct)), Vec::<&str>::new(), "{correct}");
-    }
-}
-
-#[test]
-fn disjoint_majorities_run_violates_only_eager_membership() {
-    let spec = counterexample(&LAB, "eager-membership");
-    assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
-    for correct in ["membership", "membership-joint"] {
-        assert_eq!(violations(&spec.replace("eager-membership", correct)), Vec::<&str>::new(), "{correct}");
-    }
 }
 
 /// A run outside the lease variant's assumptions: the leader's clock jumps back, and it serves a stale read.
@@ -222,7 +180,7 @@ fn leases_tolerate_drift_within_bound() {
 #[test]
 fn correct_variants_have_no_violations_under_random_faults() {
     for variant in ["prevote", "snapshot", "read-index", "lease", "membership", "membership-joint"] {
-        for seed in 0..by_tier(3, 20, 20) {
+        for seed in 0..20 {
             assert_eq!(violations_under_nemesis(variant, seed, 12_000_000), [], "{variant}, seed {seed}");
         }
     }
@@ -231,9 +189,7 @@ fn correct_variants_have_no_violations_under_random_faults() {
 #[test]
 fn read_index_and_lease_reads_bypass_log() {
     let reads_in_log = |variant: &str| {
-        let mut session =
-            faultscope_labs::open(&format!("raft:{variant};r1;s3")).expect("the run spec should parse");
-        session.play_ahead(5_000_000, 100_000);
+        let session = play(&format!("raft:{variant};r1;s3"), 5_000_000);
         let world = &session.run().head().world;
         let logs = world.servers().filter_map(|node| node.machine::<Raft>()?.as_server());
         logs.flat_map(|server| server.log.iter())
@@ -247,10 +203,8 @@ fn read_index_and_lease_reads_bypass_log() {
 /// A follower that is partitioned until the entries it needs are compacted catches up from a snapshot.
 #[test]
 fn lagging_follower_receives_snapshot() {
-    let mut session =
-        faultscope_labs::open("raft:snapshot;r1;s5;servers=3;snapshot_after=5;@600000cut.n3;@3000000heal")
-            .expect("the run spec should parse");
-    session.play_ahead(5_000_000, 200_000);
+    let session =
+        play("raft:snapshot;r1;s5;servers=3;snapshot_after=5;@600000cut.n3;@3000000heal", 5_000_000);
     let mut installed = 0;
     session.run().replay(1, session.len(), |_, step| {
         installed += step.notes.iter().filter(|note| note.name() == "installed snapshot").count();
@@ -267,14 +221,13 @@ fn retried_command_takes_effect_once() {
     let mut duplicates = 0;
     for seed in 0..20 {
         let spec = format!("raft:basic;r1;s{seed};servers=3;clients=2;loss_ppm=200000;client_retry_us=60000");
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should parse");
-        session.play_ahead(10_000_000, 200_000);
+        let session = play(&spec, 10_000_000);
         assert!(session.properties().iter().all(|property| !property.is_violated()), "{spec}");
         let world = &session.run().head().world;
         let servers = world.servers().filter_map(|node| node.machine::<Raft>()?.as_server());
         let log = &servers.max_by_key(|server| server.last_applied).expect("a server should be up").log;
         let sessions: Vec<_> = log.iter().filter_map(|entry| entry.op.session()).collect();
-        let commands: std::collections::BTreeSet<_> = sessions.iter().collect();
+        let commands: BTreeSet<_> = sessions.iter().collect();
         duplicates += sessions.len() - commands.len();
     }
     assert!(duplicates > 0, "at least one command should be in the log twice");
@@ -287,9 +240,8 @@ fn clients_fail_over_to_majority_partition() {
     for (partition, seed) in [("cut.n1_n2.n3_n4_n5", 3), ("cut.n1.n2_n3_n4_n5", 4), ("cut.n5_n1.n2_n3_n4", 5)]
     {
         let spec = format!("raft:basic;r1;s{seed};servers=5;clients=2;@20000fire.n1.0;@500000{partition}");
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should parse");
-        session.play_ahead(6_000_000, 200_000);
-        let mut last_reply_us = std::collections::BTreeMap::new();
+        let session = play(&spec, 6_000_000);
+        let mut last_reply_us = BTreeMap::new();
         session.run().replay(1, session.len(), |_, step| {
             if let (faultscope_sim::StepKind::Reply, Some(node)) = (step.kind, step.node) {
                 last_reply_us.insert(node, step.at_us);
@@ -307,29 +259,13 @@ fn clients_fail_over_to_majority_partition() {
 #[test]
 fn exported_states_never_revert_committed_entries() {
     let mut compacted = 0;
-    for (variant, seed) in
-        (0..by_tier(3, 24, 24)).map(|seed| (["snapshot", "membership", "lease"][seed % 3], seed as u64))
-    {
-        let variant = LAB.variant(variant).expect("the variant should exist");
-        let mut settings = Settings::defaults(&variant.settings());
-        settings.set("snapshot_after", faultscope_framework::lab::schema::SettingValue::Number(3));
-        settings
-            .set(engine::DISK_US.key, faultscope_framework::lab::schema::SettingValue::Range(1_000, 30_000));
-        let faults = faultscope_framework::analysis::check::FaultPlan::Random(seed);
-        let trial = faultscope_framework::analysis::check::Trial {
-            lab: &LAB,
-            variant,
-            settings,
-            seed,
-            faults,
-            until_us: 6_000_000,
-        };
-        let mut session = faultscope_labs::open_spec(&trial.spec()).expect("the run should open");
-        session.play_ahead(6_000_000, 200_000);
+    for (variant, seed) in (0..24).map(|seed| (["snapshot", "membership", "lease"][seed % 3], seed as u64)) {
+        let overrides = [("snapshot_after", "3"), ("disk_us", "1000-30000")];
+        let trial = random_trial(&LAB, variant, &overrides, seed, 6_000_000);
+        let session = play(&trial.spec().to_string(), 6_000_000);
         let mut out = Vec::new();
         faultscope_framework::render::export::states(&session, session.len(), &mut out).expect("bytes");
-        let (mut entries, mut commits) =
-            (std::collections::BTreeMap::new(), std::collections::BTreeMap::<String, u64>::new());
+        let (mut entries, mut commits) = (BTreeMap::new(), BTreeMap::<String, u64>::new());
         for line in String::from_utf8(out).expect("text").lines() {
             let state: serde_json::Value = serde_json::from_str(line).expect("JSON");
             let (Some(commit), Some(log)) = (state["commit"].as_u64(), state["log"].as_array()) else {
@@ -347,7 +283,7 @@ fn exported_states_never_revert_committed_entries() {
             assert!(commit >= before || state["event"] == "restart", "{}: {before}, {line}", trial.spec());
         }
     }
-    assert!(compacted > by_tier(125, 1_000, 1_000), "{compacted}");
+    assert!(compacted > 1_000, "{compacted}");
 }
 
 /// With equal logs, the ends of a failed link keep deposing each other. A no-op puts one of them behind, after which
@@ -358,8 +294,8 @@ fn leader_noop_ends_the_cycle_of_a_partial_partition() {
         let spec = format!(
             "raft:basic;r1;s{seed};servers=3;clients=0;leader_noop={noop};@20000fire.n3.0;@100000cut.n1.n3"
         );
-        let mut terms = std::collections::BTreeSet::new();
-        crate::testing::observe(&spec, 10_000_000, |state, _| {
+        let mut terms = BTreeSet::new();
+        observe(&spec, 10_000_000, |state, _| {
             let servers = state.world.servers().filter_map(|node| node.machine::<Raft>()?.as_server());
             let leaders = servers.filter(|server| server.role == faultscope_protocol::raft::Role::Leader);
             terms.extend(leaders.map(|server| server.current_term));

@@ -2,6 +2,8 @@
 
 use faultscope_protocol::raft::{Raft, Role};
 
+use crate::testing::observe;
+
 const VARIANTS: [&str; 4] = ["basic", "prevote", "check-quorum", "check-quorum-prevote"];
 
 /// Cuts every link among five servers except those of n2, at 1 s.
@@ -10,7 +12,7 @@ const ONLY_N2_IS_CONNECTED: &str = "@1000000cut.n1.n3_n4_n5;@1000000cut.n3.n4_n5
 /// Returns the server number, term and commit index of each server that considers itself the leader after 10 s.
 fn leaders(spec: &str) -> Vec<(u16, u64, u64)> {
     let mut leaders = Vec::new();
-    crate::testing::observe(spec, 10_000_000, |state, _| {
+    observe(spec, 10_000_000, |state, _| {
         leaders.clear();
         leaders.extend(state.world.servers().filter_map(|node| {
             let server = node.machine::<Raft>()?.as_server()?;

@@ -7,6 +7,8 @@ use faultscope_framework::run::session::Session;
 use faultscope_protocol::raft::Raft;
 use faultscope_sim::{Payload, StepKind};
 
+use crate::testing::{machine_of, play, property_of, violations_of};
+
 /// The observed events of a run.
 #[derive(Debug, Default)]
 struct RunSummary {
@@ -19,9 +21,8 @@ struct RunSummary {
     violations: Vec<&'static str>,
 }
 
-fn play(spec: &str, until_us: u64) -> (Session, RunSummary) {
-    let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-    session.play_ahead(until_us, 200_000);
+fn summarize(spec: &str, until_us: u64) -> (Session, RunSummary) {
+    let session = play(spec, until_us);
     let mut summary = RunSummary::default();
     session.run().replay(1, session.len(), |_, step| {
         let Some(node) = step.node else { return };
@@ -36,12 +37,7 @@ fn play(spec: &str, until_us: u64) -> (Session, RunSummary) {
             }
         }
     });
-    summary.violations = session
-        .properties()
-        .iter()
-        .filter(|property| property.is_violated())
-        .map(|property| property.id)
-        .collect();
+    summary.violations.extend(violations_of(session.run()));
     (session, summary)
 }
 
@@ -50,8 +46,7 @@ fn n(number: u16) -> NodeId {
 }
 
 fn members(session: &Session, id: u16) -> Vec<u16> {
-    let node = session.world().node(n(id)).expect("the node should exist");
-    let server = node.machine::<Raft>().and_then(Raft::as_server).expect("the node should be a live server");
+    let server = machine_of::<Raft>(session, n(id)).as_server().expect("the node should be a server");
     server.config.members.iter().map(NodeId::number).collect()
 }
 
@@ -62,12 +57,11 @@ fn joint_change_gets_no_reply_after_crash() {
     let run = "raft:membership-joint;r1;s1;servers=2;clients=0;latency_us=10000-10000;disk_us=0-0;\
                election_timeout_us=200000-400000;change_every=0;@10000fire.n1.0;@100000cut.n1;\
                @110000do.n1.remove.n1;@120000crash.n1;@130000heal;@140000restart.n1";
-    let (mut session, summary) = play(run, 5_000_000);
-    session.seek_step(session.len());
+    let (session, summary) = summarize(run, 5_000_000);
     assert_eq!((members(&session, 2), summary.replies), (vec![2], vec![]));
     // Without the crash there is exactly one reply.
     let without_crash = run.replace("@120000crash.n1;", "").replace(";@140000restart.n1", "");
-    let (_, summary) = play(&without_crash, 5_000_000);
+    let (_, summary) = summarize(&without_crash, 5_000_000);
     assert_eq!(summary.replies.len(), 1, "{summary:?}");
 }
 
@@ -79,14 +73,13 @@ fn cluster_stays_available_after_server_removal() {
     let leader_of_two = "raft:membership;r1;s1;servers=2;clients=0;latency_us=10000-10000;disk_us=0-0;\
                          election_timeout_us=200000-400000;change_every=0;@10000fire.n1.0;\
                          @100000do.n1.remove.n1;@115000cut.n1;@2000000heal";
-    let (mut session, summary) = play(leader_of_two, 10_000_000);
-    session.seek_step(session.len());
+    let (session, summary) = summarize(leader_of_two, 10_000_000);
     assert_eq!((members(&session, 2), summary.replies.len(), summary.violations), (vec![2], 1, vec![]));
     assert_eq!(summary.leaders.last().map(|&(leader, _)| leader), Some(n(2)));
     let while_partitioned = "raft:membership;r1;s1;servers=3;clients=0;latency_us=10000-10000;disk_us=0-0;\
                       election_timeout_us=200000-400000;change_every=0;@10000fire.n1.0;@100000cut.n3;\
                       @150000do.n1.remove.n3;@3000000heal";
-    let (_, summary) = play(while_partitioned, 10_000_000);
+    let (_, summary) = summarize(while_partitioned, 10_000_000);
     assert_eq!((summary.leaders.len(), summary.replies.len(), summary.violations), (1, 1, vec![]));
 }
 
@@ -96,7 +89,7 @@ fn cluster_stays_available_after_server_removal() {
 fn three_of_four_elect_with_pre_vote() {
     let run = "raft:prevote;r1;s1;servers=4;clients=0;latency_us=10000-10000;disk_us=0-0;\
                election_timeout_us=200000-400000;@10000fire.n1.0;@300000crash.n2;@500000crash.n1;@3000000restart.n2";
-    let (_, summary) = play(run, 10_000_000);
+    let (_, summary) = summarize(run, 10_000_000);
     assert!(
         summary.leaders.len() == 2 && summary.leaders[1].1 > 3_000_000 && summary.violations.is_empty(),
         "{summary:?}"
@@ -123,7 +116,7 @@ fn early_read_is_stale_only_with_local_reads() {
         ("read-index", 10_000, vec![]),
         ("local-read", 10_000, vec!["linearizable"]),
     ] {
-        let (_, summary) = play(&run(variant, at_us), 5_000_000);
+        let (_, summary) = summarize(&run(variant, at_us), 5_000_000);
         assert_eq!((summary.replies.len(), summary.violations), (2, violations), "{variant}");
     }
 }
@@ -136,13 +129,13 @@ const VARIANTS: [&str; 4] = ["basic", "prevote", "check-quorum", "check-quorum-p
 fn partial_partition_causes_leader_churn_only_in_basic_raft() {
     for (variant, leaders) in VARIANTS.into_iter().zip([36, 1, 1, 1]) {
         let run = format!("raft:{variant};r1;s1;servers=3;clients=0;@20000fire.n3.0;@1000000cut.n1.n3");
-        let (_, summary) = play(&run, 11_000_000);
+        let (_, summary) = summarize(&run, 11_000_000);
         assert_eq!((summary.leaders.len(), summary.violations), (leaders, vec![]), "{variant}");
     }
     // With writes, only the fully connected server stays up to date, and it soon becomes the stable leader.
     for seed in 1..=8 {
         let run = format!("raft:basic;r1;s{seed};servers=3;clients=1;@20000fire.n3.0;@1000000cut.n1.n3");
-        let (_, summary) = play(&run, 11_000_000);
+        let (_, summary) = summarize(&run, 11_000_000);
         let &(leader, at_us) = summary.leaders.last().expect("a leader should be elected");
         assert!(leader == n(2) && at_us < 3_000_000, "{run}: {:?}", summary.leaders);
     }
@@ -156,7 +149,7 @@ fn flapping_link_deposes_leaders_without_pre_vote() {
         "@1000000cut.n1.n3;@3000000heal;@3600000cut.n1.n3;@5600000heal;@6200000cut.n1.n3;@8200000heal";
     for (variant, leaders) in VARIANTS.into_iter().zip([None, Some(1), Some(4), Some(1)]) {
         let run = format!("raft:{variant};r1;s1;servers=3;clients=1;@20000fire.n3.0;{flapping}");
-        let (_, summary) = play(&run, 10_000_000);
+        let (_, summary) = summarize(&run, 10_000_000);
         assert!(
             leaders.is_none_or(|leaders| summary.leaders.len() == leaders),
             "{variant}: {:?}",
@@ -173,7 +166,7 @@ fn send_only_leader_stalls_cluster_without_check_quorum() {
     for (variant, is_served) in VARIANTS.into_iter().zip([false, false, true, true]) {
         let run =
             format!("raft:{variant};r1;s1;servers=5;clients=2;@20000fire.n1.0;@2000000oneway.n2_n3_n4_n5.n1");
-        let (_, summary) = play(&run, 20_000_000);
+        let (_, summary) = summarize(&run, 20_000_000);
         let late = |at_us: &u64| *at_us > 3_500_000;
         let replies = summary.replies.iter().filter(|(_, at_us)| late(at_us)).count();
         assert_eq!(replies > 300, is_served, "{variant}: {replies}");
@@ -192,33 +185,27 @@ fn blocked_old_term_entry_is_reported() {
     let run = "raft:basic;r1;s1;servers=3;clients=0;election_timeout_us=8000000-9000000;latency_us=10000-10000;\
                disk_us=0-0;@10000fire.n1.0;@100000do.n1.write.x.1;@111000crash.n1;@400000fire.n2.0;\
                @600000restart.n1";
-    let (mut session, summary) = play(run, 5_000_000);
+    let (session, summary) = summarize(run, 5_000_000);
     let blocked_notes: Vec<_> =
         summary.notes.iter().filter(|(name, ..)| *name == "awaits own term").collect();
     assert!(
         matches!(blocked_notes[..], [&(_, leader, 400_000..500_000)] if leader == n(2)),
         "{blocked_notes:?}"
     );
-    session.seek_step(session.len());
     let state = |session: &Session, key: &str| {
         let inspection = session.inspect(n(2)).expect("the node should exist");
         inspection.fields.into_iter().find(|field| field.key == key).map(|field| field.value)
     };
     assert_eq!(state(&session, "blocked_commit_index"), Some(1.into()));
     // The next write commits the entry too.
-    let (mut session, _) = play(&format!("{run};@1000000do.n2.write.y.2"), 5_000_000);
-    session.seek_step(session.len());
+    let session = play(&format!("{run};@1000000do.n2.write.y.2"), 5_000_000);
     assert_eq!((state(&session, "blocked_commit_index"), state(&session, "commit")), (None, Some(2.into())));
 }
 
 /// Plays a run and returns the reason reported for the request liveness property.
 fn stall_reason(run: &str) -> String {
-    let (session, _) = play(&format!("raft:{run}"), 20_000_000);
-    let property = session
-        .properties()
-        .iter()
-        .find(|property| property.id == "answered")
-        .expect("the property should exist");
+    let session = play(&format!("raft:{run}"), 20_000_000);
+    let property = property_of(&session, "answered");
     verdict::evaluate_property(&session, property).reason(Lang::En).unwrap_or_default()
 }
 
@@ -303,7 +290,7 @@ fn lease_expired_during_pause_serves_no_stale_read() {
         )
     };
     for (variant, violations) in [("lease", vec![]), ("local-read", vec!["linearizable"])] {
-        let (_, summary) = play(&run(variant), 5_000_000);
+        let (_, summary) = summarize(&run(variant), 5_000_000);
         assert_eq!(summary.violations, violations, "{variant}: {summary:?}");
     }
 }
@@ -313,6 +300,6 @@ fn lease_expired_during_pause_serves_no_stale_read() {
 fn leader_paused_past_quorum_check_steps_down() {
     let run = "raft:check-quorum;r1;s1;servers=3;clients=0;latency_us=10000-10000;disk_us=0-0;@20000fire.n1.0;\
                @1005000pause.n1;@1400000resume.n1";
-    let (_, summary) = play(run, 2_000_000);
+    let (_, summary) = summarize(run, 2_000_000);
     assert!(summary.notes.contains(&("heard no majority", n(1), 1_400_000)), "{summary:?}");
 }

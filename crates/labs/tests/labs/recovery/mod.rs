@@ -1,4 +1,4 @@
-//! Tests of the lab's monitors against an oracle, and of the naive variants' counterexamples.
+//! Tests of the lab's monitors against an oracle.
 
 mod diagram;
 mod experiments;
@@ -8,37 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::NodeId;
 use faultscope_labs::recovery::LAB;
 use faultscope_protocol::recovery::{Message, Note, Order, RecoveryNode, Reply};
-use faultscope_sim::{Action, MonitorStatus, Payload, Step, StepKind};
+use faultscope_sim::{Action, Payload, Step, StepKind};
 
-use crate::testing::{counterexample, oracle_seeds, oracle_trials};
-
-fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    session.play_ahead(until_us, 100_000);
-    let is_triggered = |verdict: &MonitorStatus| matches!(verdict, MonitorStatus::Triggered { .. });
-    session
-        .properties()
-        .iter()
-        .filter(|property| is_triggered(&property.status))
-        .map(|property| property.id)
-        .collect()
-}
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    for (spec, naive, expected) in [
-        (counterexample(&LAB, "independent"), "independent", &["cut-consistent", "permanent-kept"][..]),
-        (counterexample(&LAB, "half-restored"), "half-restored", &["no-orphan"][..]),
-    ] {
-        let violated = triggered_properties(spec, 5_000_000);
-        assert!(expected.iter().all(|id| violated.contains(id)), "{spec}: {violated:?}");
-        for correct in ["coordinated", "chandy-lamport", "message-log"] {
-            let triggered = triggered_properties(&spec.replace(naive, correct), 5_000_000);
-            let is_benign = |id: &&str| ["money-moving", "others-go-back"].contains(id);
-            assert!(triggered.iter().all(is_benign), "{correct}: {triggered:?}");
-        }
-    }
-}
+use crate::testing::{observe, oracle_trials, triggered_properties, violations_of};
 
 /// An oracle built from client replies, messages and notes. It shares no code with the monitors.
 #[derive(Default)]
@@ -119,18 +91,16 @@ impl Oracle {
 #[test]
 fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(4, 12), 8_000_000) {
+    for trial in oracle_trials(&LAB, &[], 12, 8_000_000) {
         let mut spec = trial.spec();
         // Bound the workload and remove client crashes, so that every order is answered.
         spec.settings.push(("commands".to_owned(), "30".to_owned()));
         spec.actions
             .retain(|scheduled| !matches!(scheduled.action, Action::Crash { node, .. } if node.is_client()));
-        let mut session = faultscope_labs::open_spec(&spec).expect("the run spec should open");
-        session.play_ahead(20_000_000, u64::MAX);
         let mut oracle = Oracle::default();
-        session.run().replay(1, session.len(), |_, step| oracle.observe(step));
+        let run = observe(&spec.to_string(), 20_000_000, |_, step| oracle.observe(step));
         assert!(oracle.pending_orders.is_empty() && oracle.receipts.len() == 6, "{spec}");
-        let world = &session.run().head().world;
+        let world = &run.head().world;
         let branches: Vec<_> = world
             .servers()
             .filter_map(|node| match node.machine()? {
@@ -139,10 +109,7 @@ fn monitors_agree_with_oracle() {
             })
             .collect();
         let money: u32 = branches.iter().map(|(_, branch)| branch.account.balance).sum();
-        let is_violated = |id: &str| {
-            let found = session.properties().iter().find(|property| property.id == id);
-            found.is_some_and(faultscope_sim::Property::is_violated)
-        };
+        let is_violated = |id: &str| violations_of(&run).contains(id);
         assert!(money == 300 || is_violated("no-orphan"), "{spec}: {money}");
         let is_forgotten = branches.iter().any(|(from, branch)| {
             let receipts = oracle.receipts.iter().filter(|((sender, _), _)| sender == from);
@@ -168,10 +135,8 @@ fn monitors_agree_with_oracle() {
 fn snapshot_without_channel_state_loses_money() {
     for (without, is_conserved) in [("none", true), ("channel-state", false)] {
         let spec = format!("recovery:chandy-lamport;r1;s1;without={without}");
-        let mut session = faultscope_labs::open(&spec).expect("the run spec should open");
-        session.play_ahead(2_000_000, u64::MAX);
         let mut oracle = Oracle::default();
-        session.run().replay(1, session.len(), |_, step| oracle.observe(step));
+        observe(&spec, 2_000_000, |_, step| oracle.observe(step));
         assert_eq!(oracle.sums.iter().all(|&sum| sum == 300), is_conserved, "{spec}: {:?}", oracle.sums);
         assert_eq!(
             triggered_properties(&spec, 2_000_000).contains(&"money-conserved"),

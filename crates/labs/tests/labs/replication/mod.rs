@@ -1,5 +1,4 @@
-//! Tests that each property can fail, and that the correct variants survive the flawed variants'
-//! counterexamples.
+//! Tests of the lab's monitors against two oracles, and of its diagram.
 
 mod experiments;
 
@@ -9,29 +8,14 @@ use faultscope_core::NodeId;
 use faultscope_labs::replication::LAB;
 use faultscope_protocol::replication::{Message, Reply, Stable, Write};
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
-use faultscope_testing::by_tier;
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
 use crate::testing::{
-    all_series, assert_only_flawed_variants_fail, assert_shows, counterexample, node_labels, observe,
-    oracle_seeds, oracle_trials, random_trial, session_at, violated_properties, violations_of,
-    visit_forwards_and_backwards,
+    all_series, assert_agrees, assert_shows, body_of, counterexample, node_labels, observe, open,
+    oracle_trials, play, property_of, random_trial, sent_messages, session_at, state_of, trial_values,
+    violated_properties, violations_of, visit_forwards_and_backwards,
 };
-
-#[test]
-fn counterexamples_violate_only_flawed_variants() {
-    assert_only_flawed_variants_fail(
-        "quorum-ack",
-        14,
-        &[
-            (counterexample(&LAB, "async"), "async", "acknowledged-survive"),
-            (counterexample(&LAB, "semi-sync"), "semi-sync", "acknowledged-survive"),
-            (counterexample(&LAB, "no-fencing"), "no-fencing", "one-writer"),
-            (counterexample(&LAB, "pull-copy"), "pull-copy", "caught-up"),
-        ],
-    );
-}
 
 /// With one standby confirming and one consulted, the sets need not intersect, and the variant's constraint
 /// reports this.
@@ -45,7 +29,7 @@ fn disjoint_quorums_lose_a_write_and_violate_assumptions() {
     };
     for (ask, violated) in [(1, vec!["acknowledged-survive"]), (2, Vec::new())] {
         assert_eq!(violated_properties(&run(ask), 8), violated, "{ask}");
-        let session = faultscope_labs::open(&run(ask)).expect("the run spec should parse");
+        let session = open(&run(ask));
         let overlap = session
             .variant()
             .setting_constraints()
@@ -71,9 +55,7 @@ struct DiskOracle {
 impl DiskOracle {
     fn observe(&mut self, world: &World, step: &Step) {
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
-        let reply =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get::<Reply>());
-        if let Some(&Reply::Written { write }) = reply {
+        if let Some(&Reply::Written { write }) = body_of(step, StepKind::Reply) {
             self.acked.push(write);
             let latest = self.latest.and_then(|(_, id)| world.node(id)?.durable::<Stable>());
             if latest.is_some_and(|disk| !has_write(disk, write)) {
@@ -82,7 +64,7 @@ impl DiskOracle {
         }
         let Some(disk) = node.durable::<Stable>().filter(|_| !node.id.is_client()) else { return };
         let acknowledges = |body: &Message| matches!(body, Message::Written { is_local: false, .. });
-        if step.sent.iter().filter_map(|sent| sent.body.get::<Message>()).any(acknowledges) {
+        if sent_messages::<Message>(step).any(acknowledges) {
             self.writers.entry(disk.epoch).or_default().insert(node.id);
         }
         let leads = disk.primary == Some(node.id) && self.primaries.insert((disk.epoch, node.id));
@@ -105,20 +87,14 @@ fn has_write(disk: &Stable, write: Write) -> bool {
 #[test]
 fn verdicts_match_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(8, 8), 8_000_000) {
+    for trial in oracle_trials(&LAB, &[], 8, 8_000_000) {
         let spec = trial.spec().to_string();
         let mut oracle = DiskOracle::default();
         let run = observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
         assert!(oracle.acked.len() > 20, "{spec}");
-        for id in ["acknowledged-survive", "one-writer"] {
-            let is_violated = violations_of(&run).contains(id);
-            // The oracle misses a server that accepts a write and crashes before acknowledging it.
-            let oracle_may_miss = id == "one-writer" && is_violated;
-            assert!(
-                oracle.violated.contains(id) == is_violated || oracle_may_miss,
-                "{id} {is_violated}: {spec}"
-            );
-        }
+        // The oracle misses a server that accepts a write and crashes before acknowledging it.
+        let ids = ["acknowledged-survive", "one-writer"];
+        assert_agrees(&oracle.violated, &violations_of(&run), &ids, "one-writer", &spec);
         seen.extend(oracle.violated);
     }
     assert_eq!(seen, BTreeSet::from(["acknowledged-survive", "one-writer"]));
@@ -127,8 +103,7 @@ fn verdicts_match_disk_oracle() {
 /// Runs Stateright's linearizability checker over all writes, completed or not, and the reads served by the
 /// latest primary. Returns the verdict and the number of such reads.
 fn check_with_stateright(spec: &str, until_us: u64) -> (bool, u32) {
-    let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-    session.play_ahead(until_us, u64::MAX);
+    let session = play(spec, until_us);
     let mut rows = BTreeMap::new();
     let (mut oracle, mut invoked, mut served, mut reads) =
         (DiskOracle::default(), BTreeSet::new(), BTreeSet::new(), 0);
@@ -137,7 +112,7 @@ fn check_with_stateright(spec: &str, until_us: u64) -> (bool, u32) {
         let Some(node) = step.node else { return };
         let row = rows.entry(node).or_insert_with(|| LinearizabilityTester::new(Register(None)));
         // Each write gets its own thread because it may never return. Reads share one.
-        for message in step.sent.iter().filter_map(|sent| sent.body.get::<Message>()) {
+        for message in sent_messages::<Message>(step) {
             match *message {
                 Message::Write { write } if invoked.insert(write) => {
                     row.on_invoke(write.serial, RegisterOp::Write(Some(write)))
@@ -167,16 +142,15 @@ fn check_with_stateright(spec: &str, until_us: u64) -> (bool, u32) {
 
 #[test]
 fn primary_reads_verdict_matches_stateright() {
-    let variant = LAB.variant("sync").expect("the variant should exist");
     let mut all_reads = 0;
-    for seed in 0..by_tier(4, 12, 12) {
-        let trial = random_trial(&LAB, variant, seed, 6_000_000);
+    for seed in 0..12 {
+        let trial = random_trial(&LAB, "sync", &[], seed, 6_000_000);
         let result = trial.evaluate();
         let (is_linearizable, reads) = check_with_stateright(&result.run.to_string(), trial.until_us);
         assert!(is_linearizable && result.violations().next().is_none(), "{}", result.run);
         all_reads += reads;
     }
-    assert!(all_reads > by_tier(15, 50, 50), "{all_reads}");
+    assert!(all_reads > 50, "{all_reads}");
 
     let reads_later = ";@3000000do.c1.read.n2;@3100000do.c1.read.n3";
     let lost = format!("{}{reads_later}", counterexample(&LAB, "async"));
@@ -195,10 +169,10 @@ fn primary_reads_verdict_matches_stateright() {
 fn lag_matches_formula() {
     for line in all_series(&LAB, "replica-lag", &[]) {
         let Some(reference) = line.statistics[0].reference else { continue };
-        let samples: Vec<f64> = (0..3).filter_map(|seed| (line.trial)(seed).lower_bound()).collect();
+        let samples = trial_values(&line, 3);
         // Lag is a whole number of records.
         let is_near = |sample: &f64| (sample - reference.value).abs() <= 1.0;
-        assert!(samples.len() == 3 && samples.iter().all(is_near), "{}: {samples:?}", line.name);
+        assert!(samples.iter().all(is_near), "{}: {samples:?}", line.name);
     }
 }
 
@@ -217,12 +191,7 @@ fn diagram_shows_each_log_and_its_lag() {
     let spec = "replication:async;r1;s1;clients=1;@300000cut.n1.n3;@900000heal;@1200000crash.n2";
     let mut lags = 0;
     visit_forwards_and_backwards(spec, 1_500_000, |session| {
-        let state = |number| {
-            session
-                .variant()
-                .state(session.world().node(NodeId::server(number)).expect("the server should exist"))
-        };
-        let (primary, standby) = (state(1), state(3));
+        let [primary, standby] = [1, 3].map(|number| state_of(session, NodeId::server(number)));
         for record in primary["log"].as_array().into_iter().flatten().rev().take(3) {
             assert_shows(session, NodeId::server(1), record.as_str().expect("a record should be a label"));
         }
@@ -241,9 +210,8 @@ fn history_has_the_write_that_the_monitor_reports_lost() {
         [counterexample(&LAB, "async"), counterexample(&LAB, "semi-sync"), counterexample(&LAB, "no-fencing")]
     {
         let mut session = session_at(spec, 3_000_000);
-        let property = session.properties().iter().find(|property| property.id == "acknowledged-survive");
-        let Some(&MonitorStatus::Triggered { step: violation, .. }) =
-            property.map(|property| &property.status)
+        let MonitorStatus::Triggered { step: violation, .. } =
+            property_of(&session, "acknowledged-survive").status
         else {
             panic!("no write is lost in {spec}");
         };

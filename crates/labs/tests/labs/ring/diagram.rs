@@ -6,10 +6,11 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
 use faultscope_framework::run::session::Session;
+use faultscope_labs::ring::LAB;
 use faultscope_protocol::ring::KEY_NAMES;
 use faultscope_scene::{HitTarget, MarkRole, Point, Rect, Scene, Shape, out_of_view};
 
-use super::play;
+use crate::testing::{observe, play, render_options, session_at, texts_at};
 
 /// Twelve named keys on three named servers, which a fourth joins after 200 ms.
 const JOIN: &str = "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
@@ -17,28 +18,12 @@ const JOIN: &str = "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;r
 /// The size of the diagram on a phone during an exercise.
 const PHONE: (f64, f64) = (390.0, 320.0);
 
-fn scene(session: &Session, (width, height): (f64, f64), lang: Lang) -> Scene {
-    render(
-        session,
-        &RenderOptions { width, height, lang, now_us: session.now_us(), ..RenderOptions::default() },
-    )
-}
-
-fn at(spec: &str, at_us: u64) -> Session {
-    let mut session = play(spec, at_us);
-    session.seek_time(at_us);
-    session
+fn scene(session: &Session, size: (f64, f64), lang: Lang) -> Scene {
+    render(session, &RenderOptions { lang, ..render_options(session, size) })
 }
 
 fn texts(session: &Session) -> Vec<String> {
     texts_at(session, (860.0, 520.0))
-}
-
-fn texts_at(session: &Session, size: (f64, f64)) -> Vec<String> {
-    let scene = scene(session, size, Lang::En);
-    let text =
-        |shape: &Shape| if let Shape::Text(text) = shape { Some(text.content.to_string()) } else { None };
-    scene.marks().filter_map(|mark| text(&mark.shape)).collect()
 }
 
 #[test]
@@ -125,7 +110,7 @@ fn crowded_diagrams_have_no_overlap_or_clipping() {
 
 #[test]
 fn lookup_keeps_case_and_punctuation() {
-    let session = at(&format!("{JOIN};look_up=_0046_ox_003a_1"), 100_000);
+    let session = session_at(&format!("{JOIN};look_up=_0046_ox_003a_1"), 100_000);
     assert!(texts(&session).iter().any(|text| text.starts_with("“Fox:1” belongs to")));
 }
 
@@ -133,7 +118,7 @@ fn lookup_keeps_case_and_punctuation() {
 fn ring_shares_even_out_with_virtual_nodes() {
     let shares = |count: u32| {
         let spec = JOIN.replace("virtual_nodes=1", &format!("virtual_nodes={count}"));
-        let texts = texts(&at(&spec, 2_000_000));
+        let texts = texts(&session_at(&spec, 2_000_000));
         let range = texts.iter().find_map(|text| text.strip_prefix("Ring shares: ")?.strip_suffix('%'));
         let (low, high) = range.and_then(|range| range.split_once('–')).unwrap();
         (low.parse::<u32>().unwrap(), high.parse::<u32>().unwrap())
@@ -145,7 +130,7 @@ fn ring_shares_even_out_with_virtual_nodes() {
 #[test]
 fn small_diagrams_show_key_counts_and_names() {
     for spec in [JOIN, "ring:ring;r1;s1;leave_after_us=0"] {
-        let session = at(spec, 2_400_000);
+        let session = session_at(spec, 2_400_000);
         // A 346-pixel embed, and the two views of a phone in landscape.
         for size in [(346.0, 351.0), (367.0, 342.0), (431.0, 342.0)] {
             let texts = texts_at(&session, size);
@@ -170,7 +155,7 @@ fn body(session: &Session, size: (f64, f64), number: u16) -> Rect {
 #[test]
 fn named_servers_never_show_their_ids() {
     for (at_us, size) in [100_000, 2_000_000].into_iter().flat_map(|at| [(at, (860.0, 520.0)), (at, PHONE)]) {
-        let texts = texts_at(&at(JOIN, at_us), size);
+        let texts = texts_at(&session_at(JOIN, at_us), size);
         for number in 1..=4 {
             assert!(texts.contains(&format!("cache-{number}")), "{size:?} at {at_us}: {texts:?}");
             assert!(!texts.contains(&format!("n{number}")), "{size:?} at {at_us}: {texts:?}");
@@ -182,17 +167,17 @@ fn named_servers_never_show_their_ids() {
 fn servers_keep_their_places_when_one_joins_or_leaves() {
     let spec = JOIN.replace("reads=slow", "reads=none") + ";@1000000do.n4.leave";
     for size in [(860.0, 520.0), PHONE] {
-        let [waiting, joined, left] = [100_000, 900_000, 2_000_000].map(|at_us| at(&spec, at_us));
+        let [waiting, joined, left] = [100_000, 900_000, 2_000_000].map(|at_us| session_at(&spec, at_us));
         assert_eq!(body(&waiting, size, 1), body(&joined, size, 1));
         assert_ne!(body(&waiting, size, 4).center(), body(&joined, size, 4).center());
         assert!(body(&left, size, 4).center().distance(body(&joined, size, 4).center()) < 1.0);
     }
-    assert!(texts(&at(&spec, 2_000_000)).iter().any(|text| text == "clockwise to cache-3"));
+    assert!(texts(&session_at(&spec, 2_000_000)).iter().any(|text| text == "clockwise to cache-3"));
 }
 
 #[test]
 fn compared_ring_has_large_separate_servers_on_a_phone() {
-    let session = at("ring:ring;r1;s1;compare=mod-n;clients=1;leave_after_us=0", 2_000_000);
+    let session = session_at("ring:ring;r1;s1;compare=mod-n;clients=1;leave_after_us=0", 2_000_000);
     let bodies = [1, 2, 3, 4, 5, 6, 7, 8].map(|number| body(&session, PHONE, number));
     for (index, disc) in bodies.iter().enumerate() {
         assert!(disc.width >= 30.0, "{disc:?}");
@@ -205,7 +190,7 @@ fn summary_and_diagram_tell_moved_keys_from_missing_keys() {
     // With two replicas, some keys change to an owner that already has a copy.
     let spec =
         "ring:mod-n;r1;s2;leave_after_us=0;join_after_us=0;batch_keys=5;@200000join.n8;@200000do.n8.join";
-    let session = at(spec, 222_000);
+    let session = session_at(spec, 222_000);
     let holds = |text: &str| {
         let predicate = session.parse_predicate(text).unwrap();
         predicate.holds(&session, session.state(), None).is_some()
@@ -231,7 +216,7 @@ fn transfers_of_a_replicated_ring_count_replicas() {
 
 #[test]
 fn key_that_a_new_server_displaces_keeps_its_order() {
-    let scene = scene(&at(JOIN, 2_000_000), PHONE, Lang::En);
+    let scene = scene(&session_at(JOIN, 2_000_000), PHONE, Lang::En);
     let x_of = |key: &str| {
         scene.marks().find_map(|mark| match &mark.shape {
             Shape::Text(text) if text.content == key => Some(text.at.x),
@@ -244,11 +229,25 @@ fn key_that_a_new_server_displaces_keeps_its_order() {
 #[test]
 fn servers_show_the_key_that_the_user_wrote_whatever_its_value() {
     let shows_value = |actions: &str, value: &str| {
-        let session = at(&format!("ring:ring;r1;s1;join_after_us=0;leave_after_us=0;{actions}"), 400_000);
+        let session =
+            session_at(&format!("ring:ring;r1;s1;join_after_us=0;leave_after_us=0;{actions}"), 400_000);
         texts(&session).iter().any(|text| text.ends_with(&format!(" = {value}")))
     };
     assert!(shows_value("reads=none;@100000do.c1.put.70.1", "1"));
     assert!(shows_value("@100000do.c1.put.70.1", "1"), "the workload's writes should not replace the user's");
+}
+
+#[test]
+fn replication_messages_show_a_small_value_that_the_user_wrote() {
+    let variant = LAB.variant("ring").expect("the variant should exist");
+    let mut is_shown = false;
+    observe("ring:ring;r1;s1;reads=none;@20000do.c1.put.70.1", 100_000, |state, _| {
+        for message in state.world.messages_in_flight() {
+            let style = variant.message_style(&state.world, message, Lang::En);
+            is_shown |= style.label == "Replicate" && style.payload.is_some_and(|chip| chip.label == "1");
+        }
+    });
+    assert!(is_shown);
 }
 
 #[test]
@@ -261,7 +260,7 @@ fn phone_shows_what_lessons_describe() {
         ("ring:ring;r1;s1;compare=mod-n;reads=none;@20000do.n3.leave", 60_000, "Copy keys"),
     ] {
         let spec = spec.replacen("s1;", "s1;join_after_us=0;leave_after_us=0;", 1);
-        let texts = texts_at(&at(&spec, at_us), PHONE);
+        let texts = texts_at(&session_at(&spec, at_us), PHONE);
         assert!(texts.iter().any(|shown| shown.contains(text)), "{spec}: {texts:?}");
     }
 }
@@ -276,7 +275,7 @@ fn dots_travel_from_their_old_bucket_to_their_new_one() {
             scene.marks().filter(|mark| mark.hit_target == target && mark.identity.role == MarkRole::Datum);
         dots.map(|mark| mark.bounds().center()).collect()
     };
-    let (mut session, mut motion) = (at(spec, 400_000), Motion::default());
+    let (mut session, mut motion) = (session_at(spec, 400_000), Motion::default());
     let bucket = body(&session, PHONE, 8);
     let (mut most_outside, mut settled) = (0, Vec::new());
     for at_us in (30_000..400_000).step_by(20_000) {
@@ -295,7 +294,7 @@ fn quoted_load_is_the_drawn_one_while_keys_move() {
     let spec = "ring:bounded-load;r1;s1;join_after_us=0;leave_after_us=0;batch_keys=50;clients=1;reads=none;\
                 @100000do.n7.leave";
     for at_us in (100_000..400_000).step_by(20_000) {
-        let session = at(spec, at_us);
+        let session = session_at(spec, at_us);
         let (figures, shown) =
             (session.variant().summary(session.state(), session.settings()), texts_at(&session, PHONE));
         let bound = figures["load_bound"].as_u64().unwrap();
@@ -314,7 +313,7 @@ fn every_change_shows_its_three_phases_in_order() {
             "ring:ring;r1;s1;nodes=4;keys=100;batch_keys=100;replication_factor={replicas};reads=none;\
              join_after_us=0;leave_after_us=0;@10000join.n5;@10000do.n5.join;@500000do.n3.leave"
         );
-        let mut session = at(&spec, 1_000_000);
+        let mut session = session_at(&spec, 1_000_000);
         let mut shown = Vec::new();
         for step in 10..=session.cursor_position().step {
             session.seek_step(step);
@@ -332,7 +331,8 @@ fn every_change_shows_its_three_phases_in_order() {
 #[test]
 fn the_only_client_keeps_its_name_on_a_phone() {
     for variant in ["ring", "mod-n"] {
-        let texts = texts_at(&at(&format!("ring:{variant};r1;s1;clients=1;reads=none"), 10_000), PHONE);
+        let texts =
+            texts_at(&session_at(&format!("ring:{variant};r1;s1;clients=1;reads=none"), 10_000), PHONE);
         assert!(texts.iter().any(|text| text == "Client"), "{variant}: {texts:?}");
     }
 }

@@ -11,50 +11,22 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::Correctness;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::ring::LAB;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Params, Phase, Reply, Stable, StableStore, Version, View};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
-use faultscope_testing::by_tier;
 
-use crate::testing::oracle_seeds;
-
-fn play(spec: &str, until_us: u64) -> Session {
-    let mut session =
-        faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {}", error.message(Lang::En)));
-    session.play_ahead(until_us, 1_000_000);
-    session
-}
-
-/// Returns the violated invariants.
-fn violations(session: &Session) -> BTreeSet<&'static str> {
-    session
-        .properties()
-        .iter()
-        .filter(|property| property.is_violated())
-        .map(|property| property.id)
-        .collect()
-}
-
-fn verdict<'a>(session: &'a Session, id: &str) -> &'a MonitorStatus {
-    let found = session.properties().iter().find(|property| property.id == id);
-    found.map_or_else(|| panic!("no property {id}"), |property| &property.status)
-}
-
-fn trial(variant: &str, seed: u64, faults: FaultPlan, until_us: u64) -> Trial {
-    let variant = LAB.variant(variant).unwrap_or_else(|| panic!("no variant {variant}"));
-    let settings = Settings::defaults(&variant.settings());
-    Trial { lab: &LAB, variant, settings, seed, faults, until_us }
-}
+use crate::testing::{
+    body_of, is_satisfied, is_triggered, oracle_trials, play, property_of, random_trial, violations_of,
+};
 
 #[test]
 fn correct_variants_hold_non_vacuously() {
     for variant in ["ring", "ketama"] {
-        let result = trial(variant, 1, FaultPlan::None, 60_000_000).evaluate();
+        let result =
+            Trial { faults: FaultPlan::None, ..random_trial(&LAB, variant, &[], 1, 60_000_000) }.evaluate();
         assert!(result.replies[0] >= 1_000, "{variant}: {:?}", result.replies);
         for checked in &result.properties {
             assert!(checked.premises > 0 && !checked.is_violated(), "{variant}: {checked:?}");
@@ -69,10 +41,10 @@ fn correct_variants_hold_non_vacuously() {
 #[test]
 fn correct_variants_hold_under_faults() {
     let mut moved = 0;
-    let seeds = by_tier(3, 12, 12);
+    let seeds = 12;
     for seed in 0..seeds {
         for variant in ["ring", "ketama"] {
-            let result = trial(variant, seed, FaultPlan::Random(seed), 20_000_000).evaluate();
+            let result = random_trial(&LAB, variant, &[], seed, 20_000_000).evaluate();
             for checked in &result.properties {
                 assert!(!checked.is_violated(), "{checked:?} in {}", result.counterexample(checked));
                 moved += u64::from(checked.id == "only-what-must" && checked.premises > 0);
@@ -90,7 +62,7 @@ fn naive_variants_violate_all_their_claims() {
         };
         let session = play(spec, 2_000_000);
         let claims: BTreeSet<&str> = variant.info().claims.iter().map(|claim| claim.as_str()).collect();
-        assert_eq!(violations(&session), claims, "{spec}");
+        assert_eq!(violations_of(session.run()), claims, "{spec}");
     }
 }
 
@@ -119,9 +91,7 @@ fn oracle_violations(session: &Session) -> BTreeSet<&'static str> {
         if let (Some(op), StepKind::Command) = (step.op, step.kind) {
             started.insert(op, step.number);
         }
-        let reply =
-            step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get::<Reply>());
-        let completed = match reply {
+        let completed = match body_of(step, StepKind::Reply) {
             Some(&Reply::Value { key, item }) => Some((key, Some(item.stamp), true)),
             Some(&Reply::NotFound { key }) => Some((key, None, true)),
             Some(&Reply::Stored { key, stamp }) => Some((key, Some(stamp), false)),
@@ -186,26 +156,26 @@ const ORACLE_PROPERTIES: [&str; 3] = ["one-owner", "no-miss", "within-bound"];
 
 #[test]
 fn verdicts_match_disk_oracle() {
-    for variant in LAB.variants {
-        for seed in oracle_seeds(1, 5) {
-            let spec = trial(variant.info().id, seed, FaultPlan::Random(seed), 6_000_000).spec();
-            let session = play(&spec.to_string(), 6_000_000);
-            let from_monitors: BTreeSet<&str> =
-                violations(&session).into_iter().filter(|id| ORACLE_PROPERTIES.contains(id)).collect();
-            assert_eq!(oracle_violations(&session), from_monitors, "{spec}");
-        }
+    for trial in oracle_trials(&LAB, &[], 5, 6_000_000) {
+        let spec = trial.spec();
+        let session = play(&spec.to_string(), 6_000_000);
+        let from_monitors: BTreeSet<&str> =
+            violations_of(session.run()).into_iter().filter(|id| ORACLE_PROPERTIES.contains(id)).collect();
+        assert_eq!(oracle_violations(&session), from_monitors, "{spec}");
     }
     // Both also detect a key lost in a correct variant.
     let lost = "ring:ring;r1;s1;replication_factor=1;join_after_us=0;leave_after_us=0;\
                 @100000crash.n3;@200000do.n1.remove.n3";
     let session = play(lost, 20_000_000);
-    assert_eq!(violations(&session), BTreeSet::from(["one-owner", "no-miss"]));
-    assert_eq!(oracle_violations(&session), violations(&session));
+    assert_eq!(violations_of(session.run()), BTreeSet::from(["one-owner", "no-miss"]));
+    assert_eq!(oracle_violations(&session), violations_of(session.run()));
 }
 
 #[test]
 fn hashing_keys_does_not_fix_mod_n() {
-    assert!(violations(&play("ring:mod-n;r1;s1;keys_are=hashed", 1_000_000)).contains("only-what-must"));
+    assert!(
+        violations_of(play("ring:mod-n;r1;s1;keys_are=hashed", 1_000_000).run()).contains("only-what-must")
+    );
 }
 
 #[test]
@@ -213,10 +183,12 @@ fn named_keys_and_servers_rebalance_in_every_correct_variant() {
     let names = "keys=20;key_names=words;server_names=hosts;join_after_us=100000;leave_after_us=0";
     for variant in ["ring", "ketama", "jump", "rendezvous", "bounded-load", "slots"] {
         let session = play(&format!("ring:{variant};r1;s1;{names}"), 1_000_000);
-        assert_eq!(violations(&session), BTreeSet::new(), "{variant}");
-        assert!(matches!(verdict(&session, "placed"), MonitorStatus::Satisfied { .. }), "{variant}");
+        assert_eq!(violations_of(session.run()), BTreeSet::new(), "{variant}");
+        assert!(is_satisfied(&session, "placed"), "{variant}");
     }
-    assert!(violations(&play(&format!("ring:mod-n;r1;s1;{names}"), 1_000_000)).contains("only-what-must"));
+    assert!(
+        violations_of(play(&format!("ring:mod-n;r1;s1;{names}"), 1_000_000).run()).contains("only-what-must")
+    );
 }
 
 /// With one replica, removing a node loses its keys even in a correct variant.
@@ -225,27 +197,26 @@ fn lost_keys_are_detected() {
     let spec = "ring:ring;r1;s1;replication_factor=1;join_after_us=0;leave_after_us=0;\
                 @100000crash.n3;@200000do.n1.remove.n3";
     let session = play(spec, 20_000_000);
-    assert_eq!(violations(&session), BTreeSet::from(["one-owner", "no-miss"]));
-    assert_eq!(verdict(&session, "placed"), &MonitorStatus::Undecided);
+    assert_eq!(violations_of(session.run()), BTreeSet::from(["one-owner", "no-miss"]));
+    assert_eq!(property_of(&session, "placed").status, MonitorStatus::Undecided);
     // With two replicas, the same run satisfies every property.
     let session = play(&spec.replace("factor=1", "factor=2"), 20_000_000);
-    assert_eq!(violations(&session), BTreeSet::new());
-    assert!(matches!(verdict(&session, "placed"), MonitorStatus::Satisfied { .. }));
+    assert_eq!(violations_of(session.run()), BTreeSet::new());
+    assert!(is_satisfied(&session, "placed"));
 }
 
 #[test]
 fn change_waits_for_crashed_members() {
     let spec = "ring:ring;r1;s1;leave_after_us=0;@100000crash.n3";
     let session = play(spec, 5_000_000);
-    assert_eq!(verdict(&session, "placed"), &MonitorStatus::Undecided);
+    assert_eq!(property_of(&session, "placed").status, MonitorStatus::Undecided);
     let session = play(&format!("{spec};@5000000restart.n3"), 8_000_000);
-    assert!(matches!(verdict(&session, "placed"), MonitorStatus::Satisfied { .. }));
+    assert!(is_satisfied(&session, "placed"));
 }
 
 #[test]
 fn balance_depends_on_virtual_nodes() {
-    let seen =
-        |spec: &str| matches!(verdict(&play(spec, 300_000), "overloaded"), MonitorStatus::Triggered { .. });
+    let seen = |spec: &str| is_triggered(&play(spec, 300_000), "overloaded");
     assert!(seen("ring:ring;r1;s1;virtual_nodes=1"));
     assert!(!seen("ring:ring;r1;s1;virtual_nodes=200;keys=10000"));
     assert!(!seen("ring:mod-n;r1;s1"));

@@ -1,29 +1,26 @@
 //! Tests that compare the diagram with the nodes' state.
 
 use faultscope_core::NodeId;
-use faultscope_framework::run::session::Session;
 use faultscope_labs::saga::LAB;
 use faultscope_protocol::saga::Saga;
-use faultscope_scene::{HitTarget, Shape};
+use faultscope_scene::Shape;
 use faultscope_sim::MonitorStatus;
 
-use crate::testing::{any_contains, assert_shows, desktop_diagram, node_labels, random_trial, session_at};
+use crate::testing::{
+    DESKTOP, any_contains, assert_shows, diagram_at, marks_of, node_labels, play, session_at,
+    visit_random_run,
+};
 
 #[test]
 fn diagram_matches_the_services_under_faults() {
     for id in ["orchestrated", "choreographed", "tcc", "outbox"] {
-        let variant = LAB.variant(id).expect("the variant should exist");
-        let spec = random_trial(&LAB, variant, 3, 3_000_000).spec();
-        let mut session = Session::open(&LAB, &spec).expect("the run should open");
-        session.play_ahead(3_000_000, 20_000);
-        for sample in (1..=40).rev() {
-            session.seek_step(session.len() * sample / 40);
-            let context = format!("{spec};t{}", session.step());
-            assert!(node_labels(&session, None).iter().any(|text| text.ends_with("= $900")), "{context}");
+        visit_random_run(&LAB, id, 3_000_000, 40, |session| {
+            let context = session.link();
+            assert!(node_labels(session, None).iter().any(|text| text.ends_with("= $900")), "{context}");
             for node in session.world().servers() {
                 let saga = node.machine::<Saga>().or_else(|| node.durable::<Option<Saga>>()?.as_ref());
                 let Some(Saga::Service(service)) = saga else { continue };
-                let shown = node_labels(&session, Some(node.id));
+                let shown = node_labels(session, node.id);
                 assert!(shown.contains(&format!("${}", service.balance)), "{context}: {shown:?}");
                 assert_eq!(
                     any_contains(&shown, &format!("free: {}", service.stock)),
@@ -35,7 +32,7 @@ fn diagram_matches_the_services_under_faults() {
                     "{context}: {shown:?}"
                 );
             }
-        }
+        });
     }
 }
 
@@ -46,8 +43,7 @@ fn diagram_marks_each_flaw_at_its_service() {
         ("saga:suspended-try;r1;s1;@1100000latency.exponential.9409-106059", "never released"),
         ("saga:dual-write;r1;s1;@500000cut.n3;@700000heal", "never arrived"),
     ] {
-        let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
-        session.play_ahead(3_000_000, 20_000);
+        let mut session = play(spec, 3_000_000);
         let violation = session.properties().iter().find_map(|property| match property.status {
             MonitorStatus::Triggered { step, .. } if property.is_violated() => Some(step),
             _ => None,
@@ -66,8 +62,9 @@ fn duplicate_refund_adds_coins() {
     let coins = |at_us, balance| {
         let (session, payment) = (session_at(spec, at_us), NodeId::server(2));
         assert_shows(&session, payment, balance);
-        let (scene, target) = (desktop_diagram(&session), HitTarget::Node(payment.code()));
-        scene.marks().filter(|mark| mark.hit_target == target && matches!(mark.shape, Shape::Path(_))).count()
+        marks_of(&diagram_at(&session, DESKTOP), payment)
+            .filter(|mark| matches!(mark.shape, Shape::Path(_)))
+            .count()
     };
     assert!(coins(900_000, "$1,200") > coins(10_000, "$900"));
 }

@@ -1,33 +1,22 @@
-//! Tests of the monitors against an independent oracle, of the stored counterexamples, and of the money
-//! total.
+//! Tests of the monitors against an independent oracle, of recovery, and of the money total.
 
 mod diagram;
 
 use std::collections::BTreeSet;
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::saga::LAB;
 use faultscope_protocol::saga::Saga;
-use faultscope_scene::Shape;
 use faultscope_sim::{Node, World};
 
-use crate::testing::{counterexample, observe, oracle_seeds, violated_properties, violations_of};
+use crate::testing::{
+    observe, oracle_seeds, oracle_trials, play, random_trial, render_options, texts_of, violated_properties,
+    violations_of,
+};
 
 fn violations_in(spec: &str) -> BTreeSet<&'static str> {
     violated_properties(spec, 10).into_iter().collect()
-}
-
-#[test]
-fn counterexamples_break_only_the_naive_variant() {
-    let pairs =
-        [("no-idempotence", "orchestrated"), ("dual-write", "choreographed"), ("suspended-try", "tcc")];
-    for (naive, correct) in pairs {
-        let broken_by = counterexample(&LAB, naive);
-        assert!(!violations_in(broken_by).is_empty(), "{broken_by}");
-        assert_eq!(violations_in(&broken_by.replace(naive, correct)), BTreeSet::new(), "{broken_by}");
-    }
 }
 
 /// Returns a node's in-memory state, or its durable state if it is down.
@@ -56,27 +45,18 @@ fn find_inconsistency(world: &World) -> Option<&'static str> {
 #[test]
 fn monitors_agree_with_balance_oracle() {
     let mut seen = BTreeSet::new();
-    for variant in LAB.variants {
-        for seed in oracle_seeds(6, 6) {
-            // A single client ensures that there are moments with no open order.
-            let settings = faultscope_framework::lab::config_builder::parse_settings(
-                &variant.settings(),
-                [("clients", "1")],
-            )
-            .expect("the setting should parse");
-            let faults = FaultPlan::Random(seed);
-            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
-            let text = trial.spec().to_string();
-            let mut found = BTreeSet::new();
-            let run = observe(&text, 8_000_000, |state, _| found.extend(find_inconsistency(&state.world)));
-            let mut violated = violations_of(&run);
-            violated.retain(|id| variant.claims(id));
-            let has = |ids: &[&str]| ids.iter().any(|id| violated.contains(id));
-            assert_eq!(found.contains("holds"), has(&["no-hold-left"]), "{text}: {found:?}, {violated:?}");
-            let is_wrong = has(&["money-conserved", "all-or-nothing"]);
-            assert_eq!(found.contains("accounts"), is_wrong, "{text}: {found:?}, {violated:?}");
-            seen.extend(found);
-        }
+    // A single client ensures that there are moments with no open order.
+    for trial in oracle_trials(&LAB, &[("clients", "1")], 6, 8_000_000) {
+        let text = trial.spec().to_string();
+        let mut found = BTreeSet::new();
+        let run = observe(&text, 8_000_000, |state, _| found.extend(find_inconsistency(&state.world)));
+        let mut violated = violations_of(&run);
+        violated.retain(|id| trial.variant.claims(id));
+        let has = |ids: &[&str]| ids.iter().any(|id| violated.contains(id));
+        assert_eq!(found.contains("holds"), has(&["no-hold-left"]), "{text}: {found:?}, {violated:?}");
+        let is_wrong = has(&["money-conserved", "all-or-nothing"]);
+        assert_eq!(found.contains("accounts"), is_wrong, "{text}: {found:?}, {violated:?}");
+        seen.extend(found);
     }
     assert_eq!(seen, BTreeSet::from(["accounts", "holds"]));
 }
@@ -86,8 +66,7 @@ fn monitors_agree_with_balance_oracle() {
 fn money_total_is_always_visible() {
     for variant in LAB.variants {
         let text = format!("saga:{};r1;s3;@700000crash.n1;@900000restart.n1", variant.info().id);
-        let mut session = faultscope_labs::open(&text).expect("the run spec should parse");
-        session.play_ahead(1_500_000, 20_000);
+        let mut session = play(&text, 1_500_000);
         for (class, width, height) in [
             (ScreenClass::Desktop, 760.0, 520.0),
             (ScreenClass::Tablet, 570.0, 443.0),
@@ -98,19 +77,15 @@ fn money_total_is_always_visible() {
             for sample in 1..=12 {
                 session.seek_step(session.len() * sample / 12);
                 for lang in Lang::ALL {
-                    let now_us = session.now_us();
                     let frame = RenderOptions {
-                        width,
-                        height,
                         class,
                         lang,
-                        now_us,
                         is_paused: true,
-                        ..RenderOptions::default()
+                        ..render_options(&session, (width, height))
                     };
                     let scene = faultscope_framework::render::diagram::render(&session, &frame);
-                    let is_sum = |shape: &Shape| matches!(shape, Shape::Text(text) if text.content.ends_with("$900") && text.content != "$900");
-                    let is_visible = scene.marks().any(|mark| is_sum(&mark.shape));
+                    let is_visible =
+                        texts_of(scene.marks()).iter().any(|text| text.ends_with("$900") && text != "$900");
                     assert!(is_visible, "{text};t{} on {width} × {height}", session.step());
                 }
             }
@@ -141,22 +116,9 @@ fn step_that_times_out_after_recovery_rolls_back_every_requested_step() {
 /// The timeout is about one round trip, so that it races with responses as well as with faults.
 #[test]
 fn step_timeouts_keep_every_property() {
-    let variant = LAB.variants[0];
-    for seed in oracle_seeds(2, 6) {
-        let settings = faultscope_framework::lab::config_builder::parse_settings(
-            &variant.settings(),
-            [("step_timeout_us", "28000")],
-        )
-        .expect("the setting should parse");
-        let trial = Trial {
-            lab: &LAB,
-            variant,
-            settings,
-            seed,
-            faults: FaultPlan::Random(seed),
-            until_us: 8_000_000,
-        };
-        let report = trial.evaluate();
+    for seed in oracle_seeds(6) {
+        let report =
+            random_trial(&LAB, "orchestrated", &[("step_timeout_us", "28000")], seed, 8_000_000).evaluate();
         assert_eq!(report.violations().next(), None, "{}", report.run);
     }
 }

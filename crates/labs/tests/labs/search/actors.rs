@@ -139,12 +139,9 @@ pub(crate) struct FaultModel {
 /// An actor model that discards a crashed actor's volatile state, which Stateright would otherwise include in
 /// the hash.
 #[derive(Clone)]
-pub(crate) struct ClusterModel<P: Protocol>(ActorModel<ProtocolActor<P>>)
-where
-    P::Message: Ord,
-    P::Timer: Ord;
+pub(crate) struct ClusterModel<P: Protocol<Message: Ord>>(ActorModel<ProtocolActor<P>>);
 
-impl<P: Protocol> ClusterModel<P> {
+impl<P: Protocol<Message: Ord>> ClusterModel<P> {
     pub(crate) fn new(actors: Vec<ProtocolActor<P>>, faults: FaultModel) -> Self {
         let lossy = if faults.drops { LossyNetwork::Yes } else { LossyNetwork::No };
         let network =
@@ -167,7 +164,7 @@ impl<P: Protocol> ClusterModel<P> {
     }
 }
 
-impl<P: Protocol> Model for ClusterModel<P> {
+impl<P: Protocol<Message: Ord>> Model for ClusterModel<P> {
     type State = ActorModelState<ProtocolActor<P>>;
     type Action = ActorModelAction<P::Message, P::Timer, ()>;
 

@@ -186,7 +186,8 @@ fn new_search(spec: &str, disks: DiskModel) -> (Search, Vec<Vec<NodeId>>) {
         disks,
         ..Bounds::default()
     };
-    (Search::new(session.run(), session.step(), bounds), session.run().config().symmetry.clone())
+    let declared = session.run().config().symmetry.clone().expect("the run should declare symmetry");
+    (Search::new(session.run(), session.step(), bounds), declared.groups)
 }
 
 /// Plays random paths with and without two symmetric nodes swapped, and counts those whose canonical keys
@@ -232,12 +233,12 @@ fn declared_symmetries_hold_on_random_paths() {
                 // With a single acceptor, the same number of nodes boot before the command as in 2PC.
                 let faults = if id == "paxos-commit" { ";s1;faults=0" } else { ";s1" };
                 let spec = spec.replacen(base_id, id, 1).replacen(";s1", faults, 1);
-                let declares = !faultscope_labs::open(&spec)
+                let declares = faultscope_labs::open(&spec)
                     .expect("the run spec should open")
                     .run()
                     .config()
                     .symmetry
-                    .is_empty();
+                    .is_some();
                 // Three-phase commit picks the first live node as its backup, and one-phase commit goes through the
                 // nodes in order. Both break symmetry.
                 assert_eq!(declares, !["3pc", "one-phase"].contains(&id), "{spec}");
@@ -257,12 +258,12 @@ fn all_symmetric_labs_are_covered() {
         .iter()
         .filter(|lab| {
             lab.variants.iter().any(|variant| {
-                let symmetry_groups = |spec: &str| {
-                    faultscope_labs::open(spec).map(|session| session.run().config().symmetry.clone())
+                let declares = |spec: &str| {
+                    faultscope_labs::open(spec).map(|session| session.run().config().symmetry.is_some())
                 };
                 let name = format!("{}:{};r1;s1", lab.id, variant.info().id);
-                let bare = symmetry_groups(&format!("{name};clients=0")).or_else(|_| symmetry_groups(&name));
-                bare.is_ok_and(|groups| !groups.is_empty())
+                let bare = declares(&format!("{name};clients=0")).or_else(|_| declares(&name));
+                bare.is_ok_and(|is_declared| is_declared)
             })
         })
         .map(|lab| lab.id)

@@ -10,7 +10,7 @@ use super::outbox::Outbox;
 use super::service::{Request, Sale};
 
 /// A replica's reply to a client's latest request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct ReceivedReply {
     /// The sender.
     pub from: NodeId,
@@ -21,7 +21,7 @@ pub struct ReceivedReply {
 }
 
 /// The state of a client.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The view whose primary gets the next request.
     pub view: u64,

@@ -1,10 +1,10 @@
 //! Commands to clients and traitors, and their replies.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 /// What a traitor tells one replica.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PeerTactic {
     /// As the primary, it proposes the request in its own log.
@@ -18,7 +18,7 @@ pub enum PeerTactic {
 }
 
 /// How a traitor votes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum VoteTactic {
     /// It sends each replica votes for whatever that replica has accepted, and so may vote both ways.
@@ -31,7 +31,7 @@ pub enum VoteTactic {
 }
 
 /// How a traitor answers clients.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReplyTactic {
     /// It sends the true result.
@@ -44,7 +44,7 @@ pub enum ReplyTactic {
 }
 
 /// What a traitor claims about the past, in view changes and checkpoints.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ProofTactic {
     /// It reports what it has prepared.
@@ -58,7 +58,7 @@ pub enum ProofTactic {
 }
 
 /// An operation that the user or the workload submits. A tactic lasts until another replaces it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Makes a client buy the next ticket.
     Buy,
@@ -78,34 +78,16 @@ pub enum Command {
     Randomize,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Buy => "buy",
-            Self::Tell(..) => "tell",
-            Self::Votes(_) => "votes",
-            Self::Replies(_) => "replies",
-            Self::Proofs(_) => "proofs",
-            Self::Silence => "silence",
-            Self::Cooperate => "cooperate",
-            Self::Randomize => "randomize",
-        }
-    }
-}
-
 /// The response to a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The client has bought this ticket.
+    #[reply(ok)]
     Ticket(u64),
     /// The traitor has changed its tactics.
+    #[reply(ok)]
     Done,
     /// Only clients buy, and only traitors lie.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        if *self == Self::WrongRole { Outcome::Fail } else { Outcome::Ok }
-    }
 }

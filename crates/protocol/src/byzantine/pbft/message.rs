@@ -78,7 +78,7 @@ impl NewView {
 }
 
 /// How far a replica has got, from which its peers infer what it has missed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Status {
     /// The replica's view.
     pub view: u64,
@@ -91,7 +91,7 @@ pub struct Status {
 }
 
 /// A message between nodes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A client's request, which a backup may have relayed.
     Request(Request),
@@ -102,6 +102,7 @@ pub enum Message {
     /// A replica is prepared.
     Commit(Proposal),
     /// A replica has executed a request.
+    #[message(reply)]
     Reply {
         /// The replica's view, from which the client learns the primary.
         view: u64,
@@ -117,26 +118,6 @@ pub enum Message {
     /// A replica is making no progress, and asks for retransmissions.
     Status(Status),
     /// A state transfer to a replica that is behind.
+    #[message(reply)]
     State(Arc<StableCheckpoint>),
-}
-
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Request(_) => "Request",
-            Self::PrePrepare(_) => "PrePrepare",
-            Self::Prepare(_) => "Prepare",
-            Self::Commit(_) => "Commit",
-            Self::Reply { .. } => "Reply",
-            Self::Checkpoint(_) => "Checkpoint",
-            Self::ViewChange(_) => "ViewChange",
-            Self::NewView(_) => "NewView",
-            Self::Status(_) => "Status",
-            Self::State(_) => "State",
-        }
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Reply { .. } | Self::State(_))
-    }
 }

@@ -28,24 +28,15 @@ pub use self::service::{Request, Sale, Service};
 pub use self::traitor::Traitor;
 
 /// A node's timers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// A request has not executed, or a view has not started, in time.
+    #[timer(name = "view timeout")]
     View,
     /// The node has made no progress.
     Retransmit,
     /// A traitor chooses new random tactics.
     Tactics,
-}
-
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::View => "view timeout",
-            Self::Retransmit => "retransmit",
-            Self::Tactics => "tactics",
-        }
-    }
 }
 
 /// What a running timer waits for. The timer restarts whenever this changes.
@@ -54,7 +45,7 @@ type TimerCause = (u64, Option<Request>);
 const TIMERS: [Timer; 3] = [Timer::View, Timer::Retransmit, Timer::Tactics];
 
 /// The state of a node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum PbftNode {
     /// A client. All clients are loyal.
     Client(Client),

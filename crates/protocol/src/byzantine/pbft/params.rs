@@ -1,7 +1,6 @@
 //! The rules, parameters and quorum sizes.
 
-use faultscope_core::{DisabledRules, NodeId};
-use serde::Serialize;
+use faultscope_core::{NodeId, params};
 
 faultscope_core::rules! {
     /// The rules of PBFT.
@@ -20,33 +19,27 @@ faultscope_core::rules! {
 /// How often the view timeout may double. The paper has no limit; this one bounds the time to recover.
 pub const MAX_DOUBLINGS: u8 = 3;
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// n, the number of replicas.
-    pub replicas: u16,
-    /// The replicas that lie. They know each other, and no loyal node uses this list.
-    pub traitors: Vec<NodeId>,
-    /// Whether a traitor chooses random tactics until its first command.
-    pub has_random_lies: bool,
-    /// A quorum size to use instead of the computed one.
-    pub quorum_override: Option<u16>,
-    /// The distance between checkpoints, in sequence numbers. The log holds twice as many.
-    pub checkpoint_interval: u64,
-    /// How long a node waits without progress before it retransmits.
-    pub retransmit_us: u64,
-    /// How long a replica waits for a request to execute before it starts a view change.
-    pub view_timeout_us: u64,
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// n, the number of replicas.
+        replicas: u16 = 4,
+        /// The replicas that lie. They know each other, and no loyal node uses this list.
+        traitors: Vec<NodeId> = Vec::new(),
+        /// Whether a traitor chooses random tactics until its first command.
+        has_random_lies: bool = true,
+        /// A quorum size to use instead of the computed one.
+        quorum_override: Option<u16> = None,
+        /// The distance between checkpoints, in sequence numbers. The log holds twice as many.
+        checkpoint_interval: u64 = 4,
+        /// How long a node waits without progress before it retransmits.
+        retransmit_us: u64 = 100_000,
+        /// How long a replica waits for a request to execute before it starts a view change.
+        view_timeout_us: u64 = 250_000,
+    }
 }
 
 impl Params {
-    /// Returns whether `rule` applies.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns f = ⌊(n − 1) / 3⌋, the number of traitors tolerated.
     pub const fn tolerated(&self) -> usize {
         self.replicas.saturating_sub(1) as usize / 3

@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use serde::Serialize;
 
 use super::command::{Command, PeerTactic, ProofTactic, Reply, ReplyTactic, VoteTactic};
 use super::message::{Certificate, Message, NewView, Proposal, StableCheckpoint, ViewChange};
@@ -20,7 +19,7 @@ use super::service::{Request, Sale, Service};
 const FALSE_TICKET: u64 = 1;
 
 /// A traitor's tactics, and the requests that it needs for them.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Traitor {
     /// Whether it keeps choosing random tactics.
     pub is_random: bool,

@@ -1,6 +1,6 @@
 //! The parameters of a clock, and the rules by which it advances.
 
-use faultscope_core::{DisabledRules, NodeId, rules};
+use faultscope_core::{NodeId, params, rules};
 use serde::Serialize;
 
 use super::timestamp::{MAX_PROCESSES, Timestamp, Vector};
@@ -20,7 +20,7 @@ rules! {
 }
 
 /// The kind of clock that timestamps events.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ClockKind {
     /// One counter.
@@ -34,7 +34,7 @@ pub enum ClockKind {
 }
 
 /// What a hybrid clock does with a timestamp that is more than the maximum offset ahead of its physical clock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum FuturePolicy {
     /// Adopts it.
@@ -46,7 +46,7 @@ pub enum FuturePolicy {
 }
 
 /// What a hybrid clock does when its counter would exceed the maximum.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum OverflowPolicy {
     /// Adds a millisecond to the time and resets the counter.
@@ -56,8 +56,7 @@ pub enum OverflowPolicy {
 }
 
 /// The reason why a hybrid clock issued no timestamp.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ClockError {
     /// The timestamp would exceed the maximum offset.
     TooFarAhead {
@@ -68,51 +67,27 @@ pub enum ClockError {
     Overflow,
 }
 
-/// Parameters shared by all processes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The kind of clock.
-    pub clock: ClockKind,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether processes create events without being commanded to.
-    pub is_automatic: bool,
-    /// The half-open range of times between a process's automatic events, in microseconds.
-    pub interval_us: (u64, u64),
-    /// How far a hybrid timestamp may be ahead of the physical clock, in microseconds.
-    pub max_offset_us: u64,
-    /// What happens beyond `max_offset_us`.
-    pub future: FuturePolicy,
-    /// The largest counter of a hybrid timestamp.
-    pub max_counter: u32,
-    /// What happens beyond `max_counter`.
-    pub overflow: OverflowPolicy,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// Parameters shared by all processes.
+    pub struct Params for Rule {
+        /// The kind of clock.
+        clock: ClockKind = ClockKind::Vector,
+        /// Whether processes create events without being commanded to.
+        is_automatic: bool = true,
+        /// The half-open range of times between a process's automatic events, in microseconds.
+        interval_us: (u64, u64) = (20_000, 60_000),
+        /// How far a hybrid timestamp may be ahead of the physical clock, in microseconds.
+        max_offset_us: u64 = 500_000,
+        /// What happens beyond `max_offset_us`.
+        future: FuturePolicy = FuturePolicy::Accept,
+        /// The largest counter of a hybrid timestamp.
+        max_counter: u32 = 65_535,
+        /// What happens beyond `max_counter`.
+        overflow: OverflowPolicy = OverflowPolicy::Carry,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        clock: ClockKind::Vector,
-        without: DisabledRules(0),
-        is_automatic: true,
-        interval_us: (20_000, 60_000),
-        max_offset_us: 500_000,
-        future: FuturePolicy::Accept,
-        max_counter: 65_535,
-        overflow: OverflowPolicy::Carry,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the value of a clock before its first event, in a system of that many `processes`.
     pub fn initial_timestamp(&self, processes: usize) -> Timestamp {
         let vector = Vector::new(&[0; MAX_PROCESSES][..processes.min(MAX_PROCESSES)]);

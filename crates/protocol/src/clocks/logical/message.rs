@@ -1,13 +1,13 @@
 //! The inputs and outputs of a process.
 
-use faultscope_core::{CitedRules, NodeId, Outcome, cite};
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
 use super::clock::Rule;
 use super::timestamp::Timestamp;
 
 /// A message between processes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// An application message, whose content does not matter to the clocks.
     Message {
@@ -16,28 +16,13 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        "Message"
-    }
-
-    fn is_reply(&self) -> bool {
-        false
-    }
-}
-
 /// The timer for the next automatic event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
+#[timer(name = "next event")]
 pub struct Timer;
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        "next event"
-    }
-}
-
 /// A request for an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Performs a local event.
@@ -49,39 +34,23 @@ pub enum Command {
     },
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Event => "event",
-            Self::Send { .. } => "send",
-        }
-    }
-}
-
 /// The response to a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The event happened.
+    #[reply(ok)]
     Done {
         /// The event's timestamp.
         timestamp: Timestamp,
     },
     /// The clock reported an error, so the event did not happen.
+    #[reply(fail)]
     Refused,
 }
 
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Done { .. } => Outcome::Ok,
-            Self::Refused => Outcome::Fail,
-        }
-    }
-}
-
 /// What a process does in an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum EventKind {
     /// It involves no other process.
@@ -119,9 +88,12 @@ impl EventKind {
 }
 
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// An event happened.
+    // Only a receipt establishes an order between the events of different processes.
+    #[note(name = event_name(*kind), decision = matches!(kind, EventKind::Receive { .. }))]
+    #[note(cites = event_rules(*kind, timestamp))]
     Event {
         /// What the process did.
         kind: EventKind,
@@ -129,6 +101,7 @@ pub enum Note {
         timestamp: Timestamp,
     },
     /// An event failed with an error because its timestamp would exceed the maximum offset.
+    #[note(cites(MaximumOffset))]
     Refused {
         /// What the process tried to do.
         kind: EventKind,
@@ -136,6 +109,7 @@ pub enum Note {
         ahead_ms: u64,
     },
     /// A message was discarded without an error because its timestamp exceeds the maximum offset.
+    #[note(cites(MaximumOffset))]
     Ignored {
         /// The receipt that did not happen.
         kind: EventKind,
@@ -143,38 +117,27 @@ pub enum Note {
         ahead_ms: u64,
     },
     /// An event failed with an error because the counter is at its maximum.
+    #[note(cites(CounterOverflow))]
     Overflowed {
         /// What the process tried to do.
         kind: EventKind,
     },
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Event { kind: EventKind::Local, .. } => "local event",
-            Self::Event { kind: EventKind::Send { .. }, .. } => "sent",
-            Self::Event { kind: EventKind::Receive { .. }, .. } => "received",
-            Self::Refused { .. } => "refused",
-            Self::Ignored { .. } => "ignored",
-            Self::Overflowed { .. } => "overflowed",
-        }
+/// Returns the name of the note for an event.
+fn event_name(kind: EventKind) -> &'static str {
+    match kind {
+        EventKind::Local => "local event",
+        EventKind::Send { .. } => "sent",
+        EventKind::Receive { .. } => "received",
     }
+}
 
-    /// Only a receipt establishes an order between the events of different processes.
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Event { kind: EventKind::Receive { .. }, .. })
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Event { timestamp: Timestamp::Wall(_) | Timestamp::Hybrid { counter: 0, .. }, .. } => {
-                cite![Rule::PhysicalTime]
-            }
-            Self::Event { kind: EventKind::Receive { .. }, .. } => cite![Rule::Maximum, Rule::Increment],
-            Self::Event { .. } => cite![Rule::Increment, Rule::PersistClock],
-            Self::Refused { .. } | Self::Ignored { .. } => cite![Rule::MaximumOffset],
-            Self::Overflowed { .. } => cite![Rule::CounterOverflow],
-        }
+/// Returns the rules that gave an event its timestamp.
+fn event_rules(kind: EventKind, timestamp: &Timestamp) -> CitedRules {
+    match (kind, timestamp) {
+        (_, Timestamp::Wall(_) | Timestamp::Hybrid { counter: 0, .. }) => cite![Rule::PhysicalTime],
+        (EventKind::Receive { .. }, _) => cite![Rule::Maximum, Rule::Increment],
+        _ => cite![Rule::Increment, Rule::PersistClock],
     }
 }

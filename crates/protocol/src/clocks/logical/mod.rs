@@ -13,11 +13,10 @@ mod timestamp;
 pub use clock::{ClockError, ClockKind, FuturePolicy, OverflowPolicy, Params, Rule};
 use faultscope_core::{Effects, Input, Protocol};
 pub use message::{Command, EventKind, Message, Note, Reply, Timer};
-use serde::Serialize;
 pub use timestamp::{Comparison, MAX_PROCESSES, Timestamp, Vector, process_index};
 
 /// The state machine of one process, which doubles as its durable state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Process {
     /// The timestamp of the latest event.
     pub clock: Timestamp,

@@ -15,7 +15,7 @@ pub fn process_index(process: NodeId) -> usize {
 }
 
 /// The result of comparing two timestamps.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Comparison {
     /// The first is smaller.

@@ -11,7 +11,7 @@ fn scale_us(duration_us: i64, ppm: i64) -> i64 {
 }
 
 /// A node's clocks, as functions of its hardware counter, [`faultscope_core::Effects::now_us`].
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Clock {
     /// The oscillator's frequency error in parts per million; positive is fast.
     pub drift_ppm: i64,
@@ -53,7 +53,7 @@ impl Clock {
 }
 
 /// The four timestamps of an exchange.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Sample {
     /// When the request was sent, by the client's clock.
     pub t1_us: i64,

@@ -1,6 +1,6 @@
 //! The rules, inputs and outputs of NTP nodes.
 
-use faultscope_core::{CitedRules, NodeId, Outcome, cite};
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::clock::Sample;
@@ -16,7 +16,7 @@ faultscope_core::rules! {
 }
 
 /// A message between a client and the time server.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Asks for the time.
     TimeRequest {
@@ -24,6 +24,7 @@ pub enum Message {
         origin: i64,
     },
     /// Reports the server's two timestamps.
+    #[message(reply)]
     TimeReply {
         /// The request's identifier.
         origin: i64,
@@ -34,18 +35,8 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        if self.is_reply() { "TimeReply" } else { "TimeRequest" }
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::TimeReply { .. })
-    }
-}
-
 /// A node's timer.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The client's next exchange is due.
     Poll,
@@ -53,51 +44,32 @@ pub enum Timer {
     Processing(NodeId),
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        if *self == Self::Poll { "poll" } else { "processing" }
-    }
-}
-
 /// A command to a client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Starts an exchange.
     Sync,
     /// Sets the wall clock by hand.
+    #[command(name = if *by_us >= 0 { "advance" } else { "rewind" })]
     Adjust {
         /// The change; positive is forwards.
         by_us: i64,
     },
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Sync => "sync",
-            Self::Adjust { by_us: 0.. } => "advance",
-            Self::Adjust { .. } => "rewind",
-        }
-    }
-}
-
 /// The immediate response to a command.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The request was sent, or the clock was set.
+    #[reply(ok)]
     Accepted,
     /// The time server takes no commands.
+    #[reply(fail)]
     WrongRole,
 }
 
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        if *self == Self::Accepted { Outcome::Ok } else { Outcome::Fail }
-    }
-}
-
 /// What a client does about an offset.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Correction {
     /// Changes the clock's rate until the offset is gone.
@@ -109,7 +81,7 @@ pub enum Correction {
 }
 
 /// The result of an exchange.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Measurement {
     /// The four timestamps.
     pub sample: Sample,
@@ -122,23 +94,12 @@ pub struct Measurement {
 }
 
 /// A client's trace event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// An exchange has completed.
+    #[note(name = "measured offset", cites(CompensateDelay, CorrectClock, MonotonicDuration))]
     Measured(Measurement),
     /// A reply matches no outstanding request.
+    #[note(name = "discarded reply", cites(MatchReply))]
     Discarded,
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        if *self == Self::Discarded { "discarded reply" } else { "measured offset" }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Measured(_) => cite![Rule::CompensateDelay, Rule::CorrectClock, Rule::MonotonicDuration],
-            Self::Discarded => cite![Rule::MatchReply],
-        }
-    }
 }

@@ -6,8 +6,7 @@ mod clock;
 mod message;
 
 use faultscope_core::collections::VecMap;
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol};
-use serde::Serialize;
+use faultscope_core::{Effects, Input, NodeId, Protocol, params};
 
 pub use self::clock::{Clock, SLEW_PPM, Sample};
 pub use self::message::{Command, Correction, Measurement, Message, Note, Reply, Rule, Timer};
@@ -19,33 +18,27 @@ pub const LAPTOP: NodeId = NodeId::server(2);
 /// The client whose clock is fast.
 pub const PHONE: NodeId = NodeId::server(3);
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// How far the laptop is behind at the start.
-    pub behind_us: u64,
-    /// How far the phone is ahead at the start.
-    pub ahead_us: u64,
-    /// The rate at which the laptop loses time and the phone gains it; well below a million.
-    pub drift_ppm: u32,
-    /// The interval between a client's requests, if it sends them automatically.
-    pub poll_us: Option<u64>,
-    /// The time that the server takes to reply.
-    pub processing_us: u64,
-    /// The smallest offset that is stepped rather than slewed.
-    pub step_threshold_us: u64,
-    /// The smallest offset that is refused.
-    pub panic_threshold_us: u64,
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// How far the laptop is behind at the start.
+        behind_us: u64 = 100_000,
+        /// How far the phone is ahead at the start.
+        ahead_us: u64 = 150_000,
+        /// The rate at which the laptop loses time and the phone gains it; well below a million.
+        drift_ppm: u32 = 50,
+        /// The interval between a client's requests, if it sends them automatically.
+        poll_us: Option<u64> = None,
+        /// The time that the server takes to reply.
+        processing_us: u64 = 1_000,
+        /// The smallest offset that is stepped rather than slewed.
+        step_threshold_us: u64 = 125_000,
+        /// The smallest offset that is refused.
+        panic_threshold_us: u64 = 0,
+    }
 }
 
 impl Params {
-    /// Returns whether the run applies a rule.
-    pub fn applies(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns a node's clock before any adjustment.
     pub fn initial_clock(&self, id: NodeId) -> Clock {
         match id {
@@ -57,7 +50,7 @@ impl Params {
 }
 
 /// The time server or a client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct NtpNode {
     /// The node's clocks.
     pub clock: Clock,
@@ -102,7 +95,7 @@ impl Protocol for NtpNode {
             Input::Message { from, body: Message::TimeReply { origin, t2_us, t3_us } } => {
                 match self.exchanges.get(&from) {
                     Some(&(started_us, t1_us))
-                        if started_us == origin || !fx.params().applies(Rule::MatchReply) =>
+                        if started_us == origin || !fx.params().is_enabled(Rule::MatchReply) =>
                     {
                         self.correct(Sample { t1_us, t2_us, t3_us, t4_us: wall_us }, started_us, fx);
                     }
@@ -133,14 +126,14 @@ impl NtpNode {
 
     fn correct(&mut self, sample: Sample, started_us: i64, fx: &mut Effects<'_, Self>) {
         let params = fx.params();
-        let offset_us = sample.offset_us(params.applies(Rule::CompensateDelay));
+        let offset_us = sample.offset_us(params.is_enabled(Rule::CompensateDelay));
         let (correction, step_us, slew_us) = match offset_us.unsigned_abs() {
             size_us if size_us >= params.panic_threshold_us => (Correction::Refuse, 0, 0),
             size_us if size_us >= params.step_threshold_us => (Correction::Step, offset_us, 0),
             _ => (Correction::Slew, 0, offset_us),
         };
         self.adjust(step_us, slew_us, fx);
-        let duration_us = if params.applies(Rule::MonotonicDuration) {
+        let duration_us = if params.is_enabled(Rule::MonotonicDuration) {
             self.clock.monotonic_us(fx.now_us()) - started_us
         } else {
             self.clock.wall_us(fx.now_us()) - sample.t1_us

@@ -1,7 +1,6 @@
 //! A client, which makes one request at a time and retries it until a replica serves it.
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Message, Note, Operation, Reply, Timer, Write};
 use super::params::{CLIENTS, Guarantee, Key, REPLICAS, Rule, Versions};
@@ -12,7 +11,7 @@ const MAX_QUEUED_REQUESTS: usize = 16;
 const BACKOFF_US: u64 = 10_000;
 
 /// A request in progress.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Request {
     /// The replica being tried.
     pub replica: NodeId,
@@ -25,7 +24,7 @@ pub struct Request {
 }
 
 /// The state of a client. Its session survives a crash, as a cookie would.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Client {
     /// The latest versions that the session has read.
     pub reads: Versions,

@@ -1,6 +1,6 @@
 //! Messages, timers, commands and notes.
 
-use faultscope_core::{CitedRules, NodeId, Outcome, cite};
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::params::{Guarantee, Key, Rule, Versions};
@@ -26,7 +26,7 @@ pub enum Operation {
 }
 
 /// A message to or from a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Asks for all keys.
     Read {
@@ -49,6 +49,7 @@ pub enum Message {
         write: Write,
     },
     /// Answers a read.
+    #[message(reply)]
     Value {
         /// The number of the request in its session.
         request: u64,
@@ -56,11 +57,13 @@ pub enum Message {
         versions: Versions,
     },
     /// Acknowledges a durable write.
+    #[message(reply)]
     Written {
         /// The number of the request in its session.
         request: u64,
     },
     /// Refuses a request that the replica cannot serve yet.
+    #[message(reply)]
     Behind {
         /// The number of the request in its session.
         request: u64,
@@ -83,6 +86,7 @@ pub enum Message {
         asked_us: u64,
     },
     /// Answers a pull.
+    #[message(reply)]
     Snapshot {
         /// The clock of the pulling replica when it asked.
         asked_us: u64,
@@ -91,31 +95,8 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Read { .. } => "Read",
-            Self::Write { .. } => "Write",
-            Self::Value { .. } => "Value",
-            Self::Written { .. } => "Written",
-            Self::Behind { .. } => "Behind",
-            Self::Fetch { .. } => "Fetch",
-            Self::Replicate { .. } => "Replicate",
-            Self::Pull { .. } => "Pull",
-            Self::Snapshot { .. } => "Snapshot",
-        }
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Value { .. } | Self::Written { .. } | Self::Behind { .. } | Self::Snapshot { .. }
-        )
-    }
-}
-
 /// A node's timers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// A client's next automatic request is due.
     NextRequest,
@@ -125,18 +106,8 @@ pub enum Timer {
     Pull,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::NextRequest => "next request",
-            Self::Retry => "retry",
-            Self::Pull => "pull",
-        }
-    }
-}
-
 /// A command from the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Makes a client read or write, after its earlier requests.
     Request {
@@ -156,37 +127,25 @@ pub enum Command {
     Sync,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Request { .. } => "request",
-            Self::Fetch { .. } => "fetch",
-            Self::Sync => "sync",
-        }
-    }
-}
-
 /// The immediate response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The work has started or is queued.
+    #[reply(ok)]
     Accepted,
     /// The client's queue is full.
+    #[reply(fail)]
     Busy,
     /// The command is for a node of the other role.
+    #[reply(fail)]
     WrongNode,
     /// Another client writes that key.
+    #[reply(fail)]
     NotTheWriter,
 }
 
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        if *self == Self::Accepted { Outcome::Ok } else { Outcome::Fail }
-    }
-}
-
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A client started a read.
     ReadStarted {
@@ -208,6 +167,7 @@ pub enum Note {
         version: u32,
     },
     /// A client completed a write.
+    #[note(decision)]
     WriteDone {
         /// The key.
         key: Key,
@@ -215,6 +175,7 @@ pub enum Note {
         version: u32,
     },
     /// A replica lacked versions that a read requires.
+    #[note(cites(ReadYourWrites, MonotonicReads))]
     ReadRefused {
         /// The value of each key.
         versions: Versions,
@@ -222,6 +183,7 @@ pub enum Note {
         required: Versions,
     },
     /// A replica lacked the dependencies of a client's write.
+    #[note(cites(MonotonicWrites, WritesFollowReads))]
     WriteRefused {
         /// The value of each key.
         versions: Versions,
@@ -229,8 +191,10 @@ pub enum Note {
         required: Versions,
     },
     /// A replica had not pulled from all peers within the staleness bound.
+    #[note(cites(CheckFreshness))]
     TooStale,
     /// A replica received a write before its dependencies.
+    #[note(cites(CheckDependencies))]
     HeldBack {
         /// The write.
         write: Write,
@@ -240,34 +204,4 @@ pub enum Note {
         /// The value of each key.
         versions: Versions,
     },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::ReadStarted { .. } => "read started",
-            Self::ReadDone { .. } => "read done",
-            Self::WriteStarted { .. } => "write started",
-            Self::WriteDone { .. } => "write done",
-            Self::ReadRefused { .. } => "read refused",
-            Self::WriteRefused { .. } => "write refused",
-            Self::TooStale => "too stale",
-            Self::HeldBack { .. } => "held back",
-            Self::Applied { .. } => "applied",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::ReadRefused { .. } => cite![Rule::ReadYourWrites, Rule::MonotonicReads],
-            Self::WriteRefused { .. } => cite![Rule::MonotonicWrites, Rule::WritesFollowReads],
-            Self::TooStale => cite![Rule::CheckFreshness],
-            Self::HeldBack { .. } => cite![Rule::CheckDependencies],
-            _ => CitedRules::NONE,
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::WriteDone { .. })
-    }
 }

@@ -13,7 +13,6 @@ mod params;
 mod replica;
 
 use faultscope_core::{Effects, Input, Protocol};
-use serde::Serialize;
 
 pub use self::client::{Client, Request};
 pub use self::message::{Command, Message, Note, Operation, Reply, Timer, Write};
@@ -21,7 +20,7 @@ pub use self::params::{CLIENTS, Guarantee, Key, LOGGED_VERSIONS, Params, REPLICA
 pub use self::replica::Replica;
 
 /// The state of a node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Sessions {
     /// A replica of all keys.
     Replica(Replica),

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use faultscope_core::{DisabledRules, NodeId};
+use faultscope_core::{NodeId, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -118,25 +118,18 @@ impl Guarantee {
     }
 }
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether clients make random requests and replicas exchange writes, without waiting for commands.
-    pub is_automatic: bool,
-    /// Whether a client prefers its local replica, and waits for a replica instead of trying the next.
-    pub is_sticky: bool,
-    /// The guarantee of reads that name none.
-    pub guarantee: Guarantee,
-    /// The bound of [`Guarantee::Bounded`], on the replica's clock.
-    pub staleness_us: u64,
-    /// The time after which an unanswered request is sent again.
-    pub retry_us: u64,
-}
-
-impl Params {
-    pub(super) const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// Whether clients make random requests and replicas exchange writes, without waiting for commands.
+        is_automatic: bool = true,
+        /// Whether a client prefers its local replica, and waits for a replica instead of trying the next.
+        is_sticky: bool = false,
+        /// The guarantee of reads that name none.
+        guarantee: Guarantee = Guarantee::Session,
+        /// The bound of [`Guarantee::Bounded`], on the replica's clock.
+        staleness_us: u64 = 1_000_000,
+        /// The time after which an unanswered request is sent again.
+        retry_us: u64 = 0,
     }
 }

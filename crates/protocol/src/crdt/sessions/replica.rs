@@ -1,14 +1,13 @@
 //! A replica, which serves a request only if it has the versions that the request requires.
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Message, Note, Reply, Timer, Write};
 use super::params::{Guarantee, LOGGED_VERSIONS, REPLICAS, Rule, Versions};
 use super::{Fx, Sessions};
 
 /// The state of a replica. It is saved when a client's write is accepted; the rest can be pulled again.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Replica {
     /// The latest versions whose dependencies have also been applied.
     pub applied: Versions,

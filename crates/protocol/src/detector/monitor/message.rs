@@ -1,8 +1,7 @@
 //! Messages, timers, commands and replies of the monitoring protocol.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 /// The condition that an alert reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -20,7 +19,7 @@ pub enum AlertKind {
 pub type Alert = (AlertKind, NodeId);
 
 /// The outcome of one service's part of a trace.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SpanStatus {
     /// The service and all its downstream calls responded.
@@ -35,16 +34,18 @@ pub enum SpanStatus {
 pub type Trace = Vec<(NodeId, SpanStatus)>;
 
 /// A message between services, the monitor, the notifier and the on-call engineer.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "`number` matches a response to its request")]
 pub enum Message {
     /// A call to the next service on a route.
     Request { number: u64, route: u8 },
     /// The response to a call, with the trace so far.
+    #[message(reply)]
     Response { number: u64, trace: Trace },
     /// The monitor's request for metrics.
     Scrape { number: u64 },
     /// A service's cumulative request counters and recent traces.
+    #[message(reply)]
     Metrics { number: u64, life: u32, ok: u32, failed: u32, traces: Vec<Trace> },
     /// All firing alerts and the suspected root cause.
     Alarms { number: u64, firing: Vec<Alert>, root_cause: Option<NodeId> },
@@ -52,26 +53,19 @@ pub enum Message {
     Page { firing: Vec<Alert>, root_cause: Option<NodeId>, is_watched: bool },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Response { .. } | Self::Metrics { .. })
-    }
-}
-
 /// A timer of a service, the monitor or the notifier.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The next user request arrives at the shop.
+    #[timer(name = "next request")]
     User,
     /// A service finishes processing this request.
     Work(u64),
     /// The downstream call for this request times out.
+    #[timer(name = "call timeout")]
     Call(u64),
     /// The next scrape is due.
+    #[timer(name = "next scrape")]
     Scrape,
     /// The current scrape times out.
     ScrapeTimeout,
@@ -84,33 +78,16 @@ pub enum Timer {
     /// Alerts expire because the monitor has stopped refreshing them.
     Resolve,
     /// The monitor evaluates its alert rules.
+    #[timer(name = "next look at the rules")]
     Rules,
     /// A removed target goes stale.
+    #[timer(name = "end of the values")]
     Stale(NodeId),
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::User => "next request",
-            Self::Work(_) => "work",
-            Self::Call(_) => "call timeout",
-            Self::Scrape => "next scrape",
-            Self::ScrapeTimeout => "scrape timeout",
-            Self::Hold(..) => "hold",
-            Self::Lookback(_) => "lookback",
-            Self::Group => "group",
-            Self::Resolve => "resolve",
-            Self::Rules => "next look at the rules",
-            Self::Stale(_) => "end of the values",
-        }
-    }
-}
-
 /// A command for a service or the monitor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Makes a service slower than its callers' timeout.
     Slow,
@@ -122,24 +99,14 @@ pub enum Command {
     Delete,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The command was applied.
+    #[reply(ok)]
     Done,
     /// The command does not apply to this node's role.
+    #[reply(fail)]
     Refused,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        if *self == Self::Done { Outcome::Ok } else { Outcome::Fail }
-    }
 }

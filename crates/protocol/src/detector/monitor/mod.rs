@@ -16,7 +16,7 @@ mod notifier;
 mod scraper;
 mod service;
 
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Alert, AlertKind, Command, Message, Reply, SpanStatus, Timer, Trace};
 pub use note::Note;
 pub use notifier::{Notifier, OnCall};
@@ -56,7 +56,7 @@ rules! {
 }
 
 /// The strategy for locating the faulty service.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Localization {
     /// Performs no localisation.
@@ -68,72 +68,40 @@ pub enum Localization {
     Suspicion,
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The fault localisation strategy.
-    pub locate: Localization,
-    /// The interval between scrapes.
-    pub scrape_us: u64,
-    /// The timeout of a scrape.
-    pub scrape_timeout_us: u64,
-    /// The time for which an alert's condition must hold before it fires.
-    pub hold_us: u64,
-    /// The rule evaluation interval, or 0 to evaluate after every scrape.
-    pub rules_us: u64,
-    /// The time for which the last sample of a target remains valid once it is no longer scraped.
-    pub lookback_us: u64,
-    /// The number of scrape rounds until a removed target goes stale, or 0 for immediately.
-    pub stale_rounds: u32,
-    /// The notifier's delay before the first page, during which it collects further alerts.
-    pub group_wait_us: u64,
-    /// The interval between subsequent pages.
-    pub group_interval_us: u64,
-    /// The time after which an alert that is not refreshed is resolved.
-    pub resolve_us: u64,
-    /// The interval between user requests.
-    pub request_us: u64,
-    /// The processing time of a request at each service.
-    pub service_us: u64,
-    /// The timeout of a call between services.
-    pub call_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
-    }
-}
-
-impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        locate: Localization::None,
-        scrape_us: 200_000,
-        scrape_timeout_us: 60_000,
-        hold_us: 500_000,
-        rules_us: 0,
-        lookback_us: 3_000_000,
-        stale_rounds: 0,
-        group_wait_us: 300_000,
-        group_interval_us: 1_500_000,
-        resolve_us: 1_200_000,
-        request_us: 60_000,
-        service_us: 3_000,
-        call_us: 60_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The fault localisation strategy.
+        locate: Localization = Localization::None,
+        /// The interval between scrapes.
+        scrape_us: u64 = 200_000,
+        /// The timeout of a scrape.
+        scrape_timeout_us: u64 = 60_000,
+        /// The time for which an alert's condition must hold before it fires.
+        hold_us: u64 = 500_000,
+        /// The rule evaluation interval, or 0 to evaluate after every scrape.
+        rules_us: u64 = 0,
+        /// The time for which the last sample of a target remains valid once it is no longer scraped.
+        lookback_us: u64 = 3_000_000,
+        /// The number of scrape rounds until a removed target goes stale, or 0 for immediately.
+        stale_rounds: u32 = 0,
+        /// The notifier's delay before the first page, during which it collects further alerts.
+        group_wait_us: u64 = 300_000,
+        /// The interval between subsequent pages.
+        group_interval_us: u64 = 1_500_000,
+        /// The time after which an alert that is not refreshed is resolved.
+        resolve_us: u64 = 1_200_000,
+        /// The interval between user requests.
+        request_us: u64 = 60_000,
+        /// The processing time of a request at each service.
+        service_us: u64 = 3_000,
+        /// The timeout of a call between services.
+        call_us: u64 = 60_000,
     }
 }
 
 /// Durable state: a boot counter.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The number of times the node has booted.
     pub boot_count: u32,
@@ -143,8 +111,7 @@ pub struct Stable {
 const REQUEST_NUMBERS_PER_BOOT: u64 = 1_000_000;
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum MonitoringNode {
     /// Scrapes metrics and evaluates alert rules.
     Monitor(Monitor),

@@ -1,14 +1,13 @@
 //! The notifier, which groups alerts on its own timer, and the on-call engineer whom it pages.
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Alert, Message, Reply, Timer};
 use super::note::Note;
 use super::{MonitoringNode, NodeEffects, Rule};
 
 /// The notifier, which turns firing alerts into pages, like Alertmanager.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Notifier {
     /// The sequence number of the latest update from the monitor.
     pub number: u64,
@@ -86,7 +85,7 @@ impl Notifier {
 }
 
 /// The on-call engineer, represented by the contents of the last page received.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct OnCall {
     /// The number of pages received.
     pub pages: u32,

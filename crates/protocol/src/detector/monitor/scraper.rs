@@ -12,7 +12,7 @@ use super::{
 };
 
 /// The status of a target's latest sample.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SampleStatus {
     /// No sample exists yet, or the last one has expired.
@@ -27,7 +27,7 @@ pub enum SampleStatus {
 }
 
 /// The monitor's record of a scrape target.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Target {
     /// The status of the latest sample.
     pub value: SampleStatus,
@@ -46,7 +46,7 @@ pub struct Target {
 }
 
 /// The monitor's scrape results and alerts, as in a Prometheus server.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Monitor {
     /// The number of the latest scrape round.
     pub number: u64,

@@ -3,7 +3,6 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Message, Reply, SpanStatus, Timer, Trace};
 use super::{MonitoringNode, NodeEffects, REQUEST_NUMBERS_PER_BOOT, SHOP};
@@ -19,7 +18,7 @@ pub const ROUTES: [&[NodeId]; 3] = [&[SHOP, CART, DATABASE], &[SHOP, SEARCH, DAT
 const MAX_TRACES: usize = 6;
 
 /// A request in progress at a service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PendingRequest {
     /// The caller and its request number, or `None` for a user request.
     pub from: Option<(NodeId, u64)>,
@@ -28,7 +27,7 @@ pub struct PendingRequest {
 }
 
 /// A monitored service, with its requests in progress and its metrics.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Service {
     /// The number of times the service has booted.
     pub generation: u32,

@@ -5,12 +5,11 @@
 //! every such structure without looking for the rest of the cycle, so some aborts are unnecessary.
 
 use faultscope_core::collections::VecMap;
-use serde::Serialize;
 
 use crate::isolation::note::Note;
 use crate::isolation::statement::{Key, TxnId, Version};
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Tracked {
     snapshot_ts: u64,
     commit_ts: Option<u64>,
@@ -19,7 +18,7 @@ struct Tracked {
 }
 
 /// The state of SSI. It ignores transactions at other levels.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Conflicts {
     transactions: VecMap<TxnId, Tracked>,
     /// The SIREAD locks, each on one version number of a row. They block nobody, and outlive a commit.

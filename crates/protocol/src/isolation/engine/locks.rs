@@ -15,7 +15,7 @@ pub enum LockMode {
 }
 
 /// A lock that is held or requested.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Lock {
     /// The holder or requester.
     pub txn: TxnId,
@@ -28,7 +28,7 @@ pub struct Lock {
 }
 
 /// All locks. Requests are granted in order, except that an upgrade waits only for the other holders.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LockTable(Vec<Lock>);
 
 impl LockTable {

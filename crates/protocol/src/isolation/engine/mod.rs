@@ -6,14 +6,13 @@ mod locks;
 pub use conflicts::Conflicts;
 use faultscope_core::collections::{VecMap, VecSet};
 pub use locks::{Lock, LockMode, LockTable};
-use serde::Serialize;
 
 use super::note::Note;
 use super::params::{DeadlockPolicy, Level, Params, Rule, Scenario};
 use super::statement::{AbortReason, Key, Statement, TxnId, Version};
 
 /// An open transaction.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Transaction {
     /// The position of its first attempt in the order of beginning. Lower is older.
     pub age: u64,
@@ -28,7 +27,7 @@ pub struct Transaction {
 }
 
 /// A table with its locks and open transactions.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Engine {
     /// The timestamp of the latest commit, which is also the number of commits.
     pub commit_ts: u64,

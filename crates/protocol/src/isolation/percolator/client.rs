@@ -3,7 +3,6 @@
 use std::ops::Range;
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Ending, Lock, Message, Note, Reply, Timer, TransactionStatus};
 use super::params::{CLIENTS, ORACLE, Params, ROWS, Rule, Stage};
@@ -15,7 +14,7 @@ const IDLE_US: Range<u64> = 20_000..200_000;
 const AMOUNTS: [u64; 2] = [7, 4];
 
 /// A read of both rows, optionally followed by a transfer from the larger balance to the smaller.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Transaction {
     /// Whether it only reads.
     pub is_read_only: bool,
@@ -70,7 +69,7 @@ impl Transaction {
 }
 
 /// The state of a client. Only its incarnation is durable.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The number of restarts, which keeps it from accepting a timestamp requested before a crash.
     incarnation: u64,

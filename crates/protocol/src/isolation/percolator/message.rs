@@ -1,12 +1,12 @@
 //! Messages, timers, commands and notes. A transaction is identified by its start timestamp.
 
-use faultscope_core::{CitedRules, NodeId, Outcome, cite};
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
 use super::params::Rule;
 
 /// An entry of the `lock` column.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Lock {
     /// The start timestamp of the transaction that holds the lock.
     pub start_ts: u64,
@@ -15,7 +15,7 @@ pub struct Lock {
 }
 
 /// What a row knows of a transaction that does not hold its lock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum TransactionStatus {
     /// The row has its write record.
     Committed {
@@ -29,7 +29,7 @@ pub enum TransactionStatus {
 }
 
 /// How a transaction ended, as its client sees it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Ending {
     /// It was read-only, and read both rows.
     Read,
@@ -46,7 +46,7 @@ pub enum Ending {
 }
 
 /// A request from a client, or its response. Each request to a row is atomic and may be repeated.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Asks the oracle for a timestamp.
     GetTimestamp {
@@ -54,6 +54,7 @@ pub enum Message {
         request: (u64, u64),
     },
     /// The oracle's response.
+    #[message(reply)]
     Timestamp {
         /// The client's incarnation and its number for the request.
         request: (u64, u64),
@@ -66,6 +67,7 @@ pub enum Message {
         start_ts: u64,
     },
     /// The version that was read.
+    #[message(reply)]
     Value {
         /// The transaction's start timestamp.
         start_ts: u64,
@@ -73,6 +75,7 @@ pub enum Message {
         balance: u64,
     },
     /// The row is locked by a transaction that may commit before the reader's timestamp.
+    #[message(reply)]
     Locked {
         /// The transaction's start timestamp.
         start_ts: u64,
@@ -80,6 +83,7 @@ pub enum Message {
         lock: Lock,
     },
     /// The version to read has been garbage-collected.
+    #[message(reply)]
     TooOld {
         /// The transaction's start timestamp.
         start_ts: u64,
@@ -92,11 +96,13 @@ pub enum Message {
         balance: u64,
     },
     /// The transaction holds the lock.
+    #[message(reply)]
     PrewriteOk {
         /// The transaction's start timestamp.
         start_ts: u64,
     },
     /// The prewrite was rejected.
+    #[message(reply)]
     Conflict {
         /// The transaction's start timestamp.
         start_ts: u64,
@@ -116,6 +122,7 @@ pub enum Message {
         start_ts: u64,
     },
     /// The response to `Commit` and `Cleanup`.
+    #[message(reply)]
     Status {
         /// The transaction's start timestamp.
         start_ts: u64,
@@ -124,38 +131,8 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::GetTimestamp { .. } => "GetTimestamp",
-            Self::Timestamp { .. } => "Timestamp",
-            Self::Get { .. } => "Get",
-            Self::Value { .. } => "Value",
-            Self::Locked { .. } => "Locked",
-            Self::TooOld { .. } => "TooOld",
-            Self::Prewrite { .. } => "Prewrite",
-            Self::PrewriteOk { .. } => "PrewriteOk",
-            Self::Conflict { .. } => "Conflict",
-            Self::Commit { .. } => "Commit",
-            Self::Cleanup { .. } => "Cleanup",
-            Self::Status { .. } => "Status",
-        }
-    }
-
-    fn is_reply(&self) -> bool {
-        !matches!(
-            self,
-            Self::GetTimestamp { .. }
-                | Self::Get { .. }
-                | Self::Prewrite { .. }
-                | Self::Commit { .. }
-                | Self::Cleanup { .. }
-        )
-    }
-}
-
 /// A client's timers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The next automatic transaction is due.
     NextTransaction,
@@ -165,18 +142,8 @@ pub enum Timer {
     LockTimeout,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::NextTransaction => "next transaction",
-            Self::Retry => "retry",
-            Self::LockTimeout => "lock timeout",
-        }
-    }
-}
-
 /// A command to a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Runs the next stage of its transfer, starting one if necessary.
     Next,
@@ -184,34 +151,22 @@ pub enum Command {
     Read,
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Next => "next",
-            Self::Read => "read",
-        }
-    }
-}
-
 /// The immediate response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The client has started the work.
+    #[reply(ok)]
     Started,
     /// The client must first finish its stage or transaction.
+    #[reply(fail)]
     Busy,
     /// The node runs no transactions.
+    #[reply(fail)]
     NotAClient,
 }
 
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        if *self == Self::Started { Outcome::Ok } else { Outcome::Fail }
-    }
-}
-
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A client has read both rows.
     SnapshotRead {
@@ -221,11 +176,13 @@ pub enum Note {
         balances: [u64; 2],
     },
     /// A reader waits for a lock.
+    #[note(cites(WaitForLocks))]
     Blocked {
         /// The lock.
         lock: Lock,
     },
     /// A row stored a lock and its data.
+    #[note(cites(PrewriteConflict))]
     Prewritten {
         /// The lock.
         lock: Lock,
@@ -233,6 +190,7 @@ pub enum Note {
         balance: u64,
     },
     /// A row stored a write record.
+    #[note(decision = *is_primary, cites(PrimaryFirst, CheckPrimaryLock))]
     WriteRecorded {
         /// The transaction's start timestamp.
         start_ts: u64,
@@ -242,16 +200,19 @@ pub enum Note {
         is_primary: bool,
     },
     /// A row rolled a transaction back.
+    #[note(cites(CleanUpLocks, RememberRollback))]
     LockRemoved {
         /// The transaction's start timestamp.
         start_ts: u64,
     },
     /// A reader found that a lock's transaction has committed at its primary.
+    #[note(cites(CleanUpLocks))]
     RollingForward {
         /// The transaction's start timestamp.
         start_ts: u64,
     },
     /// A client finished a transaction.
+    #[note(cites = ending_rules(*ending))]
     Ended {
         /// The transaction's start timestamp.
         start_ts: u64,
@@ -260,33 +221,7 @@ pub enum Note {
     },
 }
 
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::SnapshotRead { .. } => "snapshot read",
-            Self::Blocked { .. } => "blocked",
-            Self::Prewritten { .. } => "prewritten",
-            Self::WriteRecorded { .. } => "write recorded",
-            Self::LockRemoved { .. } => "lock removed",
-            Self::RollingForward { .. } => "rolling forward",
-            Self::Ended { .. } => "ended",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Blocked { .. } => cite![Rule::WaitForLocks],
-            Self::Prewritten { .. } | Self::Ended { ending: Ending::Conflict, .. } => {
-                cite![Rule::PrewriteConflict]
-            }
-            Self::WriteRecorded { .. } => cite![Rule::PrimaryFirst, Rule::CheckPrimaryLock],
-            Self::LockRemoved { .. } => cite![Rule::CleanUpLocks, Rule::RememberRollback],
-            Self::RollingForward { .. } => cite![Rule::CleanUpLocks],
-            Self::SnapshotRead { .. } | Self::Ended { .. } => CitedRules::NONE,
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::WriteRecorded { is_primary: true, .. })
-    }
+/// Returns the rules behind the end of a transaction.
+fn ending_rules(ending: Ending) -> CitedRules {
+    if ending == Ending::Conflict { cite![Rule::PrewriteConflict] } else { CitedRules::NONE }
 }

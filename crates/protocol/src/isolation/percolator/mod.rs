@@ -13,7 +13,6 @@ mod params;
 mod row;
 
 use faultscope_core::{Effects, Input, Protocol};
-use serde::Serialize;
 
 pub use self::client::{Client, Transaction};
 pub use self::message::{Command, Ending, Lock, Message, Note, Reply, Timer, TransactionStatus};
@@ -26,7 +25,7 @@ const TIMESTAMP_RANGE: u64 = 100;
 type Fx<'a> = Effects<'a, Percolator>;
 
 /// The state of a node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Percolator {
     /// The server of one row.
     Row(Row),

@@ -1,7 +1,6 @@
 //! The nodes, initial data, rules and parameters.
 
-use faultscope_core::{DisabledRules, NodeId};
-use serde::Serialize;
+use faultscope_core::{NodeId, params};
 
 faultscope_core::rules! {
     /// The rules of Percolator's reads, commits and lock clean-up.
@@ -28,7 +27,7 @@ pub const INITIAL_BALANCES: [u64; 2] = [10, 2];
 pub const INITIAL_COMMIT_TS: u64 = 6;
 
 /// A step of a transfer. A read-only transaction has only the first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Stage {
     /// Gets the start timestamp and reads both rows.
     Read,
@@ -42,24 +41,19 @@ pub enum Stage {
     CommitSecondary,
 }
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether clients run random transactions, instead of one stage per command.
-    pub is_automatic: bool,
-    /// How long a reader waits for a lock before it reads again and, if the lock remains, cleans it up.
-    pub lock_timeout_us: u64,
-    /// The time after which an unanswered request is sent again.
-    pub retry_us: u64,
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// Whether clients run random transactions, instead of one stage per command.
+        is_automatic: bool = true,
+        /// How long a reader waits for a lock before it reads again and, if the lock remains, cleans it up.
+        lock_timeout_us: u64 = 80_000,
+        /// The time after which an unanswered request is sent again.
+        retry_us: u64 = 0,
+    }
 }
 
 impl Params {
-    pub(super) const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the stages of a transfer in the order in which they run.
     pub const fn stages(&self) -> [Stage; 5] {
         let (first, second) = match self.is_enabled(Rule::PrimaryFirst) {

@@ -2,7 +2,6 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use serde::Serialize;
 
 use super::message::{Lock, Message, Note, TransactionStatus};
 use super::params::{INITIAL_BALANCES, INITIAL_COMMIT_TS, ROWS, Rule};
@@ -13,7 +12,7 @@ use super::{Fx, Percolator};
 const MAX_VERSIONS: usize = 4;
 
 /// A row. All of it is durable.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Row {
     /// Balances in dollars, by start timestamp. One is visible only if a write record points to it.
     pub data: VecMap<u64, u64>,

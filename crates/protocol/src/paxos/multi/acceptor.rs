@@ -1,14 +1,13 @@
 //! The acceptor, which keeps one promise for all slots and persists its state before it responds.
 
 use faultscope_core::NodeId;
-use serde::Serialize;
 
 use super::message::{Message, Vote};
 use super::note::Note;
 use super::{Ballot, BySlot, NodeEffects, Rule, Stable};
 
 /// An acceptor's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acceptor {
     /// The highest promised ballot, which covers all slots (persistent).
     pub promised: Option<Ballot>,

@@ -3,14 +3,13 @@
 use std::collections::VecDeque;
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer, Value};
 use super::note::Note;
 use super::{MultiPaxosNode, NodeEffects, Rule};
 
 /// A client's outstanding request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PendingRequest {
     /// The operation id of the command.
     pub op: u64,
@@ -21,7 +20,7 @@ pub struct PendingRequest {
 }
 
 /// A client's state. Nothing is persisted, because operation ids are never reused.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The outstanding request, if any.
     pub call: Option<PendingRequest>,

@@ -1,10 +1,8 @@
 //! The durable form of a replica's log.
 
-use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
 
 use rpds::ListSync;
-use serde::{Serialize, Serializer};
 
 use super::BySlot;
 use super::message::Entry;
@@ -15,8 +13,8 @@ const CHECKPOINT_INTERVAL: usize = 32;
 /// The chosen entries, as a checkpoint and those learned since.
 ///
 /// A replica can learn faster than its disk writes, and every pending write holds a version of the log. Successive
-/// journals differ by one list node, whereas successive maps differ by about a kilobyte. Journals compare, hash
-/// and serialise as their [entries](Journal::entries).
+/// journals differ by one list node, whereas successive maps differ by about a kilobyte. Journals compare and
+/// hash as their [entries](Journal::entries).
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
     checkpoint: BySlot<Entry>,
@@ -51,26 +49,8 @@ impl PartialEq for Journal {
 
 impl Eq for Journal {}
 
-impl PartialOrd for Journal {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl Ord for Journal {
-    fn cmp(&self, other: &Self) -> Ordering {
-        self.entries().cmp(&other.entries())
-    }
-}
-
 impl Hash for Journal {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.entries().hash(hasher);
-    }
-}
-
-impl Serialize for Journal {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.entries().serialize(serializer)
     }
 }

@@ -2,30 +2,20 @@
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::{Serialize, Serializer};
 
 use super::message::{Entry, Message, Timer, Vote};
 use super::note::Note;
 use super::{LogReplica, MultiPaxosNode, NodeEffects, Rule, Stable};
 
 /// A learner's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Learner {
     /// The learned log and the state derived from it.
     pub replica: LogReplica,
     /// The votes received for undecided slots, each with its acceptors.
-    #[serde(serialize_with = "as_lists")]
     pub open: VecMap<u64, VecMap<Vote, VecSet<NodeId>>>,
     /// The highest slot known to be chosen.
     pub highest_chosen_slot: u64,
-}
-
-/// Serialises each slot's votes as a list, because JSON object keys must be strings.
-fn as_lists<S: Serializer>(
-    open: &VecMap<u64, VecMap<Vote, VecSet<NodeId>>>,
-    serializer: S,
-) -> Result<S::Ok, S::Error> {
-    serializer.collect_map(open.iter().map(|(slot, votes)| (slot, votes.iter().collect::<Vec<_>>())))
 }
 
 impl Learner {

@@ -1,15 +1,13 @@
 //! Messages, timers, commands and replies of Multi-Paxos.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::NodeId;
 use serde::{Serialize, Serializer};
-use strum::IntoStaticStr;
 
 use super::Ballot;
 
 /// A client operation on the replicated map.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Command {
     /// Reads a key. Reads go through the log, like writes.
     Read {
@@ -39,12 +37,6 @@ fn by_name<S: Serializer>(key: &u8, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(&key_name(*key))
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-}
-
 /// The content of a log slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -72,7 +64,7 @@ pub struct Vote {
 }
 
 /// The result of applying a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// The write took effect.
@@ -82,7 +74,7 @@ pub enum Value {
 }
 
 /// A Multi-Paxos message.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Phase 1a: requests a promise for all slots from `from_slot` on.
     Prepare {
@@ -92,6 +84,7 @@ pub enum Message {
         from_slot: u64,
     },
     /// Phase 1b: promises to reject lower ballots in every slot.
+    #[message(reply)]
     Promise {
         /// The ballot of the request.
         ballot: Ballot,
@@ -108,6 +101,7 @@ pub enum Message {
         entry: Entry,
     },
     /// Phase 2b: reports an acceptance to the leader and the learners.
+    #[message(reply)]
     Accepted {
         /// The ballot of the proposal.
         ballot: Ballot,
@@ -117,6 +111,7 @@ pub enum Message {
         entry: Entry,
     },
     /// The acceptor has promised a higher ballot.
+    #[message(reply)]
     Nack {
         /// The ballot of the request.
         ballot: Ballot,
@@ -148,6 +143,7 @@ pub enum Message {
         body: Command,
     },
     /// Returns the result of an applied command to the client.
+    #[message(reply)]
     Answer {
         /// The operation id of the request.
         op: u64,
@@ -155,6 +151,7 @@ pub enum Message {
         value: Value,
     },
     /// Redirects a client to the leader.
+    #[message(reply)]
     NotLeader {
         /// The operation id of the request.
         op: u64,
@@ -163,68 +160,34 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Promise { .. }
-                | Self::Accepted { .. }
-                | Self::Nack { .. }
-                | Self::Answer { .. }
-                | Self::NotLeader { .. }
-        )
-    }
-}
-
 /// A Multi-Paxos timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The phase 1 deadline, or the leader's next retransmission.
+    #[timer(name = "phase timeout")]
     Phase,
     /// The end of a proposer's backoff.
     Backoff,
     /// A proposer's next heartbeat.
     Alive,
     /// The deadline for the given proposer's next heartbeat.
+    #[timer(name = "suspicion")]
     Suspect(NodeId),
     /// The next fetch of missing entries.
     CatchUp,
     /// A client's deadline for retrying with another proposer.
+    #[timer(name = "client retry")]
     Retry,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Phase => "phase timeout",
-            Self::Backoff => "backoff",
-            Self::Alive => "alive",
-            Self::Suspect(_) => "suspicion",
-            Self::CatchUp => "catch up",
-            Self::Retry => "client retry",
-        }
-    }
-}
-
 /// The response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The command was applied, with this result.
+    #[reply(ok)]
     Done(Value),
     /// The node is not a client and does not accept commands.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Done(_) => Outcome::Ok,
-            Self::WrongRole => Outcome::Fail,
-        }
-    }
 }

@@ -21,14 +21,13 @@ mod replica;
 pub use acceptor::Acceptor;
 pub use client::{Client, PendingRequest};
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use journal::Journal;
 pub use learner::Learner;
 pub use message::{Command, Entry, Message, Reply, Timer, Value, Vote, key_name};
 pub use note::Note;
 pub use proposer::{Phase, Proposer};
 pub use replica::LogReplica;
-use serde::Serialize;
 
 use super::{Backoff, Ballot, LEARNER, PROPOSER};
 
@@ -59,60 +58,33 @@ rules! {
     }
 }
 
-/// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The number of proposers, which have the lowest server ids.
-    pub proposers: u16,
-    /// The number of acceptors, whose ids follow the proposers'.
-    pub acceptors: u16,
-    /// The number of learners, whose ids follow the acceptors'.
-    pub learners: u16,
-    /// The phase 1 timeout, and the leader's retransmission interval in phase 2.
-    pub phase_timeout_us: u64,
-    /// The proposers' backoff strategy.
-    pub backoff: Backoff,
-    /// The half-open range of the random backoff.
-    pub backoff_us: (u64, u64),
-    /// The interval between a proposer's heartbeats.
-    pub alive_us: u64,
-    /// The time without a heartbeat after which a proposer is suspected.
-    pub suspect_us: u64,
-    /// The time a node waits before it fetches entries missing from its log.
-    pub query_us: u64,
-    /// The time a client waits before it retries with another proposer.
-    pub client_retry_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
+params! {
+    /// The parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// The number of proposers, which have the lowest server ids.
+        proposers: u16 = 2,
+        /// The number of acceptors, whose ids follow the proposers'.
+        acceptors: u16 = 3,
+        /// The number of learners, whose ids follow the acceptors'.
+        learners: u16 = 1,
+        /// The phase 1 timeout, and the leader's retransmission interval in phase 2.
+        phase_timeout_us: u64 = 100_000,
+        /// The proposers' backoff strategy.
+        backoff: Backoff = Backoff::Random,
+        /// The half-open range of the random backoff.
+        backoff_us: (u64, u64) = (10_000, 80_000),
+        /// The interval between a proposer's heartbeats.
+        alive_us: u64 = 50_000,
+        /// The time without a heartbeat after which a proposer is suspected.
+        suspect_us: u64 = 180_000,
+        /// The time a node waits before it fetches entries missing from its log.
+        query_us: u64 = 60_000,
+        /// The time a client waits before it retries with another proposer.
+        client_retry_us: u64 = 400_000,
     }
 }
 
 impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        proposers: 2,
-        acceptors: 3,
-        learners: 1,
-        phase_timeout_us: 100_000,
-        backoff: Backoff::Random,
-        backoff_us: (10_000, 80_000),
-        alive_us: 50_000,
-        suspect_us: 180_000,
-        query_us: 60_000,
-        client_retry_us: 400_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the proposers in id order.
     pub fn proposers(&self) -> impl Iterator<Item = NodeId> + use<> {
         super::server_range(0, self.proposers)
@@ -140,7 +112,7 @@ impl Params {
 }
 
 /// The durable state. Each role uses only its own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Proposer: the highest round started.
     pub round: u32,
@@ -153,8 +125,7 @@ pub struct Stable {
 }
 
 /// The state machine of one Multi-Paxos node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum MultiPaxosNode {
     /// A replica that can become leader.
     Proposer(Proposer),

@@ -1,14 +1,15 @@
 //! Trace events of Multi-Paxos, and the rules that each refers to.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::NodeId;
 use serde::Serialize;
 
 use super::{Ballot, Entry, Rule};
 
 /// A trace event of a Multi-Paxos node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A proposer started phase 1.
+    #[note(cites(OnePhase1, Phase1a))]
     BeganBallot {
         /// The new ballot.
         ballot: Ballot,
@@ -16,11 +17,13 @@ pub enum Note {
         from_slot: u64,
     },
     /// An acceptor promised to reject lower ballots.
+    #[note(cites(Phase1b, StableStorage))]
     Promised {
         /// The promised ballot.
         ballot: Ballot,
     },
     /// A proposer collected a majority of promises, so further commands need only phase 2.
+    #[note(decision, cites(SteadyState))]
     BecameLeader {
         /// The leader's ballot.
         ballot: Ballot,
@@ -28,6 +31,7 @@ pub enum Note {
         next_slot: u64,
     },
     /// The leader proposed a client command.
+    #[note(cites(SteadyState))]
     Proposed {
         /// The target slot.
         slot: u64,
@@ -35,6 +39,7 @@ pub enum Note {
         entry: Entry,
     },
     /// The leader re-proposed an entry reported in a promise.
+    #[note(name = "took over value", cites(Phase2aBound))]
     TookOver {
         /// The slot of the entry.
         slot: u64,
@@ -44,11 +49,13 @@ pub enum Note {
         entry: Entry,
     },
     /// The leader proposed a no-op for a gap that no promise reported an entry for.
+    #[note(name = "filled a gap", cites(GapNoOp))]
     FilledGap {
         /// The empty slot.
         slot: u64,
     },
     /// An acceptor accepted a proposal.
+    #[note(cites(Phase2b, StableStorage))]
     Accepted {
         /// The slot of the proposal.
         slot: u64,
@@ -56,6 +63,7 @@ pub enum Note {
         ballot: Ballot,
     },
     /// An acceptor rejected a request because it has promised a higher ballot.
+    #[note(cites(Nack))]
     Refused {
         /// The ballot of the request.
         ballot: Ballot,
@@ -63,6 +71,7 @@ pub enum Note {
         promised: Ballot,
     },
     /// A proposer learned that it was preempted.
+    #[note(cites(OneProposer))]
     Overtaken {
         /// The preempted ballot.
         ballot: Ballot,
@@ -70,11 +79,13 @@ pub enum Note {
         promised: Ballot,
     },
     /// A proposer timed out waiting for a majority.
+    #[note(cites(Silence))]
     TimedOut {
         /// The abandoned ballot.
         ballot: Ballot,
     },
     /// A node learned a chosen entry.
+    #[note(cites(Chosen))]
     Learned {
         /// The slot of the entry.
         slot: u64,
@@ -82,68 +93,27 @@ pub enum Note {
         entry: Entry,
     },
     /// Another proposer's heartbeats timed out.
+    #[note(cites(LeaderDetector))]
     Suspected {
         /// The suspected proposer.
         node: NodeId,
     },
     /// A proposer stepped down because a lower-numbered one is alive.
+    #[note(cites(StepDown))]
     SteppedDown {
         /// The new leader.
         leader: NodeId,
     },
     /// A node requested missing entries.
+    #[note(cites(CatchUp))]
     Asked {
         /// The first missing slot.
         slot: u64,
     },
     /// A client timed out and retried with another proposer.
+    #[note(cites(ClientRetry))]
     ClientRetried {
         /// The recipient of the retry.
         proposer: NodeId,
     },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::BeganBallot { .. } => "began ballot",
-            Self::Promised { .. } => "promised",
-            Self::BecameLeader { .. } => "became leader",
-            Self::Proposed { .. } => "proposed",
-            Self::TookOver { .. } => "took over value",
-            Self::FilledGap { .. } => "filled a gap",
-            Self::Accepted { .. } => "accepted",
-            Self::Refused { .. } => "refused",
-            Self::Overtaken { .. } => "overtaken",
-            Self::TimedOut { .. } => "timed out",
-            Self::Learned { .. } => "learned",
-            Self::Suspected { .. } => "suspected",
-            Self::SteppedDown { .. } => "stepped down",
-            Self::Asked { .. } => "asked",
-            Self::ClientRetried { .. } => "client retried",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::BeganBallot { .. } => cite![Rule::OnePhase1, Rule::Phase1a],
-            Self::Promised { .. } => cite![Rule::Phase1b, Rule::StableStorage],
-            Self::BecameLeader { .. } | Self::Proposed { .. } => cite![Rule::SteadyState],
-            Self::TookOver { .. } => cite![Rule::Phase2aBound],
-            Self::FilledGap { .. } => cite![Rule::GapNoOp],
-            Self::Accepted { .. } => cite![Rule::Phase2b, Rule::StableStorage],
-            Self::Refused { .. } => cite![Rule::Nack],
-            Self::Overtaken { .. } => cite![Rule::OneProposer],
-            Self::TimedOut { .. } => cite![Rule::Silence],
-            Self::Learned { .. } => cite![Rule::Chosen],
-            Self::Suspected { .. } => cite![Rule::LeaderDetector],
-            Self::SteppedDown { .. } => cite![Rule::StepDown],
-            Self::Asked { .. } => cite![Rule::CatchUp],
-            Self::ClientRetried { .. } => cite![Rule::ClientRetry],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::BecameLeader { .. })
-    }
 }

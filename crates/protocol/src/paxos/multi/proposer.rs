@@ -16,7 +16,7 @@ const MAX_FETCH_ENTRIES: usize = 20;
 const MAX_QUEUED_REQUESTS: usize = 64;
 
 /// The phase of a proposer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// A lower-numbered proposer is alive.
@@ -30,7 +30,7 @@ pub enum Phase {
 }
 
 /// A proposer's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Proposer {
     /// The highest round started (persistent).
     pub round: u32,

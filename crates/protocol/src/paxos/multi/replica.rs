@@ -2,18 +2,16 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use serde::Serialize;
 
 use super::message::{Command, Entry, Value};
 use super::{BySlot, Journal};
 
 /// A replica of the log. Entries are applied in slot order, up to the first gap.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LogReplica {
     /// The entries known to be chosen.
     pub log: BySlot<Entry>,
     /// The same entries in their durable form.
-    #[serde(skip)]
     pub(super) journal: Journal,
     /// The first slot not yet learned. All earlier slots are applied.
     pub first_unchosen_slot: u64,

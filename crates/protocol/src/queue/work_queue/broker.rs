@@ -2,14 +2,13 @@
 
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::super::log::RecordId;
 use super::message::{Message, Note, Reply, Timer};
 use super::{NodeEffects, Rule, Stable, WorkQueueNode};
 
 /// A message in the queue.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct QueuedMessage {
     /// The message ID, unique within the run.
     pub stamp: RecordId,
@@ -20,7 +19,7 @@ pub struct QueuedMessage {
 }
 
 /// The connection of a worker.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Channel {
     /// The worker's sequence number for this connection.
     pub connection: u32,
@@ -29,7 +28,7 @@ pub struct Channel {
 }
 
 /// The broker's queue and its connections to workers.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Broker {
     /// All messages by queue position, including unacknowledged deliveries.
     pub items: PersistentMap<u64, QueuedMessage>,

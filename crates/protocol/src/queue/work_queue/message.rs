@@ -1,49 +1,43 @@
 //! Messages (named as in RabbitMQ), timers, commands, replies and notes of the work queue.
 
-use faultscope_core::{CitedRules, NodeId, Outcome, cite};
+use faultscope_core::NodeId;
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::super::log::RecordId;
 use super::Rule;
 
 /// A message to or from the broker. `stamp` is a message ID, `place` a queue position and `times` a delivery
 /// count.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the fields are described on the enum")]
 pub enum Message {
     /// Enqueues a persistent message.
     Publish { stamp: RecordId, value: u32 },
     /// Confirms that a message is durable.
+    #[message(reply)]
     Confirm { stamp: RecordId },
     /// Opens the connection with this sequence number. Repeating it serves as the worker's heartbeat.
     Consume { connection: u32 },
     /// Delivers a message to a worker.
     Deliver { place: u64, stamp: RecordId, value: u32, times: u32 },
     /// Acknowledges that a message was processed.
+    #[message(reply)]
     Ack { place: u64, stamp: RecordId },
     /// Notifies a worker that its connection is closed.
+    #[message(reply)]
     Close { connection: u32 },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Confirm { .. } | Self::Ack { .. } | Self::Close { .. })
-    }
-}
-
 /// A timer of a work queue node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Sends a worker's heartbeat, or retransmits the broker's unacknowledged deliveries.
     Heartbeat,
     /// The session timeout of a worker.
+    #[timer(name = "worker session")]
     Session(NodeId),
     /// Retries unconfirmed publishes.
+    #[timer(name = "request timeout")]
     Request,
     /// Completes the message that a worker is processing.
     Work,
@@ -51,20 +45,8 @@ pub enum Timer {
     Idle,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Heartbeat => "heartbeat",
-            Self::Session(_) => "worker session",
-            Self::Request => "request timeout",
-            Self::Work => "work",
-            Self::Idle => "idle",
-        }
-    }
-}
-
 /// A user command to a publisher.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Publishes messages with consecutive values.
@@ -76,69 +58,39 @@ pub enum Command {
     },
 }
 
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        "publish"
-    }
-}
-
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// Every message was confirmed, or merely sent if confirms are disabled.
+    #[reply(ok)]
     Published,
     /// The node is not a publisher.
+    #[reply(fail)]
     WrongRole,
 }
 
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Published => Outcome::Ok,
-            Self::WrongRole => Outcome::Fail,
-        }
-    }
-}
-
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the fields match those of the messages")]
-#[strum(serialize_all = "kebab-case")]
 pub enum Note {
     /// The broker restarted and recovered `count` messages from disk.
+    #[note(cites(Confirm))]
     Restored { count: u64 },
     /// A disconnected worker's messages were requeued.
+    #[note(cites(Requeue))]
     Requeued { worker: NodeId, count: u64 },
     /// The broker removed a message after its acknowledgement, or on delivery with auto-ack.
+    #[note(decision, cites(Acknowledge))]
     Removed { stamp: RecordId, value: u32, worker: NodeId },
     /// A message exceeded the delivery limit.
+    #[note(decision, cites(DeliveryLimit))]
     Dropped { stamp: RecordId, value: u32, times: u32 },
     /// A worker finished processing a message.
     Processed { stamp: RecordId, value: u32, times: u32 },
     /// A poison message crashed a worker that held `held` messages, including that one.
     Poisoned { value: u32, held: u64 },
     /// The broker discarded a duplicate publish.
+    #[note(cites(DuplicateWindow))]
     Duplicate { value: u32 },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Restored { .. } => cite![Rule::Confirm],
-            Self::Requeued { .. } => cite![Rule::Requeue],
-            Self::Removed { .. } => cite![Rule::Acknowledge],
-            Self::Dropped { .. } => cite![Rule::DeliveryLimit],
-            Self::Duplicate { .. } => cite![Rule::DuplicateWindow],
-            Self::Processed { .. } | Self::Poisoned { .. } => CitedRules::NONE,
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Removed { .. } | Self::Dropped { .. })
-    }
 }

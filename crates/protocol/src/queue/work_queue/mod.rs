@@ -22,10 +22,9 @@ mod publisher;
 mod worker;
 
 pub use broker::{Broker, Channel, QueuedMessage};
-use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Note, Reply, Timer};
 pub use publisher::Publisher;
-use serde::Serialize;
 pub use worker::Worker;
 
 /// The role of the broker in [`faultscope_core::NodeConfig::role`]: the first server.
@@ -46,62 +45,33 @@ rules! {
     }
 }
 
-/// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The maximum number of unacknowledged messages per worker (`prefetch`).
-    pub prefetch: u16,
-    /// The number of redeliveries after which a message is dropped (`delivery-limit`); 0 means no limit.
-    pub delivery_limit: u32,
-    /// The deduplication window (`duplicate_window`); 0 disables deduplication.
-    pub duplicates_us: u64,
-    /// The idle time after which the broker writes changes that need no confirm. With 0, each change is
-    /// written at once and flushed by the operating system.
-    pub idle_us: u64,
-    /// The message value that crashes any worker that processes it; 0 for none.
-    pub poison: u32,
-    /// The time to process one message.
-    pub work_us: u64,
-    /// The interval between worker heartbeats, and between retransmissions of unacknowledged deliveries.
-    pub heartbeat_us: u64,
-    /// The time without a heartbeat after which a connection is closed.
-    pub session_us: u64,
-    /// The time that a publisher waits for a confirm before retrying.
-    pub request_us: u64,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
-    }
-}
-
-impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        without: DisabledRules(0),
-        prefetch: 3,
-        delivery_limit: 0,
-        duplicates_us: 0,
-        idle_us: 0,
-        poison: 0,
-        work_us: 20_000,
-        heartbeat_us: 60_000,
-        session_us: 250_000,
-        request_us: 100_000,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+params! {
+    /// Parameters shared by all nodes of a run. Durations are in microseconds of the node's local clock.
+    pub struct Params for Rule {
+        /// The maximum number of unacknowledged messages per worker (`prefetch`).
+        prefetch: u16 = 3,
+        /// The number of redeliveries after which a message is dropped (`delivery-limit`); 0 means no limit.
+        delivery_limit: u32 = 0,
+        /// The deduplication window (`duplicate_window`); 0 disables deduplication.
+        duplicates_us: u64 = 0,
+        /// The idle time after which the broker writes changes that need no confirm. With 0, each change is
+        /// written at once and flushed by the operating system.
+        idle_us: u64 = 0,
+        /// The message value that crashes any worker that processes it; 0 for none.
+        poison: u32 = 0,
+        /// The time to process one message.
+        work_us: u64 = 20_000,
+        /// The interval between worker heartbeats, and between retransmissions of unacknowledged deliveries.
+        heartbeat_us: u64 = 60_000,
+        /// The time without a heartbeat after which a connection is closed.
+        session_us: u64 = 250_000,
+        /// The time that a publisher waits for a confirm before retrying.
+        request_us: u64 = 100_000,
     }
 }
 
 /// The durable state of a node, by role. Publishers have none.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Stable {
     /// An unwritten or wiped disk.
     #[default]
@@ -113,8 +83,7 @@ pub enum Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum WorkQueueNode {
     /// The server that holds the queue.
     Broker(Broker),

@@ -1,14 +1,13 @@
 //! The publisher, which retries each message until it is confirmed, unless confirms are disabled.
 
 use faultscope_core::Input;
-use serde::Serialize;
 
 use super::super::log::RecordId;
 use super::message::{Command, Message, Reply, Timer};
 use super::{NodeEffects, Rule, WorkQueueNode, broker_id};
 
 /// A publisher's state, none of which is durable.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Publisher {
     /// The IDs and values of unconfirmed messages, in publish order.
     pub unconfirmed: Vec<(RecordId, u32)>,

@@ -4,14 +4,13 @@ use std::collections::VecDeque;
 
 use faultscope_core::Input;
 use faultscope_core::collections::PersistentSet;
-use serde::Serialize;
 
 use super::super::log::RecordId;
 use super::message::{Message, Note, Reply, Timer};
 use super::{NodeEffects, Rule, Stable, WorkQueueNode, broker_id};
 
 /// A worker's connection to the broker and the messages delivered on it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Worker {
     /// The sequence number of the current connection (durable).
     pub connection: u32,

@@ -10,7 +10,7 @@ use serde::Serialize;
 use super::{Placement, PlacementScheme, djb2, ketama_node_points};
 
 /// The proxy whose ring points and key hash are emulated.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Proxy {
     /// No emulation: the algorithm's own hashes are used.

@@ -34,10 +34,9 @@ fn all_yes_commits_everywhere_at_the_textbook_cost() {
         world.settle();
         assert_eq!(world.replies[&op], Reply::Committed { transaction: t(1) });
         let nodes = numbers.iter().map(|&number| n(number)).chain([n(1)]);
-        let forced = nodes.map(|id| world.nodes[&id].disk.forced_writes(t(1))).sum();
-        let cost = TransactionCost { forced_writes: forced, ..world.oracle.costs[&t(1)] };
-        assert_eq!(cost, TransactionCost::for_commit(participants.into()));
-        assert_eq!(cost.messages + cost.acks, 4 * u32::from(participants));
+        let forced: u32 = nodes.map(|id| world.nodes[&id].disk.forced_writes(t(1))).sum();
+        let (cost, count) = (world.oracle.costs[&t(1)], u32::from(participants));
+        assert_eq!((cost.messages, cost.acks, forced), (3 * count, count, 2 * count + 1));
         assert!(numbers.iter().all(|&number| world.node(n(number)).state(t(1)) == Some(State::Committed)));
         assert_eq!(world.oracle.decisions(t(1)).len(), usize::from(participants) + 1, "AC4, AC5");
         world.heal_and_check();
@@ -506,7 +505,7 @@ fn unilateral_abort_violates_atomicity() {
     assert!(world.has_note(n(4), Note::HeuristicDamage { transaction: t(1) }));
     world.check_final_state();
     assert!(
-        world.oracle.violations.iter().any(|violation| violation.starts_with("money")),
+        world.oracle.violations.iter().any(|violation| violation.starts_with("the sum of all balances")),
         "{:?}",
         world.oracle.violations
     );

@@ -85,7 +85,7 @@ fn paxos_commit_is_correct_under_random_faults() {
 
 fn assert_no_violations(variant: Variant) {
     let (mut committed, mut aborted) = (0, 0);
-    let seeds: usize = by_tier(150, 1_500, 15_000);
+    let seeds: usize = by_tier(1_500, 15_000);
     for seed in 0..seeds as u64 {
         let world = run(variant, DisabledRules::default(), seed);
         assert_eq!(world.oracle.violations, Vec::<String>::new(), "seed {seed}");

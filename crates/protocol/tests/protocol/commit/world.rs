@@ -3,13 +3,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{DisabledRules, NodeId};
+use faultscope_core::NodeId;
 
-use crate::test_cluster::{TestCluster, TestOracle, n};
+use crate::test_cluster::{TestCluster, TestOracle, disable, n};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, Decision, Message, Note, PARTICIPANT, Params, Reply, Rule,
-    Stable, TransactionCost, TransactionId, TransferPart, Variant,
+    Stable, TransactionId, TransferPart, Variant,
 };
+
+/// The messages of one transaction, excluding the client's BEGIN and the response to it.
+#[derive(Clone, Copy, Default)]
+pub(super) struct TransactionCost {
+    /// Messages between servers, including retries and inquiries but not acknowledgements.
+    pub(super) messages: u32,
+    /// Acknowledgements, which some cost models exclude.
+    pub(super) acks: u32,
+}
 
 #[derive(Default)]
 pub(super) struct CommitOracle {
@@ -57,12 +66,17 @@ pub(super) const TEST_PARAMS: Params = Params {
 
 /// Returns 2PC parameters with `rule` disabled.
 pub(super) fn without(rule: Rule) -> Params {
-    Params { without: DisabledRules(1 << rule as u64), ..TEST_PARAMS }
+    Params { without: disable!(rule), ..TEST_PARAMS }
 }
 
 impl TestOracle<Commit> for CommitOracle {
     fn on_send(&mut self, _: NodeId, _: NodeId, body: &Message) {
-        self.costs.entry(body.transaction()).or_default().add_message(body);
+        let cost = self.costs.entry(body.transaction()).or_default();
+        match body {
+            Message::Begin { .. } | Message::Outcome { .. } | Message::Forget { .. } => {}
+            Message::Ack { .. } | Message::HaveCommitted { .. } | Message::Aborted { .. } => cost.acks += 1,
+            _ => cost.messages += 1,
+        }
         if let Message::Begin { transaction, parts, .. } = body {
             self.parts.insert(*transaction, parts.clone());
         }
@@ -179,11 +193,11 @@ impl World {
                 *expected.entry((part.participant, part.account)).or_default() += part.amount;
             }
         }
-        let (mut total, mut participants) = (0, 0);
+        let mut total = 0;
         for (&id, node) in &self.nodes {
             let Some(participant) = node.machine.as_ref().and_then(Commit::as_participant) else { continue };
-            participants += 1;
-            total += participant.total_balance(&self.params);
+            let change = |&balance: &i64| i128::from(balance) - i128::from(self.params.initial_balance);
+            total += participant.disk.balances.values().map(change).sum::<i128>();
             if !participant.locks.is_empty() {
                 violations.push(format!("{id} holds locks: {:?}", participant.locks));
             }
@@ -194,11 +208,8 @@ impl World {
                 }
             }
         }
-        let initial = i128::from(self.params.accounts)
-            * i128::from(self.params.initial_balance)
-            * i128::from(participants);
-        if total != initial {
-            violations.push(format!("money: {total} instead of {initial}"));
+        if total != 0 {
+            violations.push(format!("the sum of all balances has changed by {total}"));
         }
         violations
     }

@@ -57,7 +57,8 @@ struct Search {
 
 impl Search {
     fn play(without: DisabledRules) -> Self {
-        let params = Arc::new(Params { without, staleness_us: INNING_US, ..Params::default() });
+        let params =
+            Arc::new(Params { without, is_automatic: false, staleness_us: INNING_US, ..Params::default() });
         let servers = [REPLICAS, CLIENTS].concat().into();
         let config = NodeConfig { id: FAN, role: 0, servers, clients: [].into(), zone: 0, params };
         let nodes =

@@ -110,7 +110,7 @@ impl Search {
 fn all_short_histories_match_the_specification() {
     use DataType::{Counter, LwwRegister, MvRegister, OrSet, OrSetOperations, Text, TwoPhaseSet};
     for data_type in [OrSet, OrSetOperations, TwoPhaseSet, Counter, LwwRegister, MvRegister, Text] {
-        for (replicas, steps) in [(2, by_tier(5, 6, 7)), (3, by_tier(4, 5, 6))] {
+        for (replicas, steps) in [(2, by_tier(6, 7)), (3, by_tier(5, 6))] {
             let count = Search::run(params(data_type), replicas, steps)
                 .unwrap_or_else(|history| panic!("{data_type:?}: {history}"));
             assert!(count > (replicas as u64).pow(steps.into()), "{data_type:?}: only {count} histories");
@@ -145,7 +145,7 @@ fn merge_laws(params: &Params) -> [bool; 3] {
     };
     let mut laws = [true; 3];
     let mut rng = TestRng(1);
-    for _ in 0..by_tier(100, 1_000, 10_000) {
+    for _ in 0..by_tier(1_000, 10_000) {
         let mut current = REPLICAS.map(|_| State::new(params.data_type));
         let mut states = current.to_vec();
         for serial in 0..30 {

@@ -187,7 +187,7 @@ fn meets_specification(cluster: &Cluster) -> bool {
 #[test]
 fn replicas_meet_the_specification_under_faults_and_collect_all_garbage() {
     for data_type in CORRECT {
-        for seed in 0..by_tier(3, 30, 1_000) {
+        for seed in 0..by_tier(30, 1_000) {
             let cluster = chaos(params(data_type), seed, false);
             assert!(meets_specification(&cluster), "{data_type:?}, seed {seed}");
             for replica in REPLICAS.map(|id| cluster.node(id)) {

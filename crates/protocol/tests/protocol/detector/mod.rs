@@ -4,7 +4,7 @@ mod monitor;
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestRng, n};
+use crate::test_cluster::{self, Network, n};
 use faultscope_protocol::detector::*;
 
 type Cluster = test_cluster::TestCluster<Member>;
@@ -32,10 +32,6 @@ impl Cluster {
         observers
             .filter(|member| *member != peer && self.peer_status(*member, peer) != PeerStatus::Trusted)
             .collect()
-    }
-
-    fn count_notes(&self, name: &str) -> usize {
-        self.notes.iter().filter(|(_, note)| note.name() == name).count()
     }
 }
 
@@ -198,30 +194,4 @@ fn gossip_is_faster_than_pings() {
     };
     let (gossip_us, pings_us) = (dissemination_us(50_000), dissemination_us(0));
     assert!(gossip_us < 150_000 && pings_us > 2 * gossip_us, "{gossip_us} {pings_us}");
-}
-
-#[test]
-fn all_members_are_trusted_after_faults_heal() {
-    let step_weights = [
-        (60, ChaosStep::NextEvent),
-        (2, ChaosStep::FireTimer),
-        (1, ChaosStep::Crash),
-        (2, ChaosStep::Restart),
-        (1, ChaosStep::Partition),
-        (1, ChaosStep::Pause),
-    ];
-    for seed in 0..40 {
-        let method = METHODS[seed as usize % 4];
-        let mut cluster = new_cluster(method, 5, &[]);
-        cluster.rng = TestRng(seed);
-        cluster.network =
-            Network { latency_us: 5_000, tail_latency_us: 400_000, loss_percent: 5, duplicate_percent: 5 };
-        for _ in 0..3_000 {
-            cluster.chaos_step(&step_weights);
-        }
-        cluster.clear_faults();
-        cluster.advance_by(20_000_000);
-        let accused: Vec<u16> = (1..=5).filter(|member| !cluster.accusers(*member).is_empty()).collect();
-        assert_eq!(accused, [0; 0], "{seed} {method:?}");
-    }
 }

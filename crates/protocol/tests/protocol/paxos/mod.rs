@@ -7,7 +7,9 @@ use std::sync::Arc;
 
 use faultscope_core::{DisabledRules, Message as _, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use crate::test_cluster::{
+    self, ChaosStep, Network, TestOracle, TestRng, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::paxos::*;
 
 const INSTANCE: u64 = 1;
@@ -22,8 +24,6 @@ struct AgreementOracle {
     /// The acceptors that have ever sent `Accepted` for each proposal.
     accepted: BTreeMap<Vote, BTreeSet<NodeId>>,
     learned: BTreeSet<u32>,
-    /// The values that a node learned while they were not chosen.
-    learned_early: BTreeSet<u32>,
 }
 
 impl TestOracle<Paxos> for AgreementOracle {
@@ -37,9 +37,6 @@ impl TestOracle<Paxos> for AgreementOracle {
     fn on_note(&mut self, _: NodeId, note: &Note) {
         if let Note::Learned { value, .. } = *note {
             self.learned.insert(value);
-            if !self.chosen().contains(&value) {
-                self.learned_early.insert(value);
-            }
         }
     }
 }
@@ -70,10 +67,6 @@ impl Cluster {
 }
 
 const NONE_DISABLED: DisabledRules = DisabledRules(0);
-
-const fn disable(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
 
 fn make_ballot(round: u32, proposer: u16) -> Ballot {
     Ballot { round, proposer: n(proposer) }
@@ -217,7 +210,7 @@ fn proposers_livelock_without_backoff() {
 #[test]
 fn volatile_acceptor_violates_agreement() {
     for (without, values) in
-        [(disable(Rule::StableStorage), BTreeSet::from([7, 8])), (NONE_DISABLED, BTreeSet::from([7]))]
+        [(disable!(Rule::StableStorage), BTreeSet::from([7, 8])), (NONE_DISABLED, BTreeSet::from([7]))]
     {
         let mut cluster = Cluster::with_disabled(without);
         cluster.propose(1, 7);
@@ -232,7 +225,7 @@ fn volatile_acceptor_violates_agreement() {
 #[test]
 fn ignoring_accepted_values_violates_agreement() {
     for (without, values) in
-        [(disable(Rule::Phase2aBound), BTreeSet::from([7, 8])), (NONE_DISABLED, BTreeSet::from([7]))]
+        [(disable!(Rule::Phase2aBound), BTreeSet::from([7, 8])), (NONE_DISABLED, BTreeSet::from([7]))]
     {
         let mut cluster = Cluster::with_disabled(without);
         cluster.propose(1, 7);
@@ -246,7 +239,8 @@ fn ignoring_accepted_values_violates_agreement() {
 /// n3 accepts 7 in round 1 and n4 accepts it in round 2: a majority overall, but not in any single ballot.
 #[test]
 fn counting_across_ballots_learns_unchosen_value() {
-    for (without, learned) in [(disable(Rule::Chosen), BTreeSet::from([7])), (NONE_DISABLED, BTreeSet::new())]
+    for (without, learned) in
+        [(disable!(Rule::Chosen), BTreeSet::from([7])), (NONE_DISABLED, BTreeSet::new())]
     {
         let mut cluster = Cluster::with_disabled(without);
         cluster.propose(1, 7);
@@ -308,22 +302,6 @@ fn random_run(without: DisabledRules, seed: u64) -> Cluster {
         }
     }
     cluster
-}
-
-fn violates_safety(cluster: &Cluster) -> bool {
-    cluster.oracle.chosen().len() > 1 || !cluster.oracle.learned_early.is_empty()
-}
-
-#[test]
-fn random_faults_violate_safety_only_in_flawed_variants() {
-    let runs = |without| (0..400).map(move |seed| random_run(without, seed));
-    assert!(!runs(NONE_DISABLED).any(|cluster| violates_safety(&cluster)));
-    let decided = runs(NONE_DISABLED).filter(|cluster| !cluster.oracle.chosen().is_empty()).count();
-    assert!(decided > 300, "{decided}");
-    let naive = [disable(Rule::StableStorage), disable(Rule::Phase2aBound), disable(Rule::Chosen)];
-    for without in naive {
-        assert!(runs(without).any(|cluster| violates_safety(&cluster)), "{without:?}");
-    }
 }
 
 #[test]

@@ -1,30 +1,13 @@
-//! Scripted tests of the replicated log, followed by randomised runs with crashes, message loss and
-//! duplication.
+//! Scripted tests of the replicated log.
 
 mod work_queue;
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, n};
-use faultscope_core::{DisabledRules, NodeId};
+use crate::test_cluster::{self, c, disable, n};
+use faultscope_core::DisabledRules;
 use faultscope_protocol::queue::*;
 
 /// The controller n1, the brokers n2 to n4, a producer c1, and consumers.
-type Cluster = test_cluster::TestCluster<Queue, ProcessedRecords>;
-
-/// The values that consumers processed at each partition and offset.
-#[derive(Default)]
-struct ProcessedRecords {
-    processed: BTreeMap<(TopicPartition, u64), Vec<u32>>,
-}
-
-impl TestOracle<Queue> for ProcessedRecords {
-    fn on_note(&mut self, _: NodeId, note: &Note) {
-        if let Note::Processed { partition, offset, value, .. } = *note {
-            self.processed.entry((partition, offset)).or_default().push(value);
-        }
-    }
-}
+type Cluster = test_cluster::TestCluster<Queue>;
 
 const SOLE_PARTITION: TopicPartition = TopicPartition::new(0, 1);
 
@@ -64,10 +47,6 @@ impl Cluster {
     }
 }
 
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
-
 #[test]
 fn record_is_acked_once_whole_isr_has_it() {
     let mut cluster = Cluster::for_queue(Params::default(), 0);
@@ -103,7 +82,7 @@ fn writes_are_rejected_below_min_isr() {
 /// KIP-966: the last in-sync replica loses its log tail in a crash.
 #[test]
 fn truncated_replica_leads_only_without_elr() {
-    for (without, is_lost) in [(DisabledRules(0), false), (without_rule(Rule::EligibleLeader), true)] {
+    for (without, is_lost) in [(DisabledRules(0), false), (disable!(Rule::EligibleLeader), true)] {
         let mut cluster = Cluster::for_queue(Params { without, ..Params::default() }, 0);
         // Writes are instant here; the loss of the page cache is simulated below by truncating the log.
         cluster.disk_us = 0;
@@ -151,7 +130,7 @@ fn idempotence_deduplicates_retries() {
 /// KIP-890: without an epoch bump, a record that arrives after the abort opens a transaction that never ends.
 #[test]
 fn late_record_does_not_open_a_transaction() {
-    for (without, hangs) in [(DisabledRules(0), false), (without_rule(Rule::EpochPerTransaction), true)] {
+    for (without, hangs) in [(DisabledRules(0), false), (disable!(Rule::EpochPerTransaction), true)] {
         let params = Params { transactions: true, read_committed: true, without, ..Params::default() };
         let mut cluster = Cluster::for_queue(params, 0);
         let op = cluster.command(c(1), SEND);
@@ -171,7 +150,7 @@ fn late_record_does_not_open_a_transaction() {
 /// The coordinator and the producer crash when only one of two topics has its marker.
 #[test]
 fn transaction_stays_atomic_across_coordinator_crash() {
-    for (without, is_split) in [(DisabledRules(0), false), (without_rule(Rule::AtomicCommit), true)] {
+    for (without, is_split) in [(DisabledRules(0), false), (disable!(Rule::AtomicCommit), true)] {
         let params = Params { topics: 2, partitions: 2, transactions: true, without, ..Params::default() };
         let mut cluster = Cluster::for_queue(params, 0);
         cluster.command(c(1), Command::Send { value: 10, count: 2 });
@@ -234,79 +213,4 @@ fn partition_is_reassigned_only_after_release() {
         cluster.settle();
     }
     assert_eq!((owned(&cluster, c(2)), owned(&cluster, c(3))), (vec![0], vec![1]));
-}
-
-/// With durable disks and arbitrary faults, no acknowledged record is lost or duplicated, and the group
-/// processes all of them.
-#[test]
-fn random_runs_lose_no_acknowledged_record() {
-    let weights = [
-        (1_000, ChaosStep::NextEvent),
-        (3, ChaosStep::FireTimer),
-        (1, ChaosStep::CrashServer),
-        (8, ChaosStep::Restart),
-        (2, ChaosStep::Partition),
-        (2, ChaosStep::Pause),
-        (15, ChaosStep::SubmitCommand),
-    ];
-    let mut acked = 0;
-    for seed in 0..60 {
-        let transactions = seed % 3 == 0;
-        let without = if seed % 2 == 0 { DisabledRules(0) } else { without_rule(Rule::EligibleLeader) };
-        let params = Params {
-            partitions: 2,
-            flushes: true,
-            transactions,
-            read_committed: true,
-            without,
-            ..Params::default()
-        };
-        let mut cluster = Cluster::for_queue(params, 2);
-        cluster.rng = test_cluster::TestRng(seed);
-        cluster.disk_us = 2_000;
-        cluster.network =
-            Network { latency_us: 3_000, tail_latency_us: 90_000, loss_percent: 2, duplicate_percent: 2 };
-        let mut sent: BTreeMap<u64, u32> = BTreeMap::new();
-        for _ in 0..12_000 {
-            if cluster.chaos_step(&weights) {
-                let value = sent.len() as u32 * 2;
-                sent.insert(cluster.command(c(1), Command::Send { value, count: 2 }), value);
-                for consumer in [c(2), c(3)] {
-                    if !cluster.nodes[&consumer].pending_commands.values().any(|it| *it == Command::Poll) {
-                        cluster.command(consumer, Command::Poll);
-                    }
-                }
-            }
-        }
-        cluster.clear_faults();
-        for _ in 0..40 {
-            cluster.advance_by(100_000);
-            for consumer in [c(2), c(3)] {
-                if cluster.nodes[&consumer].pending_commands.is_empty() {
-                    cluster.command(consumer, Command::Poll);
-                }
-            }
-        }
-        let values: Vec<u32> = cluster.oracle.processed.values().map(|values| values[0]).collect();
-        let unique: BTreeSet<u32> = values.iter().copied().collect();
-        assert_eq!(unique.len(), values.len(), "seed {seed}: duplicate record");
-        assert!(
-            cluster.oracle.processed.values().all(|at_offset| at_offset.iter().all(|it| *it == at_offset[0])),
-            "seed {seed}"
-        );
-        for (op, value) in &sent {
-            match cluster.replies.get(op) {
-                Some(Reply::Stored | Reply::Committed) => {
-                    acked += 1;
-                    assert!(
-                        unique.contains(value) && unique.contains(&(value + 1)),
-                        "seed {seed}: {value} is lost"
-                    );
-                }
-                Some(Reply::Aborted) => assert!(!unique.contains(value), "seed {seed}: {value} was aborted"),
-                other => panic!("seed {seed}: {value}: {other:?}"),
-            }
-        }
-    }
-    assert!(acked > 2_000, "{acked}");
 }

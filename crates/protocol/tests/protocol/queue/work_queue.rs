@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, disable, n};
 use faultscope_core::{DisabledRules, NodeId};
 use faultscope_protocol::queue::work_queue::*;
 
@@ -27,13 +27,9 @@ fn new_cluster(params: Params) -> Cluster {
     cluster
 }
 
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
-
 #[test]
 fn dead_workers_messages_are_redelivered_in_order() {
-    for (without, remaining) in [(DisabledRules(0), 3), (without_rule(Rule::Acknowledge), 0)] {
+    for (without, remaining) in [(DisabledRules(0), 3), (disable!(Rule::Acknowledge), 0)] {
         let mut cluster = new_cluster(Params { without, ..Params::default() });
         cluster.crash(n(3));
         cluster.fire(n(1), Timer::Session(n(3)));
@@ -106,7 +102,7 @@ fn restart_forgets_ids_of_processed_messages() {
 #[test]
 fn unconfirmed_writes_wait_until_idle() {
     let mut cluster =
-        new_cluster(Params { idle_us: 200_000, without: without_rule(Rule::Confirm), ..Params::default() });
+        new_cluster(Params { idle_us: 200_000, without: disable!(Rule::Confirm), ..Params::default() });
     let remaining = |cluster: &mut Cluster| {
         cluster.crash(n(1));
         cluster.restart(n(1));

@@ -4,9 +4,9 @@ mod random;
 
 use std::sync::Arc;
 
-use faultscope_core::{DisabledRules, Input, NodeId};
+use faultscope_core::{Input, NodeId};
 
-use crate::test_cluster::{self, n};
+use crate::test_cluster::{self, disable, n};
 use faultscope_protocol::raft::{
     Command, Entry, Log, LogOperation, MemberSet, MembershipConfig, MembershipMode, Message, Note, Params,
     Raft, ReadMode, Reply, Role, Rule, Server, Snapshot, Stable, Timer, Value, lease_us,
@@ -21,7 +21,7 @@ const CHECK_QUORUM: Params = Params { check_quorum: true, ..Params::PAPER };
 const CHECK_QUORUM_PRE_VOTE: Params = Params { check_quorum: true, ..PRE_VOTE };
 
 const fn without(params: Params, rule: Rule) -> Params {
-    Params { without: DisabledRules(1 << rule as u8), ..params }
+    Params { without: disable!(rule), ..params }
 }
 
 type Cluster = test_cluster::TestCluster<Raft>;

@@ -215,7 +215,7 @@ fn run_trial(params: Params, snapshot_after: u32, servers: u16, seed: u64) -> Re
 /// faults are active.
 fn assert_properties_hold(params: Params, snapshot_after: u32, servers: u16, seeds: u64) {
     let (mut leaders, mut committed, mut changes) = (0, 0, 0);
-    let seeds = by_tier(seeds / 4, seeds, seeds * 10);
+    let seeds = by_tier(seeds, seeds * 10);
     for seed in 0..seeds {
         let oracle = run_trial(params, snapshot_after, servers, seed)
             .unwrap_or_else(|violation| panic!("{params:?}, {servers} servers, seed {seed}: {violation}"));

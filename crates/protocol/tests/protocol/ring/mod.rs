@@ -5,9 +5,11 @@ mod placement;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{DisabledRules, NodeId, Note as _, Outcome, Reply as _};
+use faultscope_core::{NodeId, Outcome, Reply as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use crate::test_cluster::{
+    self, ChaosStep, Network, TestOracle, TestRng, c, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::*;
 
@@ -363,8 +365,7 @@ fn bounded_loads_stay_bounded_and_no_read_misses() {
 /// Choosing the next points instead of the next distinct nodes leaves some keys with a single copy.
 #[test]
 fn next_points_can_collapse_to_one_replica() {
-    let params =
-        Params { without: DisabledRules(1 << Rule::DistinctNodes as u64), ..small_params(Algorithm::Ring) };
+    let params = Params { without: disable!(Rule::DistinctNodes), ..small_params(Algorithm::Ring) };
     let mut cluster = Cluster::for_ring(params, 6, 5, 2);
     cluster.run_until_stable();
     let view = cluster.store(n(1)).view().clone();
@@ -475,7 +476,7 @@ fn reads_never_miss_under_random_faults() {
         answered += cluster.oracle.answered;
         finished += cluster.finished_changes().len();
         new_keys += cluster.oracle.reads_of_new_keys;
-        aborted += cluster.notes.iter().filter(|(_, note)| note.name() == "join aborted").count();
+        aborted += cluster.count_notes("join aborted");
     }
     // Guard against a vacuous pass: there was load, changes completed and some joins were aborted.
     assert!(answered > 40_000, "{answered}");

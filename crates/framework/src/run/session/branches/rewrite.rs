@@ -1,12 +1,13 @@
 //! Editing a run's action list, and saving and restoring branches when a run is reopened.
 
 use faultscope_core::collections::sort_by_key;
-use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction};
+use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 use super::super::{
-    INITIAL_DURATION_US, MAX_LOOKAHEAD_STEPS, OpenError, Services, Session, validate_actions,
+    INITIAL_DURATION_US, MAX_LOOKAHEAD_STEPS, NodeRoles, OpenError, Session, validate_actions,
 };
 use super::{Branch, BranchId, BranchVersion, Edit, MAX_BRANCHES};
+use crate::lab::config_builder::at;
 
 /// The maximum number of steps simulated per restored branch, to keep the page responsive.
 const MAX_RESTORED_STEPS: u64 = 10_000;
@@ -23,10 +24,7 @@ pub struct SavedBranch {
 impl Session {
     /// Returns the run's actions followed by further ones, each at a time in microseconds, for [`Session::rewrite`].
     pub fn actions_with(&self, added: &[(u64, Action)]) -> Vec<ScheduledAction> {
-        let added = added
-            .iter()
-            .cloned()
-            .map(|(at_us, action)| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action });
+        let added = added.iter().map(|(at_us, action)| at(*at_us, action.clone()));
         self.run().actions().iter().cloned().chain(added).collect()
     }
 
@@ -76,14 +74,14 @@ impl Session {
     }
 
     /// Restores saved branches, possibly under a different variant, settings or seed. Returns the actions
-    /// that were dropped, because they are invalid or name a node whose [role has changed](Services::changed_node).
+    /// that were dropped, because they are invalid or name a node whose [role has changed](NodeRoles::changed_node).
     pub fn restore_branches(&mut self, saved: Vec<SavedBranch>) -> Vec<String> {
-        let (services, mut dropped) = (self.services(), Vec::new());
+        let (roles, mut dropped) = (NodeRoles::new(self), Vec::new());
         for SavedBranch { name, run } in saved.into_iter().take(MAX_BRANCHES - 1) {
             let mut actions: Vec<ScheduledAction> = Vec::new();
-            let saved_services = Services::of_run(self.lab, &run);
+            let saved_roles = NodeRoles::of_run(self.lab, &run);
             for scheduled in run.actions {
-                let has_changed = services.changed_node(&saved_services, &scheduled.action).is_some();
+                let has_changed = saved_roles.changed_node(&roles, &scheduled.action).is_some();
                 actions.push(scheduled);
                 if has_changed || validate_actions(self.run().config(), &actions).is_err() {
                     dropped.extend(actions.pop().map(|scheduled| scheduled.action.to_string()));
@@ -122,10 +120,7 @@ mod tests {
         assert_eq!(session.now_us(), 100_000);
         let mut moved = session.run().actions().to_vec();
         moved[1].time = ActionTime { at_us: 30_000, after_steps: 0 };
-        moved.push(ScheduledAction {
-            time: ActionTime { at_us: 10_000, after_steps: 0 },
-            action: Action::Pause(NodeId::server(3)),
-        });
+        moved.push(at(10_000, Action::Pause(NodeId::server(3))));
         session.rewrite(moved).unwrap();
         assert_eq!(session.branches().len(), 2, "the unnamed branch should be overwritten");
         let times: Vec<u64> = session.run().actions().iter().map(|scheduled| scheduled.time.at_us).collect();
@@ -136,8 +131,7 @@ mod tests {
             session.world().fingerprint(),
             "the link should reproduce the run"
         );
-        let invalid =
-            ScheduledAction { time: ActionTime::default(), action: Action::Pause(NodeId::server(77)) };
+        let invalid = at(0, Action::Pause(NodeId::server(77)));
         assert!(session.rewrite(vec![invalid]).is_err());
         assert!(session.undo() && session.undo() && !session.undo());
         assert_eq!((session.run().actions(), session.branches().len()), (&opened[..], 1));

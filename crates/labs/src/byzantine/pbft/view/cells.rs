@@ -1,14 +1,11 @@
 //! What each node has received in each phase: proposals, tallies and certificates.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, Vote, VoteState, font};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{PeerTactic, Phase, Proposal, Rule, Stage};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::history::{Column, buyer, index};
 use super::layout::{Layout, tint};
-use super::text::{buyer_name, fill};
+use super::text::buyer_name;
 use crate::byzantine::pbft::strings;
 
 /// Draws one column of a loyal replica's lane.
@@ -88,7 +85,7 @@ fn draw_proposal(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, cel
         } else {
             diagram.widgets(id).text(rect, name, font::BODY.middle(), ColorToken::InkSoft);
         }
-        let label = fill(strings::VIEW_PROPOSE, lang, &[("name", &name), ("node", &id)]);
+        let label = fill!(strings::VIEW_PROPOSE, lang, name, node = id);
         let interaction = match Interaction::command(layout.primary(), &format!("tell.{id}.{client}")) {
             Interaction::Act(actions)
                 if layout.round.is_proposed && diagram.options.exercise_verbs.is_none() =>
@@ -165,20 +162,17 @@ fn draw_votes(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, column
     };
     let (mut caption, mut widgets) = (layout.below(id, cell), diagram.widgets(id));
     if needed > 0 && caption.height >= 30.0 {
-        let text = fill(
+        let text = fill!(
             strings::VIEW_TALLY,
             lang,
-            &[("count", &voters.len().min(needed)), ("needed", &needed), ("name", &buyer_name(client))],
+            count = voters.len().min(needed),
+            needed,
+            name = buyer_name(client)
         );
         let color = if voters.len() < needed { ColorToken::Warn } else { ColorToken::Ink };
         widgets.text(caption.take_top(17.0), &text, font::BODY.bold(), color);
     }
-    widgets.text(
-        caption.take_top(15.0),
-        &fill(status, lang, &[("count", &count)]),
-        font::BODY,
-        ColorToken::InkSoft,
-    );
+    widgets.text(caption.take_top(15.0), &fill!(status, lang, count), font::BODY, ColorToken::InkSoft);
 }
 
 /// Draws the largest set of matching replies, and the tickets that the clients have accepted.
@@ -193,11 +187,8 @@ pub(super) fn draw_replies(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
             }
         }
         if let Some(ticket) = purchase.ticket {
-            let text = fill(
-                strings::VIEW_HAS_TICKET,
-                diagram.lang(),
-                &[("name", &buyer_name(Some(client.id))), ("ticket", &ticket)],
-            );
+            let text =
+                fill!(strings::VIEW_HAS_TICKET, diagram.lang(), name = buyer_name(Some(client.id)), ticket);
             let rect = Rect { x: cell.x - 126.0, width: 116.0, ..cell }.row(index(client.id), 2, 2.0);
             diagram.widgets(None).text(rect, &text, font::BODY.bold().end(), ColorToken::Ink);
         }

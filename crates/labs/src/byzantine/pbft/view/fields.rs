@@ -1,7 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{PbftNode, Phase, Replica, Slot};
-use serde_json::{Map, Value, json};
 
 use crate::byzantine::pbft::strings::digest;
 use crate::byzantine::pbft::{Node, query};

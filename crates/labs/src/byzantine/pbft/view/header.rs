@@ -1,14 +1,11 @@
 //! The outcome of the round, a tab for each recent round, and the column headings.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::Rule;
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
 
 use super::history::{Column, MAX_ROUNDS, Round, Rounds, buyer};
 use super::layout::{Layout, selection};
-use super::text::{buyer_name, fill};
+use super::text::buyer_name;
 use crate::byzantine::pbft::strings;
 use crate::byzantine::strings::{evidence, property};
 
@@ -29,9 +26,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, rounds: &Roun
     let is_unsafe = is_quorum_unsafe || params.traitors.len() > params.tolerated();
     let color = if is_unsafe { ColorToken::Danger } else { ColorToken::Ink };
     let bound = if is_quorum_unsafe {
-        fill(strings::VIEW_SMALL_QUORUM, lang, &[("f", &params.tolerated())])
+        fill!(strings::VIEW_SMALL_QUORUM, lang, f = params.tolerated())
     } else {
-        fill(strings::VIEW_TOLERATES, lang, &[("n", &params.replicas), ("f", &params.tolerated())])
+        fill!(strings::VIEW_TOLERATES, lang, n = params.replicas, f = params.tolerated())
     };
     if layout.is_wide {
         widgets.text(top.take_right(190.0).inset(3.0, 0.0), &bound, font::TITLE.end(), color);
@@ -48,22 +45,19 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, rounds: &Roun
 
 fn title(diagram: &Diagram<'_>, round: &Round) -> String {
     let text = if round.is_view_change() { strings::VIEW_CHANGE_TO } else { strings::VIEW_ROUND };
-    fill(text, diagram.lang(), &[("view", &round.id.0), ("sequence", &round.id.1)])
+    fill!(text, diagram.lang(), view = round.id.0, sequence = round.id.1)
 }
 
 fn outcome(diagram: &Diagram<'_>, round: &Round) -> (String, Option<(Icon, ColorToken)>) {
     let (lang, violated) = (diagram.lang(), Some((Icon::Cross, ColorToken::Danger)));
     let sale = (1..).zip(&round.purchases).find_map(|(number, purchase)| Some((number, purchase.ticket?)));
     if let Some(sequence) = diagram.evidence(evidence::same_order::SEQUENCE) {
-        (fill(strings::VIEW_DIVERGED, lang, &[("sequence", &sequence)]), violated)
+        (fill!(strings::VIEW_DIVERGED, lang, sequence), violated)
     } else if diagram.is_violated(property::VALID_RESULT) {
         (strings::VIEW_DECEIVED.get(lang).to_owned(), violated)
     } else if let Some((number, ticket)) = sale.filter(|_| !diagram.options.is_question_open) {
         let name = buyer_name(Some(NodeId::client(number)));
-        (
-            fill(strings::VIEW_SOLD_ONCE, lang, &[("ticket", &ticket), ("name", &name)]),
-            Some((Icon::Tick, ColorToken::Ok)),
-        )
+        (fill!(strings::VIEW_SOLD_ONCE, lang, ticket, name), Some((Icon::Tick, ColorToken::Ok)))
     } else {
         (title(diagram, round), None)
     }
@@ -76,9 +70,8 @@ fn proposals(diagram: &Diagram<'_>, round: &Round) -> String {
             .zip(&round.lanes)
             .filter(|(_, lane)| lane.slot.is_some_and(|slot| buyer(slot.proposal) == client));
         let nodes = Vec::from_iter(lanes.map(|(number, _)| NodeId::server(number).to_string())).join(", ");
-        (!nodes.is_empty()).then(|| {
-            fill(strings::VIEW_PROPOSED, diagram.lang(), &[("name", &buyer_name(client)), ("nodes", &nodes)])
-        })
+        (!nodes.is_empty())
+            .then(|| fill!(strings::VIEW_PROPOSED, diagram.lang(), name = buyer_name(client), nodes))
     };
     Vec::from_iter((1..=2).filter_map(|number| sentence(Some(NodeId::client(number))))).join(" ")
 }
@@ -125,11 +118,7 @@ fn draw_headings(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
             Column::NewView => (strings::COLUMN_NEW_VIEW, strings::COLUMN_NEW_VIEW_RULE, 0),
         };
         let (title, is_active) = (title.get(lang), column == layout.active);
-        let rule = if diagram.options.is_question_open {
-            String::new()
-        } else {
-            fill(rule, lang, &[("count", &count)])
-        };
+        let rule = if diagram.options.is_question_open { String::new() } else { fill!(rule, lang, count) };
         if !layout.is_wide {
             let extra = if column == Column::PrePrepare { 20.0 } else { 0.0 };
             let rect = tabs.take_left(tabs.width / (layout.columns.len() - index) as f64 + extra);

@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{
     Message, NewView, Note, PbftNode, Phase, Proposal, ReceivedReply, Replica, Request, Slot, Stage,
 };
-use faultscope_sim::History;
 
 use crate::byzantine::pbft::{Step, World};
 

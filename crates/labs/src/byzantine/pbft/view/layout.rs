@@ -1,9 +1,7 @@
 //! The grid of lanes and columns. A narrow diagram shows one column at a time, across its whole width.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Tint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::Params;
-use faultscope_scene::{Point, Rect};
 
 use super::history::{Arrow, Column, Round, Rounds, index};
 use crate::byzantine::pbft::World;

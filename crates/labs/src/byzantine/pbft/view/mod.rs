@@ -8,22 +8,12 @@ mod history;
 mod layout;
 mod text;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Message, Params, PbftNode, Stage, VoteTactic};
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style, TextStyle};
-use faultscope_sim::{Action, Status};
-use serde_json::{Map, Value};
 
 use self::history::{Arrow, Column, Rounds};
 use self::layout::{Layout, tint};
-use self::text::{buyer_name, fill};
+use self::text::buyer_name;
 use super::model::PbftModel;
 use super::strings::{self, command_name, setting};
 use super::{Node, World, query};
@@ -39,16 +29,12 @@ impl LabView for PbftModel {
 
     fn summary(&self, _: World<'_>, rounds: &Rounds, _: &Settings) -> Map<String, Value> {
         let round = rounds.current();
-        let mut summary = Map::new();
-        for (key, count) in [
-            ("messages", round.arrows.len()),
-            ("pre_prepared", round.count(Stage::PrePrepared)),
-            ("prepared", round.count(Stage::Prepared)),
-            ("committed", round.count(Stage::Committed)),
-        ] {
-            summary.insert(key.to_owned(), count.into());
-        }
-        summary
+        merge_fields([json!({
+            "messages": round.arrows.len(),
+            "pre_prepared": round.count(Stage::PrePrepared),
+            "prepared": round.count(Stage::Prepared),
+            "committed": round.count(Stage::Committed),
+        })])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
@@ -72,7 +58,7 @@ impl LabView for PbftModel {
             epoch_label: Self::EPOCH_LABEL(replica.view),
             outline,
             role: role.get(lang).to_owned(),
-            remark: fill(remark, lang, &[("count", &replica.service.sold)]),
+            remark: fill!(remark, lang, count = replica.service.sold),
             severity: if is_traitor { Severity::Danger } else { Severity::Normal },
             timer_arc: Some(timer_name::VIEW_TIMEOUT),
             ..NodeAppearance::default()
@@ -88,15 +74,10 @@ impl LabView for PbftModel {
         draw_messages(diagram, &layout);
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        _: Lang,
-    ) -> MessageStyle {
-        let Some(Arrow { buyer, .. }) =
-            Arrow::new(from, to, message).filter(|_| !is_secondary(world, (from, to), message))
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let message = sent.body;
+        let Some(Arrow { buyer, .. }) = Arrow::new(sent.from, sent.to, message)
+            .filter(|_| !is_secondary(world, (sent.from, sent.to), message))
         else {
             return MessageStyle::background();
         };
@@ -115,10 +96,8 @@ impl LabView for PbftModel {
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
-        let command = |node: Node<'_>, text: &str| {
-            let tokens = text.split('.').map(str::to_owned).collect();
-            (node.status == Status::Up).then_some(Action::Command { node: node.id, tokens })
-        };
+        let command =
+            |node: Node<'_>, text: &str| (node.status == Status::Up).then(|| Action::command(node.id, text));
         let traitors = || world.servers().filter_map(|node| Some((node, node.machine()?.traitor()?)));
         let is_withholding = traitors().next().map(|(_, traitor)| traitor.votes == VoteTactic::Withhold);
         let votes = [
@@ -265,13 +244,10 @@ fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
         widgets.arrow(from, to, color);
         widgets.pen().circle(from, 3.0, Style::fill(color));
     }
-    let world = *layout.world;
-    for message in world.messages_in_flight().chain(world.recently_dropped().map(|lost| &lost.message)) {
+    diagram.message_paths(&|message| {
         let arrow = message.body.get().and_then(|body| Arrow::new(message.from, message.to, body));
         // Messages without a column of their own travel beside the nodes, as requests do.
         let beside = Arrow { column: Column::Request, from: message.from, to: message.to, buyer: None };
-        let (from, to) =
-            layout.ends(arrow.filter(|arrow| layout.columns.contains(&arrow.column)).unwrap_or(beside));
-        diagram.message_path(message.id, from, to);
-    }
+        Some(layout.ends(arrow.filter(|arrow| layout.columns.contains(&arrow.column)).unwrap_or(beside)))
+    });
 }

@@ -1,15 +1,9 @@
 //! A round's messages as arrows from top to bottom, each with what its receiver learns and a button to drop it.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::{Message, sender};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::Action;
 
 use super::history::{Fate, Messenger, Round};
-use crate::byzantine::two_generals::World;
 use crate::byzantine::two_generals::strings::{self, setting};
 
 pub(super) fn letter(general: NodeId) -> &'static str {
@@ -30,7 +24,7 @@ fn knowledge(index: u8, depth: u8, lang: Lang) -> String {
     }
 }
 
-pub(super) fn draw(diagram: &mut Diagram<'_>, area: Rect, world: World<'_>, round: &Round) {
+pub(super) fn draw(diagram: &mut Diagram<'_>, area: Rect, round: &Round) {
     let count = diagram.settings().read(setting::ACKNOWLEDGEMENTS) + 1;
     let area = area.centered(area.width, f64::from(count) * 84.0);
     let can_deliver = diagram.options.exercise_verbs.is_some() && diagram.may_suggest("deliver");
@@ -56,12 +50,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, area: Rect, world: World<'_>, roun
             let hotspot = Hotspot::new(label, Interaction::Act(vec![Action::Deliver(messenger.id)]));
             diagram.button(None, Rect { x, ..button }, label, true, Some(hotspot));
         }
-        let dropped = world.recently_dropped().map(|dropped| &dropped.message);
-        for message in (*world).messages_in_flight().chain(dropped) {
-            if message.body.get::<Message>().is_some_and(|body| body.position().1 == index) {
-                diagram.message_path(message.id, from, to);
-            }
-        }
+        diagram.message_paths(&|message| {
+            (message.body.get::<Message>()?.position().1 == index).then_some((from, to))
+        });
     }
 }
 
@@ -88,8 +79,8 @@ fn draw_caption(diagram: &mut Diagram<'_>, rect: Rect, index: u8, fate: Option<F
         // The message carries its own label.
         Some(Fate::Traveling) => return,
         None => (name, ColorToken::InkSoft),
-        Some(Fate::Lost) => (strings::CAPTURED.fill(lang, &[("message", &name)]), ColorToken::Danger),
-        Some(Fate::Late) => (strings::LATE.fill(lang, &[("message", &name)]), ColorToken::Danger),
+        Some(Fate::Lost) => (fill!(strings::CAPTURED, lang, message = name), ColorToken::Danger),
+        Some(Fate::Late) => (fill!(strings::LATE, lang, message = name), ColorToken::Danger),
         Some(Fate::Received) => {
             let mut choices = (1..=index + 1).rev().map(|depth| knowledge(index, depth, lang));
             (choices.find(|text| font.width_of(text) <= rect.width).unwrap_or(name), ColorToken::Ink)
@@ -109,7 +100,7 @@ fn capture(diagram: &Diagram<'_>, messenger: &Messenger, index: u8) -> Option<Ho
         _ => return None,
     };
     Some(Hotspot::new(
-        strings::CAPTURE_MESSAGE.fill(lang, &[("message", &message_name(index, lang))]),
+        fill!(strings::CAPTURE_MESSAGE, lang, message = message_name(index, lang)),
         interaction,
     ))
 }

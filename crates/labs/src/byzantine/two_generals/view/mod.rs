@@ -4,16 +4,8 @@ mod exchange;
 mod fields;
 mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::{General, Message, sender};
-use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
-use faultscope_sim::Action;
 
 use self::history::{Fate, Round};
 use super::model::TwoGeneralsModel;
@@ -36,7 +28,7 @@ impl LabView for TwoGeneralsModel {
         NodeAppearance { remark: remark.to_owned(), ..NodeAppearance::default() }
     }
 
-    fn draw(&self, world: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
+    fn draw(&self, _: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
         let mut area = diagram.area().centered(900.0, 580.0);
         draw_verdict(diagram, area.take_top(if diagram.is_short() { 46.0 } else { 64.0 }), round);
         let tents = if diagram.is_wide() {
@@ -48,17 +40,11 @@ impl LabView for TwoGeneralsModel {
         for (side, tent) in (0..).zip(tents) {
             draw_general(diagram, tent, side, round);
         }
-        exchange::draw(diagram, area.inset(8.0, 4.0), world, round);
+        exchange::draw(diagram, area.inset(8.0, 4.0), round);
     }
 
-    fn message_style(
-        &self,
-        _: World<'_>,
-        _: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        MessageStyle::labeled(exchange::message_name(message.position().1, lang))
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        MessageStyle::labeled(exchange::message_name(sent.body.position().1, lang))
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -76,7 +62,7 @@ impl LabView for TwoGeneralsModel {
 }
 
 fn general_name(id: NodeId, lang: Lang) -> String {
-    strings::GENERAL.fill(lang, &[("letter", exchange::letter(id))])
+    fill!(strings::GENERAL, lang, letter = exchange::letter(id))
 }
 
 fn decision_text(attacks: Option<bool>) -> LocalizedText {
@@ -90,22 +76,20 @@ fn decision_text(attacks: Option<bool>) -> LocalizedText {
 fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
     let lang = diagram.lang();
     let mut detail = match diagram.evidence(ROUND) {
-        Some(round) => strings::ALONE_EARLIER.fill(lang, &[("round", round)]),
+        Some(round) => fill!(strings::ALONE_EARLIER, lang, round),
         None => strings::GOAL.get(lang).to_owned(),
     };
-    let (title, color) = match round.attacks[0]
-        .zip(round.attacks[1])
-        .filter(|_| !diagram.options.is_question_open)
-    {
-        None => (strings::ROUND.fill(lang, &[("round", &round.number.max(1).to_string())]), ColorToken::Ink),
-        Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
-        Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),
-        Some((_, is_second)) => {
-            detail = strings::CANNOT_TELL.get(lang).to_owned();
-            let name = general_name(sender(is_second.into()), lang);
-            (strings::ALONE.fill(lang, &[("general", &name)]), ColorToken::Danger)
-        }
-    };
+    let (title, color) =
+        match round.attacks[0].zip(round.attacks[1]).filter(|_| !diagram.options.is_question_open) {
+            None => (fill!(strings::ROUND, lang, round = round.number.max(1)), ColorToken::Ink),
+            Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
+            Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),
+            Some((_, is_second)) => {
+                detail = strings::CANNOT_TELL.get(lang).to_owned();
+                let name = general_name(sender(is_second.into()), lang);
+                (fill!(strings::ALONE, lang, general = name), ColorToken::Danger)
+            }
+        };
     let font = TextStyle::sans(if diagram.is_short() { 19.0 } else { 26.0 });
     let mut widgets = diagram.widgets(None);
     widgets.text(rect.take_top(rect.height * 0.55), &title, font, color);
@@ -122,8 +106,7 @@ fn draw_general(diagram: &mut Diagram<'_>, rect: Rect, side: u8, round: &Round) 
     let expected = (diagram.settings().read(ACKNOWLEDGEMENTS) + 1 + side) / 2;
     let count =
         round.messengers.iter().filter(|sent| sent.id.to == id && sent.fate == Fate::Received).count();
-    let tally =
-        strings::RECEIVED.fill(lang, &[("count", &count.to_string()), ("expected", &expected.to_string())]);
+    let tally = fill!(strings::RECEIVED, lang, count, expected);
     let mut widgets = diagram.widgets(id);
     widgets.text(inside.take_top(18.0), &tally, font::BODY.middle(), ColorToken::InkSoft);
     if let Some(attacks) = attacks.filter(|_| inside.height >= 16.0) {

@@ -6,17 +6,9 @@ mod history;
 mod replay;
 mod timelines;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::schema::{SettingKey, Settings};
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::SettingKey;
 use faultscope_protocol::clocks::commit_wait::{Message, Rule, Server};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
-use serde_json::{Map, Value, json};
 
 use self::history::Exchange;
 use self::timelines::Panel;
@@ -35,17 +27,12 @@ impl LabView for CommitWaitModel {
     const STATE: StateFn<Server> = fields::state;
 
     fn summary(&self, _: World<'_>, exchange: &Exchange, _: &Settings) -> Map<String, Value> {
-        let figures = [
-            ("earliest_ms", exchange.post.map(|post| post.interval.earliest_us)),
-            ("post_ms", exchange.post.map(|post| post.timestamp_us)),
-            ("comment_ms", exchange.comment.map(|comment| comment.timestamp_us)),
-            ("wait_ms", exchange.wait_us()),
-        ];
-        let mut summary = Map::new();
-        for (key, time_us) in figures {
-            summary.insert(key.to_owned(), json!(time_us.map(millis)));
-        }
-        summary
+        merge_fields([json!({
+            "earliest_ms": exchange.post.map(|post| millis(post.interval.earliest_us)),
+            "post_ms": exchange.post.map(|post| millis(post.timestamp_us)),
+            "comment_ms": exchange.comment.map(|comment| millis(comment.timestamp_us)),
+            "wait_ms": exchange.wait_us().map(millis),
+        })])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -56,7 +43,7 @@ impl LabView for CommitWaitModel {
         let remark = match node.machine() {
             Some(Server { is_waiting: true, .. }) => strings::WAITING.get(lang).to_owned(),
             Some(&Server { timestamp_us: Some(us), .. }) => {
-                strings::STAMP.fill(lang, &[("stamp", &millis(us))])
+                fill!(strings::STAMP, lang, stamp = millis(us))
             }
             _ => String::new(),
         };
@@ -80,7 +67,7 @@ impl LabView for CommitWaitModel {
         );
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), _: &Message, lang: Lang) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, _: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         MessageStyle::labeled(strings::SEEN.get(lang))
     }
 
@@ -153,13 +140,12 @@ fn verdict(diagram: &Diagram<'_>, Panel { exchange, is_replay }: Panel<'_>) -> O
             (false, true) => strings::TIED,
             (false, false) => strings::OUT_OF_ORDER,
         };
-        (text.fill(diagram.lang(), &[("earlier", &earlier), ("later", &later)]), is_ordered)
+        (fill!(text, diagram.lang(), earlier, later), is_ordered)
     });
     match (&shown, diagram.evidence(EARLIER).zip(diagram.evidence(LATER))) {
-        (None | Some((_, true)), Some((earlier, later))) if !is_replay => Some((
-            strings::VIOLATED_EARLIER.fill(diagram.lang(), &[("earlier", earlier), ("later", later)]),
-            false,
-        )),
+        (None | Some((_, true)), Some((earlier, later))) if !is_replay => {
+            Some((fill!(strings::VIOLATED_EARLIER, diagram.lang(), earlier, later), false))
+        }
         _ => shown,
     }
 }

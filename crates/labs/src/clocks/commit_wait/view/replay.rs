@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{DisabledRules, NodeId};
+use faultscope_core::DisabledRules;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::{COMMENT_SERVER, POST_SERVER, Params, Rule, Server};
-use faultscope_sim::{
-    Action, ActionTime, History, Latency, LatencyDistribution, NetworkConfig, Run, ScheduledAction,
-    SimConfig, TypedFactory,
-};
+use faultscope_sim::{ActionTime, LatencyDistribution, NetworkConfig, SimConfig};
 
 use super::history::{Exchange, Transaction};
 use crate::clocks::commit_wait::World;

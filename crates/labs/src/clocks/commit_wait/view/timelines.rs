@@ -1,15 +1,11 @@
 //! The two servers' timelines on an axis of true time, each with its TrueTime interval and commit wait.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::engine::LATENCY_US;
 use faultscope_protocol::clocks::commit_wait::{Interval, POST_SERVER, signed_us};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
 
 use super::history::{Exchange, Transaction};
-use crate::clocks::commit_wait::model::build_params;
-use crate::clocks::commit_wait::strings::{self, millis};
+use crate::clocks::commit_wait::strings::{self, millis, setting};
 use crate::clocks::commit_wait::{Node, World};
 
 /// The space beyond the window for the label of a timestamp.
@@ -31,13 +27,9 @@ struct Lane {
 }
 
 struct Timelines {
-    /// The area of both lanes and their intervals.
-    plot: Rect,
-    /// The true time at the left edge.
-    from_us: i64,
-    pixels_per_us: f64,
+    /// Both lanes, whose area includes their intervals.
+    lanes: Lanes,
     now_us: i64,
-    lanes: [Lane; 2],
 }
 
 pub(super) fn draw(
@@ -47,26 +39,24 @@ pub(super) fn draw(
     Panel { exchange, is_replay }: Panel<'_>,
     (from_us, until_us): (i64, i64),
 ) {
-    let params = build_params(diagram.settings());
-    let axis = plot.take_bottom(40.0);
+    let params = setting::params(diagram.settings());
+    let mut axis = plot.take_bottom(40.0);
     let cells = if diagram.is_wide() {
         let mut column = plot.take_left(146.0);
         [column.take_top(72.0), column.take_bottom(72.0)].map(|cell| Rect { width: 136.0, ..cell })
     } else {
         [plot.take_top(24.0), plot.take_bottom(28.0).take_top(24.0)]
     };
-    let timelines = Timelines {
-        plot,
-        from_us,
-        pixels_per_us: (plot.width - STAMP_WIDTH) / (until_us - from_us) as f64,
-        now_us: signed_us(diagram.now_us()),
-        lanes: [
-            Lane { y: plot.y + 35.0, outward: -1.0, tint: Tint::owner(0) },
-            Lane { y: plot.bottom() - 35.0, outward: 1.0, tint: Tint::owner(1) },
-        ],
-    };
-    timelines.draw_axis(diagram, axis);
-    for ((node, cell), lane) in world.servers().zip(cells).zip(&timelines.lanes) {
+    let pixels_per_us = (plot.width - STAMP_WIDTH) / (until_us - from_us) as f64;
+    let lanes = Lanes::arrows(plot, 2, (35.0, 35.0)).scaled(from_us, pixels_per_us);
+    let timelines = Timelines { lanes, now_us: signed_us(diagram.now_us()) };
+    let caption = if diagram.is_wide() { axis.take_left(120.0) } else { axis.take_bottom(14.0) };
+    let title = diagram.localize(strings::TRUE_TIME);
+    let mut widgets = diagram.widgets(None).behind().exact();
+    widgets.text(caption, title, font::BODY, ColorToken::InkSoft);
+    widgets.time_axis(&lanes, axis, timelines.now_us, &millis);
+    for (index, (node, cell)) in world.servers().zip(cells).enumerate() {
+        let lane = &Lane { y: lanes.lane(index).y, outward: [-1.0, 1.0][index], tint: Tint::owner(index) };
         let current = params.true_time(node.id, node.clock.wall_us(diagram.now_us()));
         if is_replay {
             let (rect, name) =
@@ -75,11 +65,7 @@ pub(super) fn draw(
         } else {
             draw_server(diagram, cell, node, lane.tint, current);
         }
-        diagram.widgets(None).arrow(
-            Point::new(plot.x, lane.y),
-            Point::new(plot.right(), lane.y),
-            lane.tint.stroke(),
-        );
+        diagram.widgets(None).lane(&lanes, index, lane.tint.stroke());
         match if node.id == POST_SERVER { exchange.post } else { exchange.comment } {
             Some(transaction) => timelines.draw_transaction(diagram, lane, transaction),
             None if node.machine().is_some() => timelines.draw_interval(diagram, lane, current, false),
@@ -89,14 +75,15 @@ pub(super) fn draw(
     timelines.draw_wait_label(diagram, exchange);
     timelines.draw_message(diagram, exchange);
     if !is_replay {
-        timelines.route_messages(diagram, world);
+        diagram
+            .message_paths(&|message| Some((lanes.at(0, message.sent_us), lanes.at(1, message.arrives_us))));
     }
 }
 
 /// Returns the range of true time to show. It is the same with and without commit wait, so that two runs line up,
 /// and grows only if a fault moves something outside it.
 pub(super) fn window(diagram: &Diagram<'_>, panels: &[Panel<'_>]) -> (i64, i64) {
-    let params = build_params(diagram.settings());
+    let params = setting::params(diagram.settings());
     let [uncertainty_us, behind_us, latency_us, now_us] =
         [params.uncertainty_us, params.behind_us, diagram.settings().read(LATENCY_US).1, diagram.now_us()]
             .map(signed_us);
@@ -111,7 +98,7 @@ pub(super) fn window(diagram: &Diagram<'_>, panels: &[Panel<'_>]) -> (i64, i64) 
 }
 
 pub(super) fn server_name(server: NodeId, lang: Lang) -> String {
-    strings::SERVER.fill(lang, &[("letter", if server == POST_SERVER { "A" } else { "B" })])
+    fill!(strings::SERVER, lang, letter = if server == POST_SERVER { "A" } else { "B" })
 }
 
 /// Draws a server and the error of its clock, given its `current` interval.
@@ -135,7 +122,7 @@ fn draw_server(diagram: &mut Diagram<'_>, mut cell: Rect, node: Node<'_>, tint: 
     let mut widgets = diagram.widgets(node.id);
     widgets.text(
         error_rect,
-        &text.fill(lang, &[("offset", &millis(error_us.abs()))]),
+        &fill!(text, lang, offset = millis(error_us.abs())),
         font::BODY,
         ColorToken::InkSoft,
     );
@@ -145,14 +132,6 @@ fn draw_server(diagram: &mut Diagram<'_>, mut cell: Rect, node: Node<'_>, tint: 
 }
 
 impl Timelines {
-    fn x(&self, at_us: i64) -> f64 {
-        self.plot.x + ((at_us - self.from_us) as f64 * self.pixels_per_us).min(self.plot.width - 8.0).max(0.0)
-    }
-
-    fn contains(&self, at_us: i64) -> bool {
-        at_us >= self.from_us && self.x(at_us) < self.plot.right() - 9.0
-    }
-
     /// Draws `text` from `at`, or up to it if `is_before`, unless it would cover other text.
     fn label(
         &self,
@@ -164,48 +143,21 @@ impl Timelines {
     ) {
         let width = font.width_of(text);
         let (x, font) = if is_before { (at.x - width, font.end()) } else { (at.x, font) };
-        let rect = Rect::new(x, at.y - 7.5, width, 15.0).moved_into(self.plot);
+        let rect = Rect::new(x, at.y - 7.5, width, 15.0).moved_into(self.lanes.plot);
         if diagram.is_free(rect) {
             diagram.widgets(None).exact().text(rect, text, font, color);
         }
     }
 
-    /// Draws the axis, and a cursor at the true time.
-    fn draw_axis(&self, diagram: &mut Diagram<'_>, mut rect: Rect) {
-        let (y, stroke) = (rect.y + 5.0, Style::stroke(ColorToken::Control, 1.0));
-        let caption = if diagram.is_wide() { rect.take_left(120.0) } else { rect.take_bottom(14.0) };
-        let title = diagram.localize(strings::TRUE_TIME);
-        let mut widgets = diagram.widgets(None).behind().exact();
-        widgets.text(caption, title, font::BODY, ColorToken::InkSoft);
-        widgets.pen().line(Point::new(self.plot.x, y), Point::new(self.plot.right(), y), stroke);
-        let width = font::BODY.width_of(&millis(self.now_us / 1_000 * 1_000)).max(24.0) + 14.0;
-        let mut pitches_us = (3..18).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_i64.pow(power)));
-        let Some(pitch_us) = pitches_us.find(|&us| us as f64 * self.pixels_per_us >= width) else { return };
-        let ticks_us = (self.from_us.div_euclid(pitch_us) + 1..).map(|index| index * pitch_us);
-        for tick_us in ticks_us.take_while(|&us| self.contains(us)) {
-            let x = self.x(tick_us);
-            widgets.pen().line(Point::new(x, y - 3.0), Point::new(x, y + 3.0), stroke);
-            let label = Rect::from_center(Point::new(x, y + 13.0), width, 14.0);
-            if rect.inflated(11.0).contains_rect(label) {
-                widgets.first_fitting(label, &[&millis(tick_us)], font::BODY.middle(), ColorToken::InkSoft);
-            }
-        }
-        if self.contains(self.now_us) {
-            let (x, mut pen) = (self.x(self.now_us), widgets.pen());
-            pen.line(Point::new(x, self.plot.y), Point::new(x, y), stroke.dashed(2.0, 4.0).faded(0.6));
-            pen.diamond(Point::new(x, y), 4.0, Style::fill(ColorToken::Ink));
-        }
-    }
-
     /// Draws an interval: filled if a transaction has read it, and dashed while it still moves with the clock.
     fn draw_interval(&self, diagram: &mut Diagram<'_>, lane: &Lane, interval: Interval, is_read: bool) {
-        let (left, right) = (self.x(interval.earliest_us), self.x(interval.latest_us));
+        let (left, right) = (self.lanes.x(interval.earliest_us), self.lanes.x(interval.latest_us));
         if right <= left {
             return;
         }
         let bar = Rect::new(left, lane.y + 20.0 * lane.outward - 11.0, right - left, 22.0);
         let (earliest, latest) = (millis(interval.earliest_us), millis(interval.latest_us));
-        let long = strings::INTERVAL.fill(diagram.lang(), &[("earliest", &earliest), ("latest", &latest)]);
+        let long = fill!(strings::INTERVAL, diagram.lang(), earliest, latest);
         let outline = Style::stroke(lane.tint.stroke(), 1.25).with_fill(ColorToken::Sheet);
         let mut widgets = diagram.widgets(None).exact();
         widgets.pen().rect(
@@ -221,9 +173,9 @@ impl Timelines {
 
     fn draw_transaction(&self, diagram: &mut Diagram<'_>, lane: &Lane, transaction: Transaction) {
         self.draw_interval(diagram, lane, transaction.interval, true);
-        let start = Point::new(self.x(transaction.started_us), lane.y);
-        let stamp = Point::new(self.x(transaction.timestamp_us), lane.y + 20.0 * lane.outward);
-        let waited = self.x(transaction.ended_us.unwrap_or(self.now_us)) - start.x;
+        let start = Point::new(self.lanes.x(transaction.started_us), lane.y);
+        let stamp = Point::new(self.lanes.x(transaction.timestamp_us), lane.y + 20.0 * lane.outward);
+        let waited = self.lanes.x(transaction.ended_us.unwrap_or(self.now_us)) - start.x;
         let mut widgets = diagram.widgets(None).exact();
         if waited > 0.0 {
             widgets.pen().rect(
@@ -236,10 +188,10 @@ impl Timelines {
         widgets.pen().circle(start, 6.5, fill.with_stroke(ColorToken::Sheet, 1.5));
         widgets.pen().rect(Rect::from_center(stamp, 4.0, 26.0), 2.0, fill);
 
-        let beside = Point::new(self.x(transaction.interval.latest_us) + 7.0, stamp.y);
+        let beside = Point::new(self.lanes.x(transaction.interval.latest_us) + 7.0, stamp.y);
         let value = millis(transaction.timestamp_us);
-        let long = strings::STAMP.fill(diagram.lang(), &[("stamp", &value)]);
-        let rect = Rect::new(beside.x, beside.y - 8.0, self.plot.right() + 10.0 - beside.x, 16.0);
+        let long = fill!(strings::STAMP, diagram.lang(), stamp = value);
+        let rect = Rect::new(beside.x, beside.y - 8.0, self.lanes.plot.right() + 10.0 - beside.x, 16.0);
         diagram.widgets(None).exact().first_fitting(rect, &[&long, &value], font::TITLE, ColorToken::Ink);
 
         // The post's label shares the side of its interval, so it must end before both.
@@ -247,37 +199,33 @@ impl Timelines {
             (
                 strings::POST_WRITTEN,
                 strings::POST,
-                start.x.min(self.x(transaction.interval.earliest_us)) - 8.0,
+                start.x.min(self.lanes.x(transaction.interval.earliest_us)) - 8.0,
             )
         } else {
             (strings::COMMENT_WRITTEN, strings::COMMENT, start.x - 14.0)
         };
-        let text = if font::TITLE.width_of(diagram.localize(long)) <= x - self.plot.x { long } else { short };
-        self.label(
-            diagram,
-            Point::new(x, lane.y - 13.0),
-            true,
-            diagram.localize(text),
-            (font::TITLE, ColorToken::Ink),
-        );
+        let text =
+            if font::TITLE.width_of(diagram.localize(long)) <= x - self.lanes.plot.x { long } else { short };
+        let at = Point::new(x, lane.y - 13.0);
+        self.label(diagram, at, true, diagram.localize(text), (font::TITLE, ColorToken::Ink));
     }
 
     /// Explains the post's commit wait, below its bar.
     fn draw_wait_label(&self, diagram: &mut Diagram<'_>, exchange: &Exchange) {
         let Some(post) = exchange.post else { return };
         let lang = diagram.lang();
-        let detail = strings::UNTIL_PASSED.fill(lang, &[("stamp", &millis(post.timestamp_us))]);
+        let detail = fill!(strings::UNTIL_PASSED, lang, stamp = millis(post.timestamp_us));
         let (title, detail) = match (exchange.wait_us(), post.ended_us) {
             (Some(0), _) => return,
-            (Some(wait_us), _) => (strings::HIDDEN_FOR.fill(lang, &[("wait", &millis(wait_us))]), &*detail),
+            (Some(wait_us), _) => (fill!(strings::HIDDEN_FOR, lang, wait = millis(wait_us)), &*detail),
             (None, Some(_)) => (strings::ABORTED.get(lang).to_owned(), ""),
             (None, None) if diagram.options.is_question_open => return,
             (None, None) => (strings::HIDING.get(lang).to_owned(), &*detail),
         };
         // The text ends before the message leaves, if there is room.
-        let end = self.x(post.started_us + post.interval.latest_us - post.interval.earliest_us);
-        let x = self.x(post.started_us).min(end - 232.0).max(self.plot.x);
-        let at = Point::new(x + 24.0, self.lanes[0].y + 18.0);
+        let end = self.lanes.x(post.started_us + post.interval.latest_us - post.interval.earliest_us);
+        let x = self.lanes.x(post.started_us).min(end - 232.0).max(self.lanes.plot.x);
+        let at = Point::new(x + 24.0, self.lanes.lane(0).y + 18.0);
         let (icon, dy) = if detail.is_empty() { (Icon::Cross, 0.0) } else { (Icon::Lock, 7.0) };
         let (badge, mut widgets) = (at + Point::new(-14.0, dy), diagram.widgets(None).exact());
         widgets.badge(badge, icon, ColorToken::Warn);
@@ -286,37 +234,16 @@ impl Timelines {
         self.label(diagram, at + Point::new(0.0, 16.0), false, detail, (font::BODY, ColorToken::InkSoft));
     }
 
-    fn message_ends(&self, sent_us: i64, arrives_us: i64) -> (Point, Point) {
-        (Point::new(self.x(sent_us), self.lanes[0].y), Point::new(self.x(arrives_us), self.lanes[1].y))
-    }
-
-    fn route_messages(&self, diagram: &mut Diagram<'_>, world: World<'_>) {
-        for message in (*world).messages_in_flight().chain(world.recently_dropped().map(|lost| &lost.message))
-        {
-            let (from, to) = self.message_ends(signed_us(message.sent_us), signed_us(message.arrives_us));
-            diagram.message_path(message.id, from, to);
-        }
-    }
-
     /// Draws the message that caused the comment as an arrow.
     fn draw_message(&self, diagram: &mut Diagram<'_>, exchange: &Exchange) {
         let Some((sent_us, comment)) = exchange.post.and_then(|post| post.ended_us).zip(exchange.comment)
         else {
             return;
         };
-        let (from, to) = self.message_ends(sent_us, comment.started_us);
+        let (from, to) = (self.lanes.at(0, sent_us), self.lanes.at(1, comment.started_us));
         diagram.widgets(None).exact().arrow(from.towards(to, 5.0), to.towards(from, 7.0), ColorToken::Ink);
-        let text = diagram.localize(if exchange.wait_us() == Some(0) {
-            strings::SEEN_AT_ONCE
-        } else {
-            strings::SEEN
-        });
-        self.label(
-            diagram,
-            from.lerp(to, 0.5) + Point::new(12.0, -4.0),
-            false,
-            text,
-            (font::BODY, ColorToken::InkSoft),
-        );
+        let text = if exchange.wait_us() == Some(0) { strings::SEEN_AT_ONCE } else { strings::SEEN };
+        let at = from.lerp(to, 0.5) + Point::new(12.0, -4.0);
+        self.label(diagram, at, false, diagram.localize(text), (font::BODY, ColorToken::InkSoft));
     }
 }

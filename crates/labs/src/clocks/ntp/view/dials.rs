@@ -1,17 +1,11 @@
 //! The clocks, and setting one by its hand. The selection is the number of the node whose clock is being set.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Correction, LAPTOP, PHONE, SERVER};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
-use faultscope_sim::Status;
 
 use super::history::rounded_us;
-use crate::clocks::ntp::model::MAX_ADJUSTMENT_MS;
 use crate::clocks::ntp::strings::{self, command_name, millis, with_millis};
-use crate::clocks::ntp::{Node, World, query};
+use crate::clocks::ntp::{MAX_ADJUSTMENT_MS, Node, World, query};
 
 /// The smallest box whose own dial has room for ten targets.
 const MIN_SETTABLE: (f64, f64) = (230.0, 132.0);
@@ -49,7 +43,7 @@ pub(super) fn draw(world: World<'_>, id: NodeId, rect: Rect, diagram: &mut Diagr
         let selection = vec![id.number().into()];
         let is_selected = diagram.selection() == selection;
         let toggle = Interaction::Select(if is_selected { Vec::new() } else { selection.clone() });
-        let label = strings::SET_CLOCK.fill(lang, &[("node", name(id).get(lang))]);
+        let label = fill!(strings::SET_CLOCK, lang, node = name(id).get(lang));
         diagram.hotspot(id, face, Hotspot::new(label, toggle).draggable(selection));
         if is_selected && has_large_face(rect) {
             draw_targets(world, id, face, diagram);

@@ -1,9 +1,7 @@
 //! The client's arithmetic, and its estimate beside the true offset.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Rule, Sample};
-use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
 
 use super::dials::tint;
 use super::history::Estimate;

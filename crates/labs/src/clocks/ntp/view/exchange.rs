@@ -1,12 +1,8 @@
 //! The space-time diagram of one exchange, and the sliders for its latencies.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, font};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, Message, PHONE, SERVER};
-use faultscope_scene::{ColorToken, Point, Rect, Style};
-use faultscope_sim::{Action, Latency, LinkSelector};
+use faultscope_sim::LinkSelector;
 
 use super::dials::{name, tint};
 use super::history::{Exchange, rounded_us};
@@ -41,7 +37,7 @@ fn sync_with(world: World<'_>, client: NodeId, latencies_us: [u64; 2]) -> Intera
             actions.extend((latency != old).then_some(Action::Latency { links, latency }));
         }
     }
-    actions.push(Action::Command { node: client, tokens: vec![command_name::SYNC.to_owned()] });
+    actions.push(Action::command(client, command_name::SYNC));
     Interaction::Act(actions)
 }
 
@@ -55,26 +51,22 @@ pub(super) fn draw(
     let (lang, is_wide) = (diagram.lang(), diagram.is_wide());
     let mut widgets = diagram.widgets(None);
     if rect.height >= 150.0 {
-        let title = strings::ASKS.fill(lang, &[("node", name(client).get(lang))]);
+        let title = fill!(strings::ASKS, lang, node = name(client).get(lang));
         widgets.text(rect.take_top(22.0), &title, font::BODY.bold(), ColorToken::InkSoft);
     }
     let names = rect.take_left(82.0);
-    let lines = rect.inset(0.0, 28.0);
-    for (id, y) in [(SERVER, lines.y), (client, lines.bottom())] {
-        widgets.text(
-            Rect { y: y - 9.0, height: 18.0, ..names },
-            name(id).get(lang),
-            font::BODY.bold(),
-            ColorToken::Ink,
-        );
-        widgets.arrow(Point::new(lines.x, y), Point::new(lines.right(), y), tint(id).stroke());
+    let lanes = Lanes::arrows(rect.inset(0.0, 28.0), 2, (0.0, 0.0));
+    for (index, id) in [SERVER, client].into_iter().enumerate() {
+        let cell = Rect { y: lanes.lane(index).y - 9.0, height: 18.0, ..names };
+        widgets.text(cell, name(id).get(lang), font::BODY.bold(), ColorToken::Ink);
+        widgets.lane(&lanes, index, tint(id).stroke());
     }
     let legs_us =
         [0, 2].map(|start| Some(exchange.stamps[start + 1]?.0.saturating_sub(exchange.stamps[start]?.0)));
     let [request, reply] =
         [0, 1].map(|leg| legs_us[leg].unwrap_or(typical_latencies_us(world, client)[leg]) as f64 + 1.0);
     let apex = (request / (request + reply)).clamp(0.25, 0.75);
-    let span = lines.inset(28.0, 0.0);
+    let span = lanes.plot.inset(28.0, 0.0);
     let points =
         [span.at(0.0, 1.0), span.at(apex - 0.015, 0.0), span.at(apex + 0.015, 0.0), span.at(1.0, 1.0)];
     for (index, stamp) in exchange.stamps.iter().enumerate() {

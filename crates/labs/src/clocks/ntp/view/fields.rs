@@ -1,7 +1,7 @@
 //! Node state and the figures of the run as JSON fields.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::SERVER;
-use serde_json::{Map, Value, json};
 
 use super::history::NtpHistory;
 use crate::clocks::ntp::strings::millis;

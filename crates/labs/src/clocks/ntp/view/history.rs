@@ -1,8 +1,7 @@
 //! Each client's latest exchange, with the true times that no node knows.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, Measurement, Message, NtpNode, PHONE, Rule, SERVER, Sample};
-use faultscope_sim::History;
 
 use crate::clocks::ntp::{Step, World, query};
 
@@ -53,7 +52,7 @@ impl Exchange {
             self.stamps[index] = Some((at_us.saturating_add_signed(value_us - server_us), value_us));
         }
         let sample = Sample { t1_us, t2_us, t3_us, t4_us };
-        let compensates_delay = world.params().is_some_and(|params| params.applies(Rule::CompensateDelay));
+        let compensates_delay = world.params().is_some_and(|params| params.is_enabled(Rule::CompensateDelay));
         let shown = Measurement { sample, offset_us: sample.offset_us(compensates_delay), ..exact };
         self.estimate = Some(Estimate { shown, true_offset_us: server_us - t4_us, is_within_bound });
     }

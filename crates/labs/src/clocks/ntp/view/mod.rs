@@ -6,14 +6,8 @@ mod exchange;
 mod fields;
 mod history;
 
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::Diagram;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, NtpNode, PHONE, SERVER};
-use serde_json::{Map, Value};
 
 use self::history::NtpHistory;
 use super::model::NtpModel;

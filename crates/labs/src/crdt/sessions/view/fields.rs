@@ -1,7 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::Sessions;
-use serde_json::{Map, Value, json};
 
 use crate::crdt::sessions::{Node, query};
 

@@ -1,10 +1,7 @@
 //! What the diagram remembers: each client's latest read with its anomaly, and the latest note.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::Tint;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{Guarantee, Note, Sessions, Versions};
-use faultscope_sim::History;
 
 use crate::crdt::sessions::properties::Past;
 use crate::crdt::sessions::{Step, World, query, strings};

@@ -4,23 +4,14 @@ mod fields;
 mod history;
 mod nodes;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Message, REPLICAS, Sessions};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::Action;
 
 use self::history::Recent;
-use super::model::{GUARANTEE_IDS, SessionsModel};
+use super::model::SessionsModel;
 use super::strings::setting::Scenario;
 use super::strings::{self, command_name, setting};
-use super::{Node, World, query};
+use super::{GUARANTEE_IDS, Node, World, query};
 use crate::crdt::strings::property;
 
 impl LabView for SessionsModel {
@@ -32,7 +23,7 @@ impl LabView for SessionsModel {
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match REPLICAS.contains(&node.id) {
-            true => strings::REPLICA.fill(lang, &[("number", &node.id.number().to_string())]),
+            true => fill!(strings::REPLICA, lang, number = node.id.number()),
             false => {
                 [strings::ALICE, strings::BOB, strings::CAROL][query::index(node.id)].get(lang).to_owned()
             }
@@ -71,9 +62,9 @@ impl LabView for SessionsModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(message, false));
-        match message {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(sent.body, false));
+        match sent.body {
             Message::Write { write, .. } | Message::Replicate { write } => {
                 style.with_payload(nodes::version_chip(write.key, write.version))
             }
@@ -111,10 +102,9 @@ impl LabView for SessionsModel {
                         one_way: false,
                     }],
                 ),
-                false => Control::button(
-                    strings::SYNC,
-                    REPLICAS.map(|id| nodes::command(id, &[command_name::SYNC])),
-                ),
+                false => {
+                    Control::button(strings::SYNC, REPLICAS.map(|id| Action::command(id, command_name::SYNC)))
+                }
             },
             Control::heal(&world),
         ]

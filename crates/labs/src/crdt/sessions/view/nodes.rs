@@ -2,25 +2,16 @@
 //!
 //! Between them, the selection is the client's index followed by [`READ`] or [`WRITE`].
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Key, LOGGED_VERSIONS, Replica, Versions};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
-use faultscope_sim::Action;
 
 use super::history::Recent;
-use crate::crdt::sessions::model::KEY_IDS;
 use crate::crdt::sessions::strings::setting::{self, Scenario};
 use crate::crdt::sessions::strings::{self, command_name};
-use crate::crdt::sessions::{World, query};
+use crate::crdt::sessions::{KEY_IDS, World, query};
 
 const READ: u32 = 0;
 const WRITE: u32 = 1;
-
-pub(super) fn command(node: NodeId, tokens: &[&str]) -> Action {
-    Action::Command { node, tokens: tokens.iter().map(|&token| token.to_owned()).collect() }
-}
 
 pub(super) fn version_chip(key: Key, version: u32) -> Chip {
     Chip::new(version.to_string(), Tint::owner([0, 2, 3][key as usize]))
@@ -29,7 +20,7 @@ pub(super) fn version_chip(key: Key, version: u32) -> Chip {
 /// Returns `text` after the name of a node.
 pub(super) fn labeled(diagram: &Diagram<'_>, id: NodeId, text: &str) -> String {
     let name = diagram.node_style(id, NodeShape::Box).name;
-    strings::LABELED.fill(diagram.lang(), &[("name", &name), ("text", text)])
+    fill!(strings::LABELED, diagram.lang(), name, text)
 }
 
 /// Returns the scenario's id and display name for a key.
@@ -74,7 +65,7 @@ pub(super) fn draw_client(
     let Some(client) = client else { return };
     if inside.height >= 64.0 {
         for (text, vector) in [(strings::WRITE_VECTOR, client.writes), (strings::READ_VECTOR, client.reads)] {
-            let text = text.fill(lang, &[("vector", &vector.to_string())]);
+            let text = fill!(text, lang, vector);
             diagram.widgets(id).first_fitting(
                 inside.take_bottom(15.0),
                 &[&text],
@@ -155,10 +146,9 @@ pub(super) fn draw_replica(
                 } else {
                     (chip.tint, chip.state) = (Tint::Neutral, ChipState::Pending);
                     let is_logged = newest.saturating_sub(version) < LOGGED_VERSIONS;
-                    let fetch = [command_name::FETCH, key_id, &chip.label];
-                    let action = command(id, if is_logged { &fetch } else { &[command_name::SYNC] });
-                    let text =
-                        strings::FETCH.fill(diagram.lang(), &[("key", name), ("version", &chip.label)]);
+                    let fetch = format!("{}.{key_id}.{}", command_name::FETCH, chip.label);
+                    let action = Action::command(id, if is_logged { &fetch } else { command_name::SYNC });
+                    let text = fill!(strings::FETCH, diagram.lang(), key = name, version = chip.label);
                     diagram.hotspot(
                         id,
                         cell,
@@ -179,10 +169,14 @@ pub(super) fn draw_targets(diagram: &mut Diagram<'_>, rect: Rect, replica: NodeI
     let &[index, kind] = diagram.selection() else { return };
     let (Some(&client), target) = (CLIENTS.get(index as usize), replica.to_string()) else { return };
     let buttons: Vec<_> = if kind == READ {
-        vec![(diagram.localize(strings::READ_HERE), command(client, &[command_name::READ, &target]))]
+        vec![(
+            diagram.localize(strings::READ_HERE),
+            Action::command(client, &format!("{}.{target}", command_name::READ)),
+        )]
     } else {
         let names = keys_of(client).map(|key| key_names(diagram, key));
-        names.map(|(key_id, name)| (name, command(client, &[command_name::WRITE, &target, key_id]))).collect()
+        let write = |key_id| Action::command(client, &format!("{}.{target}.{key_id}", command_name::WRITE));
+        names.map(|(key_id, name)| (name, write(key_id))).collect()
     };
     let count = buttons.len();
     for (index, (text, action)) in buttons.into_iter().enumerate() {

@@ -1,7 +1,6 @@
 //! The ids and names of the monitoring nodes.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 
 use crate::detector::monitor::strings;
 

@@ -1,9 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{Monitor, MonitoringNode, SampleStatus};
-use serde_json::{Map, Value, json};
 
 use super::appearance::{CART_ID, DATABASE_ID, SEARCH_ID};
 use crate::detector::monitor::Node;

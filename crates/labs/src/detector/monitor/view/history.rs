@@ -2,14 +2,15 @@
 
 use std::collections::VecDeque;
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{MonitoringNode, SERVICE_COUNT, SampleStatus};
-use faultscope_sim::History;
 
 use super::appearance::MONITOR_ID;
-use super::table::MAX_SCRAPES;
 use crate::detector::monitor::strings::timer_name;
 use crate::detector::monitor::{Node, Step, World};
-use crate::detector::view::history::push_bounded;
+
+/// The number of scrape rounds shown.
+pub(super) const MAX_SCRAPES: usize = 12;
 
 /// The outcome of the recent scrape rounds for each service, oldest first.
 #[derive(Clone, Default)]
@@ -23,11 +24,7 @@ impl History<MonitoringNode> for ScrapeHistory {
         match world.node(MONITOR_ID).and_then(Node::machine) {
             Some(MonitoringNode::Monitor(monitor)) if step.timer == Some(timer_name::SCRAPE_TIMEOUT) => {
                 let mut samples = monitor.targets.values().map(|target| target.value);
-                push_bounded(
-                    &mut self.0,
-                    std::array::from_fn(|_| samples.next().unwrap_or_default()),
-                    MAX_SCRAPES,
-                );
+                self.0.push_bounded(std::array::from_fn(|_| samples.next().unwrap_or_default()), MAX_SCRAPES);
             }
             Some(_) => {}
             None => self.0.clear(),

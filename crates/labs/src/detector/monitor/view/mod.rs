@@ -6,16 +6,8 @@ mod fields;
 mod history;
 mod table;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, MonitoringNode, SHOP, SpanStatus};
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
-use faultscope_sim::Status;
 
 use self::appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID, name};
 use self::fields::state;
@@ -44,7 +36,7 @@ impl LabView for MonitorModel {
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let counted = |text: LocalizedText, count: usize| text.fill(lang, &[("count", &count.to_string())]);
+        let counted = |text: LocalizedText, count: usize| fill!(text, lang, count);
         let alerts = |count: usize, is_monitor_down: bool| match count {
             _ if is_monitor_down => (strings::MONITOR_SILENT.get(lang).to_owned(), Severity::Danger),
             0 => (strings::NO_ALERTS.get(lang).to_owned(), Severity::Normal),
@@ -53,7 +45,7 @@ impl LabView for MonitorModel {
         let (remark, severity) = match node.machine() {
             Some(MonitoringNode::Monitor(monitor)) => match monitor.root_cause {
                 Some(id) => {
-                    (strings::ROOT_CAUSE_IS.fill(lang, &[("service", name(id).get(lang))]), Severity::Danger)
+                    (fill!(strings::ROOT_CAUSE_IS, lang, service = name(id).get(lang)), Severity::Danger)
                 }
                 None => alerts(monitor.alarms.values().filter(|is_firing| **is_firing).count(), false),
             },
@@ -105,14 +97,8 @@ impl LabView for MonitorModel {
 
     /// Labels pages, and updates that carry an alert which is new to the notifier. Refreshes, calls and scrapes are
     /// background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let known = match machine(world, to) {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let known = match machine(world, sent.to) {
             Some(MonitoringNode::Notifier(notifier)) => &notifier.firing[..],
             Some(MonitoringNode::OnCall(on_call)) => &on_call.firing[..],
             _ => &[],
@@ -121,8 +107,8 @@ impl LabView for MonitorModel {
             firing.iter().find(|alert| !known.contains(alert)).map(|alert| alert_chip(*alert, lang))
         };
         let labeled =
-            |payload| MessageStyle { payload, ..MessageStyle::labeled(strings::message(message, false)) };
-        match message {
+            |payload| MessageStyle { payload, ..MessageStyle::labeled(strings::message(sent.body, false)) };
+        match sent.body {
             Message::Page { firing, is_watched, .. } => labeled(news(firing).or_else(|| {
                 (*is_watched && firing.len() < known.len())
                     .then(|| Chip::new(strings::RESOLVED.get(lang), Tint::Ok))
@@ -211,8 +197,7 @@ fn draw_monitor(world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram
     if let Some(id) =
         monitor.root_cause.filter(is_healthy).filter(|_| diagram.is_violated(property::ROOT_CAUSE))
     {
-        style.status =
-            strings::WRONG_ROOT_CAUSE.fill(diagram.lang(), &[("service", diagram.localize(name(id)))]);
+        style.status = fill!(strings::WRONG_ROOT_CAUSE, diagram.lang(), service = diagram.localize(name(id)));
     }
     let (inside, lang) = (diagram.node(MONITOR_ID, rect, &style), diagram.lang());
     StatusTable { monitor, params, history, lang }.draw(&mut diagram.widgets(MONITOR_ID), inside);
@@ -252,6 +237,8 @@ fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: N
 }
 
 fn alert_chip((kind, id): Alert, lang: Lang) -> Chip {
-    let values = [("service", name(id).get(lang)), ("alert", alert_title(kind).get(lang))];
-    Chip::new(strings::ALERT_ON.fill(lang, &values), Tint::Danger)
+    Chip::new(
+        fill!(strings::ALERT_ON, lang, service = name(id).get(lang), alert = alert_title(kind).get(lang)),
+        Tint::Danger,
+    )
 }

@@ -1,20 +1,15 @@
 //! The monitor's table. Each service has a row with its scrapes, the data from which the root cause is chosen, and
 //! its alerts.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Localization, Monitor, Params, Rule, SampleStatus, SpanStatus, Target, Trace,
 };
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::appearance::name;
-use super::history::ScrapeHistory;
+use super::history::{MAX_SCRAPES, ScrapeHistory};
 use crate::detector::monitor::strings::{self, alert_title};
 
-/// The number of scrape rounds shown.
-pub(super) const MAX_SCRAPES: usize = 12;
 /// The number of traces that the shop reports.
 const MAX_TRACES: usize = 6;
 

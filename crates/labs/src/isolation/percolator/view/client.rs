@@ -1,12 +1,8 @@
 //! A client's box: the stages of its transaction, and buttons that step and crash it.
 
-use faultscope_core::{Command as _, NodeId};
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_core::Command as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{Client, Command, Ending, Message, Stage, Transaction};
-use faultscope_scene::{ColorToken, Icon, Rect};
-use faultscope_sim::{Action, Status};
 
 use crate::isolation::percolator::model::build_params;
 use crate::isolation::percolator::{World, query, strings};
@@ -28,7 +24,7 @@ pub(super) fn status(client: &Client, lang: Lang) -> (String, bool) {
 }
 
 fn timestamp(text: LocalizedText, ts: Option<u64>, lang: Lang) -> String {
-    ts.map(|ts| text.fill(lang, &[("ts", &ts.to_string())])).unwrap_or_default()
+    ts.map(|ts| fill!(text, lang, ts)).unwrap_or_default()
 }
 
 pub(super) fn draw(
@@ -51,14 +47,14 @@ pub(super) fn draw(
     let is_up = world.node(id).is_some_and(|node| node.status == Status::Up);
     let action = |command: Command| {
         let is_enabled = is_up && client.is_some_and(|client| client.accepts(command));
-        is_enabled.then(|| Action::Command { node: id, tokens: vec![command.name().to_owned()] })
+        is_enabled.then(|| Action::command(id, command.name()))
     };
     let next = match transaction.stage(&build_params(diagram.settings())) {
         None | Some(Stage::Read) => strings::TRANSFER.get(lang).to_owned(),
         Some(stage) => strings::stage(&stage, lang),
     };
     let (fault_label, fault) = match client {
-        Some(_) => (strings::CRASH, Action::Crash { node: id, keep: 0 }),
+        Some(_) => (strings::CRASH, Action::crash(id)),
         None => (strings::RESTART, Action::Restart(id)),
     };
     for (rect, text, is_primary, action) in [
@@ -66,7 +62,7 @@ pub(super) fn draw(
         (lower.column(0, 2, 2.0), strings::READ.get(lang), false, action(Command::Read)),
         (lower.column(1, 2, 2.0), fault_label.get(lang), false, Some(fault)),
     ] {
-        let label = strings::LABELED.fill(lang, &[("name", &style.name), ("text", text)]);
+        let label = fill!(strings::LABELED, lang, name = style.name, text);
         let hotspot = action.map(|action| Hotspot::new(label, Interaction::Act(vec![action])));
         diagram.button(Some(id), rect, text, is_primary, hotspot);
     }

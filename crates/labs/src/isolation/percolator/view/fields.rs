@@ -1,7 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{ORACLE, Percolator, ROWS};
-use serde_json::{Map, Value, json};
 
 use crate::isolation::percolator::{Node, query};
 

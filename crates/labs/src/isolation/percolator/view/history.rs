@@ -1,8 +1,7 @@
 //! What the diagram remembers: the latest snapshot and note, and how far a crashed client got.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{CLIENTS, Ending, Note, Percolator, Transaction};
-use faultscope_sim::History;
 
 use crate::isolation::percolator::query::{self, TOTAL};
 use crate::isolation::percolator::{Step, World};

@@ -5,17 +5,8 @@ mod fields;
 mod history;
 mod row;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{CLIENTS, Message, ORACLE, Percolator, ROWS};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
-use serde_json::{Map, Value};
 
 use self::history::Recent;
 use super::model::PercolatorModel;
@@ -32,16 +23,14 @@ impl LabView for PercolatorModel {
     const STATE: StateFn<Percolator> = fields::state;
 
     fn summary(&self, _: World<'_>, recent: &Recent, _: &Settings) -> Map<String, Value> {
-        let mut summary = Map::new();
-        summary.insert("total".to_owned(), recent.snapshot.map(|(_, [bob, joe])| bob + joe).into());
-        summary
+        merge_fields([json!({ "total": recent.snapshot.map(|(_, [bob, joe])| bob + joe) })])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match node.id {
             ORACLE => strings::ORACLE.get(lang).to_owned(),
-            id if ROWS.contains(&id) => strings::ROW.fill(lang, &[("key", query::row_key(id))]),
-            id => strings::CLIENT.fill(lang, &[("letter", if id == CLIENTS[0] { "A" } else { "B" })]),
+            id if ROWS.contains(&id) => fill!(strings::ROW, lang, key = query::row_key(id)),
+            id => fill!(strings::CLIENT, lang, letter = if id == CLIENTS[0] { "A" } else { "B" }),
         }
     }
 
@@ -79,9 +68,9 @@ impl LabView for PercolatorModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(message, false));
-        match *message {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(sent.body, false));
+        match *sent.body {
             Message::Value { balance, .. } => style.with_payload(row::balance_chip(balance)),
             Message::Prewrite { balance, .. } => {
                 style.with_payload(row::balance_chip(balance).pending_if(true))
@@ -126,7 +115,7 @@ fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
     diagram.widgets(None).value(rect.take_top(28.0), &text, size, Anchor::Middle, color);
     if let Some((id, note)) = recent.note.filter(|_| !diagram.options.is_question_open) {
         let name = diagram.node_style(id, NodeShape::Box).name;
-        let text = strings::LABELED.fill(lang, &[("name", &name), ("text", &strings::note(&note, lang))]);
+        let text = fill!(strings::LABELED, lang, name, text = strings::note(&note, lang));
         diagram.widgets(None).first_fitting(rect, &[&text], font::BODY.middle(), ColorToken::InkSoft);
     }
 }
@@ -136,23 +125,16 @@ fn verdict(diagram: &Diagram<'_>, recent: &Recent) -> (String, ColorToken) {
     let lang = diagram.lang();
     let violation = match diagram.evidence(atomic_commit::TS).zip(diagram.evidence(atomic_commit::COMMITTED))
     {
-        Some((ts, key)) => Some(strings::NOT_ATOMIC.fill(lang, &[("ts", ts), ("key", key)])),
-        None => diagram
-            .evidence(first_committer_wins::START)
-            .map(|ts| strings::LOST_UPDATE.fill(lang, &[("ts", ts)])),
+        Some((ts, key)) => Some(fill!(strings::NOT_ATOMIC, lang, ts, key)),
+        None => diagram.evidence(first_committer_wins::START).map(|ts| fill!(strings::LOST_UPDATE, lang, ts)),
     };
     match (recent.snapshot.filter(|_| !diagram.options.is_question_open), violation) {
         (Some((ts, [bob, joe])), violation) if bob + joe != TOTAL || violation.is_none() => {
             let (mark, color) =
                 if bob + joe == TOTAL { (" ✓", ColorToken::Ok) } else { (" ✗", ColorToken::Danger) };
-            let [ts, bob, joe, total] = [ts, bob, joe, bob + joe].map(|number| number.to_string());
-            (
-                strings::SNAPSHOT.fill(lang, &[("ts", &ts), ("bob", &bob), ("joe", &joe), ("total", &total)])
-                    + mark,
-                color,
-            )
+            (fill!(strings::SNAPSHOT, lang, ts, bob, joe, total = bob + joe) + mark, color)
         }
         (_, Some(text)) => (text, ColorToken::Danger),
-        _ => (strings::INVARIANT.fill(lang, &[("total", &TOTAL.to_string())]), ColorToken::Ink),
+        _ => (fill!(strings::INVARIANT, lang, total = TOTAL), ColorToken::Ink),
     }
 }

@@ -1,9 +1,7 @@
 //! A row's `data`, `lock` and `write` columns, with the newest timestamp first, as in the paper's Figure 4.
 
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::Row;
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
 
 use crate::isolation::percolator::query::{self, row_key};
 use crate::isolation::percolator::{Node, strings};
@@ -74,11 +72,11 @@ fn entries(diagram: &Diagram<'_>, node: Node<'_>, row: &Row, ts: u64) -> [Option
         _ if lock.primary == node.id => {
             Chip::new(strings::PRIMARY.get(lang), Tint::Warn).with_state(ChipState::Emphasized)
         }
-        key if is_wide => Chip::new(strings::PRIMARY_AT.fill(lang, &[("key", key)]), Tint::Warn),
+        key if is_wide => Chip::new(fill!(strings::PRIMARY_AT, lang, key), Tint::Warn),
         key => Chip::new(format!("@{key}"), Tint::Warn),
     });
     let write = row.write.get(&ts).map(|data_ts| match is_wide {
-        true => strings::DATA_AT.fill(lang, &[("ts", &data_ts.to_string())]),
+        true => fill!(strings::DATA_AT, lang, ts = data_ts),
         false => format!("@{data_ts}"),
     });
     [

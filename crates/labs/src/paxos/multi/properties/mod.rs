@@ -2,20 +2,16 @@
 
 mod acceptance_tracker;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentMap, PersistentSet};
-use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::linearizability::HistoryAdapter;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::Ballot;
 use faultscope_protocol::paxos::multi::{
     Command, Entry, Message, MultiPaxosNode, Note, Phase, Reply, Value, key_name,
 };
-use faultscope_sim::{Observation, Property};
 
 use self::acceptance_tracker::AcceptanceTracker;
 use super::strings::{format_entry, setting};
 use super::{Step, World};
-use crate::paxos::strings::setting as shared;
 use crate::paxos::strings::{evidence, property};
 
 /// Returns the variant's properties.
@@ -34,9 +30,9 @@ pub(super) fn all() -> Vec<Property> {
 /// Returns the time after which an unanswered command is overdue.
 pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
     let [phase_us, suspect_us, retry_us] =
-        [setting::PHASE_TIMEOUT_US, setting::SUSPECT_US, shared::CLIENT_RETRY_US]
+        [setting::PHASE_TIMEOUT_US, setting::SUSPECT_US, setting::CLIENT_RETRY_US]
             .map(|key| settings.read(key));
-    let ballots_us = phase_us.saturating_add(settings.read(shared::BACKOFF_US).1).saturating_mul(10);
+    let ballots_us = phase_us.saturating_add(settings.read(setting::BACKOFF_US).1).saturating_mul(10);
     let client_retries_us = retry_us.saturating_mul(u64::from(settings.read(setting::PROPOSERS)) + 1);
     ballots_us.saturating_add(client_retries_us).saturating_add(suspect_us.saturating_mul(2))
 }

@@ -1,7 +1,7 @@
 //! The summary of each node in Multi-Paxos, with its newest slots for the log table.
 
-use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::appearance::LogCell;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::{BySlot, Entry, Phase, Proposer, Vote};
 
 use super::is_chosen;
@@ -20,8 +20,7 @@ pub(super) fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lan
         Phase::Waiting => (Outline::Plain, shared::BACKING_OFF, Severity::Warn),
     };
     let ballot = if proposer.phase == Phase::Following { proposer.highest } else { proposer.ballot };
-    let leader = proposer.presumed_leader(node.id).to_string();
-    let remark = text.fill(lang, &[("leader", &leader), ("ballot", &ballot.to_string())]);
+    let remark = fill!(text, lang, leader = proposer.presumed_leader(node.id), ballot);
     let base = if ballot.round > 0 { ballot_appearance(ballot) } else { NodeAppearance::default() };
     NodeAppearance {
         outline,
@@ -32,27 +31,12 @@ pub(super) fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lan
     }
 }
 
-/// Returns the numbers of the latest slots, oldest first.
-fn newest_slots<T>(log: &BySlot<T>) -> Vec<u64> {
-    let mut slots: Vec<u64> = log.iter().rev().take(MAX_VISIBLE_CELLS).map(|(&slot, _)| slot).collect();
-    slots.reverse();
-    slots
-}
-
 /// Adds cells for the latest log slots, oldest first.
 pub(super) fn with_log(log: &BySlot<Entry>, base: NodeAppearance) -> NodeAppearance {
-    let newest = log.iter().rev().take(MAX_VISIBLE_CELLS);
-    let mut cells: Vec<LogCell> = newest
-        .map(|(_, entry)| LogCell { label: format_entry(entry), epoch: 0, is_tentative: false })
-        .collect();
-    cells.reverse();
-    let slots = Some(newest_slots(log));
-    NodeAppearance {
-        cells,
-        log_indices: slots,
-        earlier_cells: log.len().saturating_sub(MAX_VISIBLE_CELLS),
-        ..base
-    }
+    let cell = |entry| LogCell { label: format_entry(entry), epoch: 0, is_tentative: false };
+    let earlier_cells = log.len().saturating_sub(MAX_VISIBLE_CELLS);
+    NodeAppearance { earlier_cells, ..base }
+        .with_log(log.iter().rev().map(|(&slot, entry)| (slot, cell(entry))))
 }
 
 pub(super) fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -61,7 +45,7 @@ pub(super) fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) 
     };
     let remark = match accepted.iter().next_back() {
         Some((slot, vote)) if vote.ballot == promised => {
-            strings::SLOT.fill(lang, &[("slot", &slot.to_string())])
+            fill!(strings::SLOT, lang, slot)
         }
         _ => shared::PROMISED.get(lang).to_owned(),
     };
@@ -69,22 +53,14 @@ pub(super) fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) 
 }
 
 fn with_votes(world: World<'_>, accepted: &BySlot<Vote>, base: NodeAppearance) -> NodeAppearance {
-    let newest = accepted.iter().rev().take(MAX_VISIBLE_CELLS);
-    let mut cells: Vec<LogCell> = newest
-        .map(|(&slot, vote)| LogCell {
-            label: format_entry(&vote.entry),
-            epoch: ballot_epoch(vote.ballot),
-            is_tentative: !is_chosen(world, slot, *vote),
-        })
-        .collect();
-    cells.reverse();
-    let slots = Some(newest_slots(accepted));
-    NodeAppearance {
-        cells,
-        log_indices: slots,
-        earlier_cells: accepted.len().saturating_sub(MAX_VISIBLE_CELLS),
-        ..base
-    }
+    let cell = |slot, vote: &Vote| LogCell {
+        label: format_entry(&vote.entry),
+        epoch: ballot_epoch(vote.ballot),
+        is_tentative: !is_chosen(world, slot, *vote),
+    };
+    let earlier_cells = accepted.len().saturating_sub(MAX_VISIBLE_CELLS);
+    NodeAppearance { earlier_cells, ..base }
+        .with_log(accepted.iter().rev().map(|(&slot, vote)| (slot, cell(slot, vote))))
 }
 
 pub(super) fn crashed_appearance(world: World<'_>, node: Node<'_>) -> NodeAppearance {

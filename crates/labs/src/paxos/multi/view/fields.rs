@@ -1,15 +1,15 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::{
     Acceptor, BySlot, Client, Command, Entry, Learner, LogReplica, MultiPaxosNode, Proposer, Stable, Vote,
     key_name,
 };
 use faultscope_protocol::paxos::{Ballot, LEARNER, PROPOSER};
-use serde_json::{Map, Value, json};
 
 use crate::paxos::multi::Node;
 use crate::paxos::multi::query::durable_acceptor_state;
+use crate::paxos::query::role_key;
 
 const MAX_LISTED_SLOTS: usize = 24;
 
@@ -22,20 +22,10 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
         Some(MultiPaxosNode::Client(client)) => client_state(client),
         None => node.durable().map_or_else(|| json!({}), |stable| disk_state(node, stable)),
     };
-    merge_fields([json!({ "role": role_name(node) }), value])
-}
-
-fn role_name(node: Node<'_>) -> &'static str {
-    match node.role() {
-        _ if node.id.is_client() => "client",
-        PROPOSER => "proposer",
-        LEARNER => "learner",
-        _ => "acceptor",
-    }
+    merge_fields([json!({ "role": role_key(&node) }), value])
 }
 
 fn proposer_state(node: Node<'_>, proposer: &Proposer) -> Value {
-    let mut state = replica_state(&proposer.replica, None);
     let proposer_fields = json!({
         "phase": proposer.phase,
         "ballot": (proposer.ballot.round > 0).then_some(proposer.ballot),
@@ -47,10 +37,7 @@ fn proposer_state(node: Node<'_>, proposer: &Proposer) -> Value {
         "open": proposer.proposals.keys().collect::<Vec<_>>(),
         "waiting": proposer.waiting.len() as u64,
     });
-    if let (Value::Object(state), Value::Object(proposer_fields)) = (&mut state, proposer_fields) {
-        state.extend(proposer_fields);
-    }
-    state
+    merge_fields([replica_state(&proposer.replica, None), proposer_fields]).into()
 }
 
 fn replica_state(replica: &LogReplica, learner: Option<&Learner>) -> Value {

@@ -1,9 +1,7 @@
 //! The responses to each proposer's latest ballot, which the diagram shows.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::{Message, MultiPaxosNode, Phase};
-use faultscope_sim::History;
 
 use crate::paxos::multi::{Step, World};
 use crate::paxos::view::diagram::BallotResponses;

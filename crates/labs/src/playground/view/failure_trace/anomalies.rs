@@ -1,6 +1,6 @@
 //! Traces the anomalies of logs and transactions to the operations that their checkers name.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_history::isolation::Anomaly as Isolation;
 use faultscope_history::workload::kafka::{Anomaly, AnomalyKind as Log};
 use faultscope_history::workload::transactions::{self, AnomalyKind, Model};
@@ -31,7 +31,7 @@ impl Tracer<'_> {
             Log::PollSkip(other) => (strings::LOG_SKIP, other.offset),
             Log::LostWrite(_) | Log::Unseen => return,
         };
-        self.trace.detail = Some(text.fill(self.lang, &[("other", &other.to_string())]));
+        self.trace.detail = Some(fill!(text, self.lang, other));
         self.operations(&anomaly.operations());
     }
 
@@ -75,11 +75,14 @@ impl Tracer<'_> {
             Some(key) => format!("{}({key})", edge.kind.abbreviation()),
             None => strings::TXN_REAL_TIME.get(self.lang).to_owned(),
         });
-        let read = Accesses(Vec::from_iter(anomaly.read)).to_string();
-        let mut detail =
-            text.fill(self.lang, &[("read", &read), ("edges", &edges.collect::<Vec<_>>().join(", "))]);
+        let mut detail = fill!(
+            text,
+            self.lang,
+            read = Accesses(Vec::from_iter(anomaly.read)),
+            edges = edges.collect::<Vec<_>>().join(", ")
+        );
         if !anomaly.kind.is_checked_by_maelstrom(model) {
-            detail = strings::TXN_BEYOND_MAELSTROM.fill(self.lang, &[("detail", &detail)]);
+            detail = fill!(strings::TXN_BEYOND_MAELSTROM, self.lang, detail);
         }
         self.trace.detail = Some(detail);
         self.operations(&anomaly.transactions);

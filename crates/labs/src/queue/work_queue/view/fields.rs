@@ -1,8 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::work_queue::WorkQueueNode;
-use serde_json::{Map, Value, json};
 
 use crate::queue::work_queue::Node;
 use crate::queue::work_queue::query::{flushed_count, queued_messages};

@@ -1,11 +1,9 @@
 //! The history that the work queue's diagram needs: messages that were lost or processed twice.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::RecordId;
 use faultscope_protocol::queue::work_queue::{Message, Note, Rule, WorkQueueNode};
-use faultscope_sim::{History, StepKind};
 
-use crate::queue::view::history::push_bounded;
 use crate::queue::work_queue::query::queued_messages;
 use crate::queue::work_queue::{Step, World};
 
@@ -38,13 +36,13 @@ impl WorkQueueHistory {
     fn track(&mut self, message: TrackedMessage) {
         self.unprocessed.retain(|known| known.stamp != message.stamp);
         if !self.processed.contains(&message.stamp) {
-            push_bounded(&mut self.unprocessed, message, MAX_ENTRIES);
+            self.unprocessed.push_bounded(message, MAX_ENTRIES);
         }
     }
 
     fn lose(&mut self, is_lost: &dyn Fn(&TrackedMessage) -> bool) {
         for message in self.unprocessed.extract_if(.., |message| is_lost(message)) {
-            push_bounded(&mut self.lost, message, MAX_ENTRIES);
+            self.lost.push_bounded(message, MAX_ENTRIES);
         }
     }
 
@@ -67,9 +65,9 @@ impl WorkQueueHistory {
                 self.unprocessed.retain(|message| message.stamp != stamp);
                 self.lost.retain(|message| message.stamp != stamp);
                 if self.processed.contains(&stamp) {
-                    push_bounded(&mut self.repeated, value, MAX_ENTRIES);
+                    self.repeated.push_bounded(value, MAX_ENTRIES);
                 }
-                push_bounded(&mut self.processed, stamp, MAX_ENTRIES);
+                self.processed.push_bounded(stamp, MAX_ENTRIES);
             }
             _ => {}
         }

@@ -5,26 +5,16 @@
 mod fields;
 mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::layout::{self, Tier};
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::diagram::layout::Tier;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{BROKER, Message, WORKER, WorkQueueNode};
-use faultscope_scene::{ColorToken, Icon, Rect};
-use faultscope_sim::Status;
 
 use self::fields::state;
 use self::history::WorkQueueHistory;
-use super::model::{MAX_VALUE, WorkQueueModel};
+use super::model::WorkQueueModel;
 use super::query::{flushed_count, queued_messages};
 use super::strings::{self, command};
-use super::{Node, World};
+use super::{MAX_VALUE, Node, World};
 use crate::queue::strings::{ACK, timer_name};
 use crate::queue::view::{MIN_FLOW_WIDTH, work_progress};
 
@@ -53,7 +43,7 @@ impl LabView for WorkQueueModel {
             Some(WorkQueueNode::Broker(broker)) => (strings::QUEUED, broker.items.len() as u64),
             None => return NodeAppearance::default(),
         };
-        let remark = text.fill(lang, &[("count", &count.to_string())]);
+        let remark = fill!(text, lang, count);
         // Questions about a work queue start from these counts.
         NodeAppearance {
             role: self.node_name(world, node, lang),
@@ -97,7 +87,7 @@ impl LabView for WorkQueueModel {
             } else {
                 let crashes = history.poisoned.iter().filter(|&&worker| worker == node.id).count();
                 if crashes > 0 && node.status == Status::Up {
-                    style.status = strings::CRASHED.fill(diagram.lang(), &[("count", &crashes.to_string())]);
+                    style.status = fill!(strings::CRASHED, diagram.lang(), count = crashes);
                     style.status_tint = Tint::Danger;
                 }
                 if font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 24.0 > rect.width
@@ -111,22 +101,17 @@ impl LabView for WorkQueueModel {
         }
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
-        match *message {
+        match *sent.body {
             Message::Publish { value, .. } => {
                 labeled(strings::PUBLISH).with_payload(Chip::new(value.to_string(), Tint::Neutral))
             }
-            Message::Deliver { place, value, times, .. } => match world.node(to).and_then(Node::machine) {
+            Message::Deliver { place, value, times, .. } => match world.node(sent.to).and_then(Node::machine)
+            {
                 Some(WorkQueueNode::Worker(worker)) if worker.held.iter().all(|it| it.0 != place) => {
                     labeled(if times > 1 { strings::REDELIVER } else { strings::DELIVER })
-                        .with_payload(Chip::new(value.to_string(), worker_tint(to)))
+                        .with_payload(Chip::new(value.to_string(), worker_tint(sent.to)))
                 }
                 // A retransmission changes nothing at a worker that is down or has the message.
                 _ => MessageStyle::background(),
@@ -262,6 +247,10 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, w
     }
     let [ready, unacked, on_disk] =
         [items.len().saturating_sub(unacked), unacked, flushed_count(node)].map(|it| it.to_string());
-    let counts = [("ready", ready.as_str()), ("unacked", &unacked), ("stored", &on_disk)];
-    widgets.paragraph(rect, &strings::QUEUE_COUNTS.fill(lang, &counts), font::BODY, ColorToken::InkSoft);
+    widgets.paragraph(
+        rect,
+        &fill!(strings::QUEUE_COUNTS, lang, ready = ready.as_str(), unacked, stored = on_disk),
+        font::BODY,
+        ColorToken::InkSoft,
+    );
 }

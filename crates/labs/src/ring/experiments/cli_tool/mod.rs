@@ -16,11 +16,11 @@ mod redis;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError, unknown_name_message};
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, unknown_name_message};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{
     Algorithm, BalanceStats, KETAMA_DIGESTS, MovedKey, Placement, PlacementScheme, moved,
 };
-use serde_json::{Map, Value, json};
 
 use self::nutcracker::KeyHasher;
 use crate::ring::strings;

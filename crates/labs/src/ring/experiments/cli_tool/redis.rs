@@ -2,8 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::cli_tool::ToolError;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, SLOTS};
 
 use super::InputLine;

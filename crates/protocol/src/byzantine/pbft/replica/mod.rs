@@ -16,7 +16,7 @@ use super::params::{Params, Rule};
 use super::service::{Request, Service};
 
 /// A round of voting.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Phase {
     /// Orders requests within a view.
     Prepare,
@@ -25,7 +25,7 @@ pub enum Phase {
 }
 
 /// A prepare or commit in a replica's log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Vote {
     /// The kind of message.
     pub phase: Phase,
@@ -48,7 +48,7 @@ pub enum Stage {
 }
 
 /// A proposal that a replica has accepted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Slot {
     /// The proposal.
     pub proposal: Proposal,
@@ -57,7 +57,7 @@ pub struct Slot {
 }
 
 /// The state of a replica. The log covers only the sequence numbers between the water marks.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Replica {
     /// The current view, or the one that the replica is moving to.
     pub view: u64,

@@ -1,0 +1,70 @@
+//! Reads the files and lessons that arguments name.
+
+use std::fmt::Display;
+use std::io::Read;
+use std::{fs, io};
+
+use faultscope_framework::lab::cli_tool;
+use faultscope_framework::lab::i18n::closest_match;
+
+use crate::prelude::*;
+use crate::suggestions::{format_invocation, invocation_for};
+
+/// The maximum size of a list, script or lesson file.
+const MAX_FILE_BYTES: u64 = 256 << 20;
+
+/// Reads a UTF-8 file, or stdin for `-`.
+pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
+    let file_error = |reason: &dyn Display| CliError::Input(format!("{name}: {reason}"));
+    let bytes = read_bytes(name, MAX_FILE_BYTES).map_err(|error| file_error(&error))?;
+    if bytes.len() as u64 > MAX_FILE_BYTES {
+        return Err(file_error(&format_args!("the file exceeds the limit of {} MB", MAX_FILE_BYTES >> 20)));
+    }
+    decode_utf8(name, bytes)
+}
+
+/// Converts the contents of the file `name` to text.
+pub(crate) fn decode_utf8(name: &str, bytes: Vec<u8>) -> Result<String, CliError> {
+    String::from_utf8(bytes).map_err(|error| {
+        let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|&byte| byte == b'\n').count();
+        CliError::Input(format!("{name}, line {line}: invalid UTF-8; save the file as UTF-8"))
+    })
+}
+
+/// Reads a file or stdin, stopping one byte past the limit so that callers can detect oversized input.
+pub(crate) fn read_bytes(name: impl AsRef<Path>, max_bytes: u64) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    if name.as_ref() == Path::new("-") {
+        io::stdin().take(max_bytes + 1).read_to_end(&mut bytes)?;
+    } else {
+        fs::File::open(name)?.take(max_bytes + 1).read_to_end(&mut bytes)?;
+    }
+    Ok(bytes)
+}
+
+/// Loads a lesson's source from a file or by `LAB/ID`. A retired id resolves to the lesson that replaced it.
+pub(crate) fn load_lesson(name: &str) -> Result<String, CliError> {
+    if name == "-" || Path::new(name).exists() {
+        return read_file(name);
+    }
+    if let Some(lesson) = name.split_once('/').and_then(|(lab, id)| faultscope_labs::lab(lab)?.lesson(id)) {
+        return Ok(lesson.text.to_owned());
+    }
+    let built_in: Vec<String> = faultscope_labs::all_labs()
+        .flat_map(|lab| lab.lessons.iter().map(|lesson| format!("{}/{}", lab.id, lesson.id)))
+        .collect();
+    let known: Vec<&str> = built_in.iter().map(String::as_str).collect();
+    let suggestion = closest_match(name, known.iter().copied())
+        .map(|closest| vec!["lesson".to_owned(), closest.to_owned()])
+        .or_else(|| invocation_for(name));
+    Err(CliError::Input(match suggestion {
+        Some(suggestion) => {
+            format!("unknown lesson “{name}”; did you mean {}?", format_invocation(&suggestion))
+        }
+        None => {
+            let lab = name.split('/').next();
+            let of_lab: Vec<&str> = known.iter().copied().filter(|id| id.split('/').next() == lab).collect();
+            cli_tool::unknown_name_message("lesson", name, if of_lab.is_empty() { &known } else { &of_lab })
+        }
+    }))
+}

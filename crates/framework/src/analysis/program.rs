@@ -1,0 +1,143 @@
+//! Checks a user's program under increasingly hard faults, explains its failures and measures its efficiency.
+
+mod adversary;
+mod efficiency;
+mod failure_report;
+mod plan;
+
+use faultscope_sim::FaultKind;
+
+pub use self::efficiency::{EfficiencyReport, Measurement};
+pub use self::failure_report::FailureReport;
+pub use self::plan::CheckPlan;
+use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
+use crate::analysis::shrink::ShrunkRun;
+use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
+use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::operation_cost::OperationCost;
+use crate::lab::{Lab, liveness_timeout_us};
+use crate::run::session::Session;
+use crate::strings;
+
+/// The default number of seeds per level.
+pub const DEFAULT_SEEDS: u64 = 40;
+/// The default minimum duration of a run, in microseconds. Short faults begin during three quarters of this time.
+pub const DEFAULT_DURATION_US: u64 = 6_000_000;
+/// The time after the last repair in which a run keeps serving requests, in microseconds.
+const RECOVERY_US: u64 = 2_000_000;
+/// The number of steps after which a run ends if it has violated an invariant.
+const CHECK_INTERVAL_STEPS: u64 = 64;
+
+/// A set of fault kinds. Each level includes those before it, except in a finite test under Maelstrom's conventions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FaultLevel {
+    /// No faults.
+    None,
+    /// Lost and late messages.
+    Loss,
+    /// Network partitions.
+    Partitions,
+    /// Servers that crash and restart.
+    Crashes,
+}
+
+impl FaultLevel {
+    /// Every level, easiest first.
+    pub const ALL: [Self; 4] = [Self::None, Self::Loss, Self::Partitions, Self::Crashes];
+
+    /// Returns the id used in arguments and JSON.
+    pub const fn id(self) -> &'static str {
+        ["none", "loss", "partitions", "crashes"][self as usize]
+    }
+
+    /// Returns the display name.
+    pub const fn title(self) -> LocalizedText {
+        [strings::LEVEL_NONE, strings::LEVEL_LOSS, strings::LEVEL_PARTITIONS, strings::LEVEL_CRASHES]
+            [self as usize]
+    }
+
+    fn kinds(self) -> &'static [FaultKind] {
+        use FaultKind::{Crash, Latency, Loss, OneWayPartition, Partition};
+        &[Loss, Latency, Partition, OneWayPartition, Crash][..[0, 2, 4, 5][self as usize]]
+    }
+
+    /// Runs a trial with this level's faults in place of its own, until liveness is decided.
+    pub fn check(self, trial: Trial) -> LevelRun {
+        let trial = Trial { faults: FaultPlan::None, ..trial };
+        let mut execution = RunningTrial::new(&trial);
+        if self != Self::None {
+            adversary::attack(self, &trial, &mut execution);
+        }
+        let actions = execution.run.actions().to_vec();
+        let last_us = actions.last().map_or(0, |last| last.time.at_us + RECOVERY_US);
+        let is_finite = CheckPlan::new(trial.variant, &trial.settings).is_finite;
+        if is_finite {
+            trial.play_finite(&mut execution, u64::MAX, &mut |_| {});
+        }
+        // A run is extended in proportion to its length, and a large cluster takes longer to settle.
+        let min_us = trial.until_us.max(liveness_timeout_us(trial.variant, &trial.settings) / 2);
+        let until_us = min_us.max(last_us).max(execution.run.head().world.now_us());
+        let trial = Trial { faults: FaultPlan::Scheduled(actions), until_us, ..trial };
+        while !is_finite && !execution.has_violation() && execution.play(until_us, CHECK_INTERVAL_STEPS) {}
+        let (trial, result) = if is_finite || execution.has_violation() {
+            let result = trial.result(execution);
+            (trial, result)
+        } else {
+            trial.finish(execution, &[])
+        };
+        // The earliest violation is the likeliest cause of the others.
+        let first_step =
+            |result: &&PropertyResult| result.verdict.step_and_time().map_or(u64::MAX, |(step, _)| step);
+        let violation = result.violations().min_by_key(first_step).cloned();
+        let is_undecided =
+            result.hit_step_limit || result.properties.iter().any(|it| it.verdict.is_undecided());
+        LevelRun {
+            cost: result.cost,
+            is_undecided,
+            violation: violation.map(|property| Violation { trial, result, property }),
+        }
+    }
+}
+
+/// Returns a function from a seed to the trial of the session's program. It runs for at least `until_us` microseconds.
+pub fn trials(session: &Session, until_us: u64) -> impl Fn(u64) -> Trial + use<> {
+    let (lab, variant, settings) = (session.lab(), session.variant(), session.settings().clone());
+    move |seed| Trial { lab, variant, settings: settings.clone(), seed, faults: FaultPlan::None, until_us }
+}
+
+/// The result of one run at one level.
+pub struct LevelRun {
+    /// The messages and latencies of the run.
+    pub cost: OperationCost,
+    /// Whether a property could be neither confirmed nor refuted. Such a run has not passed.
+    pub is_undecided: bool,
+    /// The first violation, if any.
+    pub violation: Option<Violation>,
+}
+
+/// A property that a run violated.
+pub struct Violation {
+    trial: Trial,
+    result: TrialResult,
+    property: PropertyResult,
+}
+
+impl Violation {
+    /// Returns the id of the property.
+    pub const fn property_id(&self) -> &'static str {
+        self.property.id
+    }
+
+    /// Removes the faults that the violation does not need.
+    pub fn shrink(&self) -> ShrunkRun {
+        self.trial.shrink(&self.result, &self.property)
+    }
+}
+
+/// Describes how a shrunk run violates the property `id`.
+pub fn describe_failure(lab: &Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> String {
+    match &shrunk.verdict {
+        PropertyVerdict::Violated { evidence, .. } => lab.describe_evidence(id, evidence, lang),
+        _ => shrunk.reason(lang).unwrap_or_default(),
+    }
+}

@@ -1,0 +1,278 @@
+//! The coordinator role of a storage node, which numbers and broadcasts views and runs one membership change
+//! at a time.
+
+use std::sync::Arc;
+
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{Effects, NodeId};
+
+use super::Store;
+use crate::ring::message::{Message, Note, RejectReason, Reply, Timer};
+use crate::ring::view::{ChangeKind, Membership, MembershipChange, Phase, View};
+use crate::ring::{Ring, Rule, coordinator_id};
+
+type NodeEffects<'a> = Effects<'a, Ring>;
+
+/// The coordinator's state, in addition to its view.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct ViewCoordinator {
+    queue: Vec<(ChangeKind, NodeId)>,
+    acks: VecMap<NodeId, bool>,
+    removals: Vec<(u64, NodeId)>,
+}
+
+impl ViewCoordinator {
+    pub(super) fn new(queue: Vec<(ChangeKind, NodeId)>) -> Self {
+        Self { queue, acks: VecMap::new(), removals: Vec::new() }
+    }
+
+    /// Returns the queued changes, which are durable.
+    pub fn queue(&self) -> &[(ChangeKind, NodeId)] {
+        &self.queue
+    }
+
+    /// Returns the nodes that acknowledged the current view, and whether each has finished its transfers.
+    /// This is volatile and is collected again after a restart.
+    pub fn acks(&self) -> &VecMap<NodeId, bool> {
+        &self.acks
+    }
+
+    fn is_queued(&self, node: NodeId) -> bool {
+        self.queue.iter().any(|&(_, queued)| queued == node)
+    }
+}
+
+/// The coordinator's next action.
+enum Transition {
+    Start(ChangeKind, NodeId),
+    Skip,
+    Switch(MembershipChange),
+    Finish(MembershipChange),
+}
+
+impl Store {
+    /// Queues a join or leave request. Idempotent, since nodes retry.
+    pub(super) fn on_change_request(&mut self, kind: ChangeKind, node: NodeId, fx: &mut NodeEffects<'_>) {
+        let is_in_progress = self.view.change().is_some_and(|change| change.node == node);
+        let is_possible = self.is_possible(kind, node);
+        let Some(coordinator) = &mut self.coordinator else { return };
+        if node.is_client() || !is_possible || is_in_progress || coordinator.is_queued(node) {
+            return fx.send(node, Message::RingView { ring: self.view.clone() });
+        }
+        coordinator.queue.push((kind, node));
+        self.persist(fx);
+        self.advance(fx);
+    }
+
+    /// Declares a node dead. From the next view on, no node reads from it, waits for it or sends to it.
+    pub(super) fn remove_node(&mut self, op: u64, node: NodeId, fx: &mut NodeEffects<'_>) {
+        if let Some(reason) = self.removal_rejection(node, fx.id()) {
+            return self.reject(op, reason, fx);
+        }
+        let Some(coordinator) = &mut self.coordinator else { return };
+        coordinator.removals.push((op, node));
+        if self.view.dead().contains(&node) {
+            return;
+        }
+        coordinator.queue.retain(|&(_, queued)| queued != node);
+        let own_change = self.view.change().filter(|change| change.node == node);
+        let mut next = self.view.membership().clone();
+        let is_aborted = match own_change.map(|change| (change.kind, change.phase)) {
+            // No reads go to the joining node yet, so the join can be rolled back.
+            Some((ChangeKind::Join, Phase::Copy)) => {
+                next.change = None;
+                true
+            }
+            None if !self.view.involves(node) => true,
+            Some((ChangeKind::Leave, _)) => false,
+            _ => {
+                coordinator.queue.insert(0, (ChangeKind::Remove, node));
+                false
+            }
+        };
+        if is_aborted {
+            next.retired.insert(node)
+        } else {
+            next.dead.insert(node)
+        };
+        self.install_view(next, fx);
+        if is_aborted {
+            fx.note(Note::JoinAborted { node });
+        }
+        self.advance(fx);
+    }
+
+    /// Returns whether the change is allowed and would have an effect.
+    fn is_possible(&self, kind: ChangeKind, node: NodeId) -> bool {
+        let is_member = self.view.members().contains(&node);
+        match kind {
+            ChangeKind::Join => !is_member && !self.view.membership().retired.contains(&node),
+            ChangeKind::Leave | ChangeKind::Remove => is_member && self.view.can_leave(node),
+        }
+    }
+
+    fn removal_rejection(&self, node: NodeId, own_id: NodeId) -> Option<RejectReason> {
+        let Some(coordinator) = &self.coordinator else { return Some(RejectReason::WrongNode) };
+        if node == own_id {
+            Some(RejectReason::Coordinator)
+        } else if !self.view.involves(node) && !coordinator.is_queued(node) {
+            Some(RejectReason::NotAMember)
+        } else if self.view.involves(node) && !self.view.dead().contains(&node) && !self.view.can_leave(node)
+        {
+            Some(RejectReason::NotTheLast)
+        } else {
+            None
+        }
+    }
+
+    /// Records a member's view acknowledgement and transfer progress.
+    pub(super) fn on_view_ack(&mut self, from: NodeId, view: u64, copied: bool, fx: &mut NodeEffects<'_>) {
+        let Some(coordinator) = &mut self.coordinator else { return };
+        if view > self.view.version() {
+            return fx.send(from, Message::RingViewRequest); // The coordinator's disk was wiped.
+        }
+        if view == self.view.version() {
+            *coordinator.acks.entry(from).or_default() |= copied;
+            self.advance(fx);
+        }
+    }
+
+    /// Takes every transition that is currently enabled.
+    pub(super) fn advance(&mut self, fx: &mut NodeEffects<'_>) {
+        while let Some(transition) = self.next_transition(fx) {
+            self.apply_transition(transition, fx);
+        }
+        self.complete_removals(fx);
+    }
+
+    /// Collects acknowledgements again after a restart.
+    pub(super) fn resume_coordinator(&mut self, fx: &mut NodeEffects<'_>) {
+        if self.coordinator.is_some() {
+            self.resend_view(fx);
+            self.advance(fx);
+        }
+    }
+
+    /// Resends the view to members that have not acknowledged it or finished their transfers, and schedules a
+    /// retry.
+    pub(super) fn resend_view(&self, fx: &mut NodeEffects<'_>) {
+        let pending = self.pending_members();
+        if pending.is_empty() {
+            return;
+        }
+        for node in pending {
+            fx.send(node, Message::RingView { ring: self.view.clone() });
+        }
+        fx.set_timer(Timer::RingView, fx.params().retry_us());
+    }
+
+    fn next_transition(&self, fx: &NodeEffects<'_>) -> Option<Transition> {
+        let coordinator = self.coordinator.as_ref()?;
+        let waits = coordinator.queue.is_empty() || fx.params().is_enabled(Rule::OneChange);
+        if waits && (!self.pending_members().is_empty() || !self.transfers_done()) {
+            return None;
+        }
+        match self.view.change() {
+            Some(change) if change.phase == Phase::Copy => Some(Transition::Switch(change)),
+            Some(change) => Some(Transition::Finish(change)),
+            None => coordinator.queue.first().map(|&(kind, node)| {
+                if self.is_possible(kind, node) { Transition::Start(kind, node) } else { Transition::Skip }
+            }),
+        }
+    }
+
+    fn apply_transition(&mut self, transition: Transition, fx: &mut NodeEffects<'_>) {
+        let mut next = self.view.membership().clone();
+        match transition {
+            Transition::Skip => {
+                self.dequeue();
+                self.persist(fx);
+            }
+            Transition::Start(kind, node) => {
+                self.dequeue();
+                let is_naive = !fx.params().algorithm.copies_first();
+                let at_once = is_naive || !fx.params().is_enabled(Rule::CopyThenSwitch);
+                let phase = if at_once { Phase::Move } else { Phase::Copy };
+                next.change = Some(MembershipChange { kind, node, phase });
+                self.install_view(next, fx);
+                fx.note(Note::ChangeStarted { kind, node, at_once });
+            }
+            Transition::Switch(change) => {
+                next.change = Some(MembershipChange { phase: Phase::Switch, ..change });
+                self.install_view(next, fx);
+                fx.note(Note::ReadsSwitched { node: change.node });
+            }
+            Transition::Finish(MembershipChange { kind, node, .. }) => {
+                next.change = None;
+                next.members = self.view.members_next().to_vec();
+                next.slots = self.view.slots_next();
+                if kind != ChangeKind::Join {
+                    next.dead.remove(&node);
+                    next.retired.insert(node);
+                }
+                if fx.params().only_last_can_leave() {
+                    self.drop_invalid_leaves(next.members.last().copied());
+                }
+                self.install_view(next, fx);
+                fx.note(Note::ChangeFinished { kind, node });
+            }
+        }
+    }
+
+    /// Drops queued leave requests from nodes that are no longer the last member.
+    fn drop_invalid_leaves(&mut self, last: Option<NodeId>) {
+        if let Some(coordinator) = &mut self.coordinator {
+            coordinator.queue.retain(|&(kind, node)| kind != ChangeKind::Leave || Some(node) == last);
+        }
+    }
+
+    fn dequeue(&mut self) {
+        if let Some(coordinator) = &mut self.coordinator {
+            coordinator.queue.drain(..coordinator.queue.len().min(1));
+        }
+    }
+
+    /// Adopts a new view and sends it to the participants of the old and new views.
+    fn install_view(&mut self, membership: Membership, fx: &mut NodeEffects<'_>) {
+        let view = View::new(fx.params(), self.view.version() + 1, membership);
+        if let Some(coordinator) = &mut self.coordinator {
+            coordinator.acks.clear();
+        }
+        let before = participants(&self.view);
+        self.adopt_view(view, fx);
+        let mut recipients: VecSet<NodeId> = before.union(&participants(&self.view)).copied().collect();
+        recipients.remove(&coordinator_id(fx.node_config()));
+        recipients.retain(|node| !self.view.dead().contains(node));
+        for node in recipients {
+            fx.send(node, Message::RingView { ring: Arc::clone(&self.view) });
+        }
+        fx.set_timer(Timer::RingView, fx.params().retry_us());
+    }
+
+    /// Returns the members that have not acknowledged the view or, in a copying phase, finished their
+    /// transfers. Dead nodes are skipped, and the initial view needs no acknowledgement.
+    fn pending_members(&self) -> Vec<NodeId> {
+        let Some(coordinator) = &self.coordinator else { return Vec::new() };
+        let own_id = self.view.members().first().copied();
+        let is_pending = |node: &NodeId| match coordinator.acks.get(node) {
+            Some(&copied) => self.view.is_copying() && !copied,
+            None => self.view.version() > 1,
+        };
+        let waited_for = |node: &NodeId| Some(*node) != own_id && !self.view.dead().contains(node);
+        participants(&self.view).into_iter().filter(waited_for).filter(is_pending).collect()
+    }
+
+    fn complete_removals(&mut self, fx: &mut NodeEffects<'_>) {
+        let view = &self.view;
+        let Some(coordinator) = &mut self.coordinator else { return };
+        let is_done = |&mut (_, node): &mut (u64, NodeId)| !view.involves(node);
+        for (op, _) in coordinator.removals.extract_if(.., is_done) {
+            fx.reply(op, Reply::Changed { view: view.version() });
+        }
+    }
+}
+
+/// Returns the members before and after the pending change.
+fn participants(view: &View) -> VecSet<NodeId> {
+    view.members().iter().chain(view.members_next()).copied().collect()
+}

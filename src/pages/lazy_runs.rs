@@ -1,0 +1,70 @@
+//! Lazy loading of the code that opens runs. The root component and the home page reach it only through
+//! [`RunLoader`], which keeps it out of their chunks.
+
+mod run_loader;
+
+use std::pin::Pin;
+
+use faultscope_labs::catalogue::ChunkLoadError;
+use wasm_split_helpers::wasm_split;
+
+use crate::components::binary_card::BinaryProps;
+use crate::components::error_card::LoadFailure;
+use crate::components::import::{ImportFailure, ImportSource, SharedRunError};
+use crate::page_context::SharedRun;
+use crate::prelude::*;
+
+/// A boxed future that need not be `Send`.
+type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;
+
+/// The interface to the chunk that opens and imports runs.
+pub(crate) trait RunLoader {
+    /// Returns the id of the lab that a link needs, if it is not loaded yet.
+    fn unloaded_lab(&self, link: &str) -> Option<String>;
+    /// Returns whether a link names a compiled program that is not loaded yet.
+    fn needs_binary(&self, link: &str) -> bool;
+    /// Renders the card that loads a compiled program.
+    fn binary_card(&self, props: BinaryProps) -> Html;
+    /// Opens a link leniently, ignoring any parts that cannot be parsed.
+    fn open(&self, link: String) -> Result<SharedRun, SharedRunError>;
+    /// Opens a link incrementally, yielding to the browser. Returns `None` if it is invalid.
+    fn open_incrementally(&self, link: String) -> LocalBoxFuture<Option<SharedRun>>;
+    /// Returns the intent that opens the run or history in a file or pasted text.
+    fn read(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, SharedRunError>>;
+    /// Reads the input like `read`, and also checks that a run opens with nothing omitted.
+    fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, ImportFailure>>;
+}
+
+thread_local! {
+    static RUN_LOADER: Cell<Option<&'static dyn RunLoader>> = const { Cell::new(None) };
+}
+
+#[wasm_split(runs, fallible)]
+fn load_runs_chunk() -> Result<&'static dyn RunLoader, ChunkLoadError> {
+    Ok(&run_loader::Loader)
+}
+
+/// Returns the run loader, if it has loaded.
+pub(crate) fn runs() -> Option<&'static dyn RunLoader> {
+    RUN_LOADER.get()
+}
+
+/// Loads the chunk that handles runs.
+///
+/// # Errors
+/// Returns [`ChunkLoadError`] if the fetch fails. The call can be retried.
+pub(crate) async fn load_runs() -> Result<&'static dyn RunLoader, ChunkLoadError> {
+    if runs().is_none() {
+        RUN_LOADER.set(Some(load_runs_chunk().await?));
+    }
+    runs().ok_or(ChunkLoadError)
+}
+
+/// Returns the intent that opens the run or history in user input, and checks that a run opens.
+///
+/// # Errors
+/// Returns [`ImportFailure`] if the input is invalid or a chunk fails to load.
+pub(crate) async fn read_and_validate(source: ImportSource) -> Result<Intent, ImportFailure> {
+    let loader = load_runs().await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
+    loader.read_and_validate(source).await
+}

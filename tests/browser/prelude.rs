@@ -1,0 +1,16 @@
+//! The names that most browser tests use.
+
+pub(crate) use std::fs;
+
+pub(crate) use faultscope_framework::lab::Lab;
+pub(crate) use faultscope_framework::lab::i18n::Lang;
+pub(crate) use faultscope_framework::run::lesson::Lesson;
+pub(crate) use faultscope_framework::run::session::Session;
+pub(crate) use faultscope_labs::LABS;
+pub(crate) use serde_json::{Value, json};
+
+pub(crate) use crate::harness::{Language, Page, View, checks};
+pub(crate) use crate::lab_page::{
+    app_data, current_step, diagram_svg, native_session, now_us, open_at, reload, spec_at_step, text_content,
+    wait_for_lab, wait_for_lesson_text, wait_for_step, wait_for_url,
+};

@@ -1,0 +1,215 @@
+//! The single-file build: one HTML file with every asset inlined and the WebAssembly module gzipped.
+//!
+//! Browsers block modules, requests and worker scripts on `file://` URLs, so it uses a classic script and
+//! creates the worker from inline text (`static/single-file-bootstrap.js`, `static/host.js`).
+
+use std::io::Write;
+use std::path::Path;
+
+use anyhow::{Result, bail};
+use data_encoding::BASE64;
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use fs_err as fs;
+
+use crate::content::SEARCH_INDEX_FILE;
+use crate::postprocess::{csp, css, html, playground};
+use crate::{licenses, minify_js, workspace};
+
+/// The output file, written next to `index.html`.
+pub(crate) const FILE_NAME: &str = "faultscope.html";
+
+/// Writes the single-file build into `site`, using the unsplit module in `unsplit_dir`.
+pub(crate) fn write(site: &Path, unsplit_dir: &Path) -> Result<()> {
+    let page = render(site, unsplit_dir)?;
+    let path = site.join(FILE_NAME);
+    Ok(fs::write(&path, page)?)
+}
+
+fn render(site: &Path, unsplit_dir: &Path) -> Result<String> {
+    let read = |name: &str| fs::read_to_string(site.join(name));
+    let page = strip_external_references(&read("index.html")?);
+    let head = format!(
+        "<link rel=\"icon\" href=\"data:image/svg+xml;base64,{}\">\n<style>{}</style>\n</head>",
+        BASE64.encode(&fs::read(site.join("icon.svg"))?),
+        check_inlinable("style", &(read(css::FILE_NAME)? + &read(playground::EDITOR_STYLE_FILE)?))?,
+    );
+    let page = page.replacen("</head>", &head, 1).replacen(
+        "</body>",
+        &format!("{}</body>", inline_assets(site, unsplit_dir)?),
+        1,
+    );
+    Ok(csp::with_policy(&page, csp::Deployment::SingleFile))
+}
+
+/// Removes link tags, the start-up module and the meta tags that point to files.
+fn strip_external_references(page: &str) -> String {
+    let mut ranges = html::tags(page, "link");
+    let is_file_meta = |tag: &str| {
+        html::attribute(tag, "name")
+            .is_some_and(|name| name.starts_with("faultscope-") && name != "faultscope-digest")
+    };
+    ranges.extend(html::tags(page, "meta").into_iter().filter(|range| is_file_meta(&page[range.clone()])));
+    let modules = html::inline_scripts(page)
+        .into_iter()
+        .filter(|(tag, _)| html::attribute(&page[tag.clone()], "type") == Some("module"));
+    ranges.extend(modules.map(|(tag, content)| tag.start..content.end + "</script>".len()));
+    html::remove_ranges(page, &ranges)
+}
+
+/// Returns script elements that hold the licence notices, the WebAssembly module, its glue code, the worker, the
+/// data files and the playground's interpreter and editor.
+fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
+    let glue = to_classic_script(&fs::read_to_string(unsplit_dir.join("faultscope-page.js"))?)?;
+    let worker = fs::read_to_string(site.join("worker.js"))?;
+    let wasm = fs::read(unsplit_dir.join("faultscope-page_bg.wasm"))?;
+    let bootstrap = fs::read_to_string(workspace::root().join("static").join("single-file-bootstrap.js"))?;
+    // This file is distributed on its own, so it carries every notice.
+    let notices =
+        fs::read_to_string(workspace::root().join("LICENSE-MIT"))? + "\n" + &licenses::site_notices()?;
+    Ok(format!(
+        "<script type=\"text/plain\" id=\"licenses\">{}</script>\n\
+         <script type=\"text/plain\" id=\"worker\">{}</script>\n\
+         <script type=\"application/json\" id=\"files\">{}</script>\n\
+         <script type=\"application/octet-stream\" id=\"program\">{}</script>\n\
+         <script type=\"application/octet-stream\" id=\"interpreter\">{}</script>\n\
+         <script id=\"editor\">{}</script>\n\
+         <script id=\"glue\">{}</script>\n<script>{}</script>\n",
+        check_inlinable("script", &notices)?,
+        check_inlinable("script", &minify_js::minify(&worker))?,
+        data_files_json(site)?,
+        BASE64.encode(&gzip_compress(&wasm)?),
+        BASE64.encode(&gzip_compress(&fs::read(site.join(playground::INTERPRETER_FILE))?)?),
+        check_inlinable("script", &fs::read_to_string(site.join(playground::EDITOR_SCRIPT_FILE))?)?,
+        check_inlinable("script", &glue)?,
+        check_inlinable("script", &minify_js::minify(&bootstrap))?,
+    ))
+}
+
+/// Returns the lessons and the search index as a JSON object keyed by path. `<` is escaped so that the contents
+/// cannot close the element.
+fn data_files_json(site: &Path) -> Result<String> {
+    let mut files = serde_json::Map::new();
+    for file in workspace::list_files(&site.join("lessons"))? {
+        let name = format!("lessons/{}", file.to_string_lossy().replace('\\', "/"));
+        let text = fs::read_to_string(site.join("lessons").join(&file))?;
+        files.insert(name, text.into());
+    }
+    files.insert(SEARCH_INDEX_FILE.to_owned(), fs::read_to_string(site.join(SEARCH_INDEX_FILE))?.into());
+    Ok(serde_json::to_string(&files)?.replace('<', "\\u003c"))
+}
+
+/// Converts wasm-bindgen's ES module to a classic script that exposes the same exports. Unexpected syntax is
+/// an error, since it would produce a page that cannot start.
+fn to_classic_script(module: &str) -> Result<String> {
+    let mut exports = Vec::new();
+    let mut body = String::with_capacity(module.len());
+    for line in module.lines() {
+        if let Some(function) = line.strip_prefix("export function ") {
+            exports.push(function.split('(').next().unwrap_or_default().to_owned());
+            body.push_str("function ");
+            body.push_str(function);
+        } else if let Some(list) = line.strip_prefix("export { ").and_then(|rest| rest.strip_suffix(" };")) {
+            exports.extend(list.split(", ").map(export_to_property));
+        } else if line.starts_with("export ") || line.starts_with("import ") {
+            bail!("cannot inline the wasm-bindgen script: unsupported statement `{line}`");
+        } else {
+            body.push_str(&line.replace("import.meta.url", "''"));
+        }
+        body.push('\n');
+    }
+    if !exports.iter().any(|export| export.starts_with("default:")) {
+        bail!("the wasm-bindgen script has no default export");
+    }
+    Ok(format!(
+        "var faultscope = (() => {{\n'use strict';\n{body}return {{ {} }};\n}})();\n",
+        exports.join(", ")
+    ))
+}
+
+/// Converts an export specifier such as `a as b` to an object property.
+fn export_to_property(specifier: &str) -> String {
+    match specifier.split_once(" as ") {
+        Some((inner, outer)) => format!("{outer}: {inner}"),
+        None => specifier.to_owned(),
+    }
+}
+
+/// Returns the text unchanged, or an error if it is unsafe to inline in `element`.
+fn check_inlinable(element: &str, text: &str) -> Result<String> {
+    let lower = text.to_lowercase();
+    if lower.contains(&format!("</{element}")) || lower.contains("<!--") {
+        bail!("inline text would close its <{element}> element");
+    }
+    Ok(text.to_owned())
+}
+
+fn gzip_compress(content: &[u8]) -> Result<Vec<u8>> {
+    let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
+    gzip.write_all(content)?;
+    Ok(gzip.finish()?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn converts_module_to_classic_script() {
+        let module = "/** Answers. */\nexport function answer(text) {\n  return new URL('a', import.meta.url);\n}\nexport { initSync, init as default };\n";
+        let script = to_classic_script(module).unwrap();
+        assert!(script.starts_with("var faultscope = (() => {\n'use strict';\n"), "{script}");
+        assert!(script.contains("\nfunction answer(text) {\n  return new URL('a', '');"), "{script}");
+        assert!(script.ends_with("return { answer, initSync, default: init };\n})();\n"), "{script}");
+    }
+
+    #[test]
+    fn rejects_scripts_that_cannot_be_inlined() {
+        for module in ["import a from './a.js';\nexport { b as default };", "export class A {}", "let a;"] {
+            assert!(to_classic_script(module).is_err(), "{module}");
+        }
+        assert!(check_inlinable("script", "a </SCRIPT> b").is_err());
+        assert!(check_inlinable("script", "a <!-- b").is_err());
+    }
+
+    #[test]
+    fn inlines_all_assets() {
+        let site = std::env::temp_dir().join(format!("faultscope-single-{}", std::process::id()));
+        fs::create_dir_all(site.join("lessons")).unwrap();
+        for (name, text) in [
+            (
+                "index.html",
+                "<meta charset=\"utf-8\">\n<meta name=\"faultscope-offline\" content=\"./offline.js\">\n<link rel=\"stylesheet\" href=\"./faultscope.css\"><script>first()</script><script type=\"module\">import './faultscope-page.js';</script></head><body></body>",
+            ),
+            ("icon.svg", "<svg/>"),
+            (css::FILE_NAME, "a{b: c}"),
+            (playground::EDITOR_STYLE_FILE, "d{e: f}"),
+            (playground::EDITOR_SCRIPT_FILE, "edit()"),
+            (playground::INTERPRETER_FILE, "\0asm"),
+            ("faultscope-page.js", "export { init as default };\n"),
+            ("worker.js", "answer();\n"),
+            ("faultscope-page_bg.wasm", "\0asm"),
+            ("lessons/a.json", "</script> <!-- 一"),
+            (SEARCH_INDEX_FILE, "lab"),
+        ] {
+            fs::write(site.join(name), text).unwrap();
+        }
+        write(&site, &site).unwrap();
+        let page = fs::read_to_string(site.join(FILE_NAME)).unwrap();
+        for snippet in [
+            "default-src 'none'",
+            "<style>a{b: c}d{e: f}</style>",
+            "id=\"editor\">edit()",
+            "id=\"interpreter\">H4sI",
+            "{\"lessons/a.json\":\"\\u003c/script> \\u003c!-- 一\",\"search-index.txt\":\"lab\"}",
+            "first()",
+            "id=\"program\">H4sI",
+        ] {
+            assert!(page.contains(snippet), "{snippet} is not in {page}");
+        }
+        for snippet in ["href=\"./", "import ", "'self'", "offline"] {
+            assert!(!page.contains(snippet), "{snippet} is in {page}");
+        }
+        fs::remove_dir_all(&site).unwrap();
+    }
+}
