@@ -102,7 +102,14 @@ fn evaluate_with_min_steps(lab: &'static Lab, variant: &'static dyn Variant, see
 }
 
 /// A counterexample violates a claim of its naive variant, but no property of a correct variant that tolerates it.
+///
+/// Each line of `counterexamples.txt` is `LAB:VARIANT PROPERTY... [| FIX...]`. It lists exactly the properties that
+/// the counterexample violates. A fix is a variant, optionally with `;KEY=VALUE`, that must withstand the same run
+/// even if the run is outside its assumptions.
 fn counterexamples_break_only_naive_variants(lab: &'static Lab) {
+    let lines = include_str!("../counterexamples.txt").lines();
+    let mut expectations: BTreeMap<&str, &str> =
+        lines.filter_map(|line| line.strip_prefix(lab.id)?.strip_prefix(':')?.split_once(' ')).collect();
     let mut withstood = 0;
     for variant in variants(lab) {
         let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
@@ -111,6 +118,17 @@ fn counterexamples_break_only_naive_variants(lab: &'static Lab) {
         let mut session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         let violated = violated_after_last_action(&mut session);
         assert!(violated.iter().any(|id| variant.claims(id)), "{spec} violates no claim: {violated:?}");
+        let expectation = expectations.remove(variant.info().id).unwrap_or_default();
+        let (expected, fixes) = expectation.split_once(" | ").unwrap_or((expectation, ""));
+        assert_eq!(violated.join(" "), expected, "{spec} differs from its line in counterexamples.txt");
+        for fix in fixes.split_whitespace() {
+            let (id, setting) = fix.split_once(';').unwrap_or((fix, ""));
+            let mut spec = RunSpec { variant: id.to_owned(), ..spec.clone() };
+            spec.settings
+                .extend(setting.split_once('=').map(|(key, value)| (key.to_owned(), value.to_owned())));
+            let mut session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+            assert_eq!(violated_after_last_action(&mut session), [""; 0], "{spec}");
+        }
         for correct in variants(lab).filter(|other| other.info().correctness == Correctness::Correct) {
             let spec = RunSpec { variant: correct.info().id.to_owned(), ..spec.clone() };
             // Another of the lab's protocols may lack the run's nodes or commands.
@@ -122,6 +140,7 @@ fn counterexamples_break_only_naive_variants(lab: &'static Lab) {
         }
     }
     assert!(withstood > 0, "no correct variant tolerates any counterexample");
+    assert!(expectations.is_empty(), "counterexamples.txt lists unknown naive variants: {expectations:?}");
 }
 
 /// Plays until ten seconds after the last action, and returns the violated safety and liveness properties.
