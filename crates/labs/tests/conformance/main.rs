@@ -35,6 +35,7 @@ mod sources;
 mod stability;
 mod statistics;
 mod time_travel;
+mod timers;
 mod translations;
 
 use std::process::ExitCode;
@@ -81,6 +82,7 @@ fn main() -> ExitCode {
         stability::CHECKS,
         statistics::CHECKS,
         time_travel::CHECKS,
+        timers::CHECKS,
         translations::CHECKS,
     ])
 }

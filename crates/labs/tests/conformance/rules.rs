@@ -8,7 +8,7 @@ use faultscope_framework::analysis::ablation::RuleAblation;
 use faultscope_framework::lab::CodeLine;
 use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 
-use super::is_reference;
+use super::{is_reference, timers};
 use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
@@ -82,8 +82,12 @@ fn disabling_a_rule_never_panics(lab: &'static Lab) {
             for seed in seeds.by_ref().take(by_tier(1, 10)) {
                 let mut trial = trial(lab, variant, seed, UNTIL_US);
                 trial.settings.set(DISABLED_RULES_KEY, setting.parse(rule).expect("the rule should parse"));
-                let result = catch_unwind(AssertUnwindSafe(|| trial.evaluate()));
-                assert!(result.is_ok(), "{} panics", trial.spec());
+                let premature =
+                    timers::LAB_IDS.contains(&lab.id).then(|| timers::with_premature_timers(&trial));
+                for trial in [trial].into_iter().chain(premature) {
+                    let result = catch_unwind(AssertUnwindSafe(|| trial.evaluate()));
+                    assert!(result.is_ok(), "{} panics", trial.spec());
+                }
             }
         }
     }

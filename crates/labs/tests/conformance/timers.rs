@@ -1,0 +1,125 @@
+//! Tests runs in which timers fire before they are due, in addition to random faults.
+
+use std::sync::Arc;
+
+use faultscope_framework::lab::config_builder::build_config;
+use faultscope_sim::{ActionTime, Run, ScheduledAction};
+
+use crate::prelude::*;
+
+pub(super) const CHECKS: &[Check] = &[per_lab!(correct_variants_tolerate_premature_timers)];
+
+/// The labs that are tested. Fault models do not say whether timers may fire early, and leases, for one, are unsafe
+/// if they do. Other protocols that tolerate it have random tests of their own in the protocol crate.
+pub(super) const LAB_IDS: &[&str] = &[
+    "balance",
+    "detector",
+    "failover",
+    "mapreduce",
+    "paxos",
+    "queue",
+    "quorum",
+    "recovery",
+    "replication",
+    "saga",
+];
+
+/// The configurations that are tested besides each correct variant's defaults.
+const OTHER_SPECS: &[&str] = &[
+    "balance:round-robin;r1;s1;balancers=2",
+    "balance:round-robin;r1;s1;balancers=2;checks=both",
+    "balance:round-robin;r1;s1;checks=passive;balancers=2",
+    "balance:registry;r1;s1;balancers=2",
+    "detector:heartbeat;r1;s1;members=5",
+    "detector:ping;r1;s1;members=5",
+    "detector:phi;r1;s1;members=5",
+    "detector:swim;r1;s1;members=5",
+    "failover:witness;r1;s1;@900000do.n2.activate;@1900000do.n1.activate;@2900000do.n2.activate",
+    "failover:sync;r1;s1;@900000do.n2.activate;@1900000do.n1.activate;@2900000do.n2.activate",
+    "queue:acks-all;r1;s1;partitions=2;consumers=2",
+    "queue:eligible-leader-replicas;r1;s1;partitions=2;consumers=2;flush=each",
+    "queue:transactional;r1;s1;consumers=2;flush=each",
+    "queue:transactional;r1;s1;consumers=2;flush=each;without=eligible-leader",
+    "quorum:strict;r1;s1;servers=5",
+    "quorum:abd;r1;s1;servers=5",
+    "quorum:abd;r1;s1;servers=5;without=anti-entropy",
+    "replication:quorum-ack;r1;s1;wait_for=2;ask=1",
+    "saga:orchestrated;r1;s1;rooms=1",
+    "saga:choreographed;r1;s1;rooms=1",
+    "saga:tcc;r1;s1;rooms=1",
+];
+
+/// The properties that need not hold, by the prefix of the run spec.
+const EXEMPTIONS: &[(&str, &str)] = &[
+    // Assumes that timeouts are longer than a healthy server takes to respond.
+    ("balance:", "healthy-answers"),
+    // Assumes that a lease lasts until it is renewed.
+    ("balance:registry;", "up-stays-up"),
+    // Assumes active health checks or a registry.
+    ("balance:round-robin;r1;s1;checks=passive;", "dead-left-out"),
+    // Assumes that the interval is longer than the ping timeout, and the timeout longer than a round trip.
+    ("detector:ping;", "flapping-seen"),
+];
+
+const FIRING_INTERVAL_US: u64 = 11_000;
+/// The number of each node's armed timers that are fired in turn.
+const TIMERS_PER_NODE: usize = 3;
+/// The duration of the faults and the premature timers.
+const FAULTS_US: u64 = 4_000_000;
+/// The duration of a run, which is long enough to decide liveness.
+const UNTIL_US: u64 = 10_000_000;
+
+/// Adds actions that fire the nodes' timers in turn, throughout the trial. What they interrupt depends on its seed.
+pub(super) fn with_premature_timers(trial: &Trial) -> Trial {
+    let nodes = trial.variant.cluster_spec(&trial.settings).nodes;
+    let mut actions = trial.actions();
+    actions.extend((1..(trial.until_us / FIRING_INTERVAL_US) as usize).map(|turn| ScheduledAction {
+        time: ActionTime { at_us: turn as u64 * FIRING_INTERVAL_US, after_steps: 0 },
+        action: Action::Fire {
+            node: nodes[turn % nodes.len()].id,
+            index: (turn / nodes.len() % TIMERS_PER_NODE) as u32,
+        },
+    }));
+    actions.sort_by_key(|scheduled| scheduled.time);
+    Trial { faults: FaultPlan::Scheduled(actions), ..trial.clone() }
+}
+
+/// Invariants hold throughout, and liveness properties once the faults and the premature timers have ended.
+fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
+    if !LAB_IDS.contains(&lab.id) {
+        return;
+    }
+    let correct = variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct);
+    let defaults = correct.map(|variant| format!("{};r1;s1", qualified_name(lab, variant)));
+    let others = OTHER_SPECS.iter().filter(|text| text.split(':').next() == Some(lab.id));
+    for text in defaults.chain(others.map(|text| (*text).to_owned())) {
+        let spec: RunSpec = text.parse().expect("the run spec should parse");
+        let session = Session::at_start(lab, &spec).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+        let is_exempt =
+            |id: &str| EXEMPTIONS.iter().any(|&(prefix, exempt)| text.starts_with(prefix) && exempt == id);
+        for seed in 0..by_tier(8, 40) {
+            let mixed = Trial {
+                settings: session.settings().clone(),
+                faults: FaultPlan::Mixed(seed),
+                ..trial(lab, session.variant(), seed, FAULTS_US)
+            };
+            let faults = FaultPlan::Scheduled([spec.actions.clone(), mixed.actions()].concat());
+            let premature = Trial { until_us: UNTIL_US, ..with_premature_timers(&Trial { faults, ..mixed }) };
+            let result = premature.evaluate();
+            assert!(!result.hit_step_limit && fires_a_timer(&premature), "{}", result.run);
+            let mut required = result.properties.iter().filter(|outcome| !is_exempt(outcome.id));
+            let failure = required.find(|outcome| outcome.is_violated() || outcome.verdict.is_undecided());
+            assert_eq!(failure, None, "{}", result.run);
+        }
+    }
+}
+
+/// Returns whether an action fires a timer. One that finds no armed timer does nothing.
+fn fires_a_timer(trial: &Trial) -> bool {
+    let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));
+    let mut has_fired = false;
+    Run::new(config, trial.actions()).play_with_observer(FAULTS_US, u64::MAX, |_, step| {
+        has_fired |= step.kind == StepKind::Timer && step.action.is_some();
+    });
+    has_fired
+}
