@@ -71,6 +71,8 @@ fn execute() -> ExitCode {
 }
 
 fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    // During a run, an invalid choice would look like a failure of the user's program.
+    faultscope_wasi::engines::Choice::from_environment().map_err(CliError::Input)?;
     match command {
         Command::Labs(args) => list::execute(args, out),
         Command::Search(args) => search::execute(args, out),

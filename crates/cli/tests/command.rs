@@ -87,6 +87,22 @@ fn lists_labs_as_text_and_json() {
 }
 
 #[test]
+fn unknown_engine_is_rejected() {
+    let run = |engine: &str| {
+        command(&["labs"]).env("FAULTSCOPE_ENGINE", engine).output().expect("the command runs")
+    };
+    for engine in ["", "wasmi", "wasmtime"] {
+        assert_eq!(run(engine).status.code(), Some(0), "{engine}");
+    }
+    let output = run("wasmtim");
+    let error = utf8(&output.stderr);
+    assert_eq!((output.status.code(), error.lines().count()), (Some(2), 1), "{error}");
+    for part in ["\"wasmtim\"", "FAULTSCOPE_ENGINE", "wasmi or wasmtime"] {
+        assert!(error.contains(part), "{error:?} without {part:?}");
+    }
+}
+
+#[test]
 fn vacuous_check_fails() {
     let (lab, variant) = find_variant("right");
     let report = invoke(&["check", &lab, "--variant", &variant, "--seeds", "0..3", "--set", "clients=0"]);

@@ -58,6 +58,7 @@ const RULES: &[CrateRule] = &[
             "search",
             "sim",
             "skills",
+            "wasi",
         ],
     },
     CrateRule {

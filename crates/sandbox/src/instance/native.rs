@@ -27,7 +27,8 @@ mod either {
         pub(crate) fn new() -> Result<Self, Trap> {
             let compiled = || compiled::Instance::new().map(Box::new).map(Self::Compiled);
             let interpreted = || interpreted::Instance::new().map(Box::new).map(Self::Interpreted);
-            Choice::from_environment().select(compiled, interpreted)
+            // A trap has no message, so the CLI reports an invalid choice before it runs anything.
+            Choice::from_environment().map_err(|_| Trap)?.select(compiled, interpreted)
         }
 
         /// Calls a function and returns its result, or 0 if it has none.

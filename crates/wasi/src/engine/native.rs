@@ -35,7 +35,7 @@ impl Code {
     pub(crate) async fn compile(bytes: Vec<u8>, is_reentrant: bool) -> Result<Self, ModuleError> {
         let code = Self::interpreted(&bytes, is_reentrant)?;
         #[cfg(feature = "wasmtime")]
-        let code = code.with_engine(config::Choice::from_environment(), bytes)?;
+        let code = code.with_engine(config::Choice::from_environment().map_err(EngineError)?, bytes)?;
         Ok(code)
     }
 

@@ -22,11 +22,19 @@ pub enum Choice {
 
 impl Choice {
     /// Reads the environment variable `FAULTSCOPE_ENGINE`, which may be `wasmi` or `wasmtime`.
-    pub fn from_environment() -> Self {
-        match std::env::var("FAULTSCOPE_ENGINE").as_deref() {
-            Ok("wasmi") => Self::Wasmi,
-            Ok("wasmtime") => Self::Wasmtime,
-            _ => Self::Automatic,
+    /// If it is unset or empty, the choice is automatic.
+    ///
+    /// # Errors
+    /// Returns a message for the user if the variable has another value.
+    pub fn from_environment() -> Result<Self, String> {
+        let value = std::env::var_os("FAULTSCOPE_ENGINE").unwrap_or_default();
+        match value.to_str() {
+            Some("") => Ok(Self::Automatic),
+            Some("wasmi") => Ok(Self::Wasmi),
+            Some("wasmtime") => Ok(Self::Wasmtime),
+            _ => Err(format!(
+                "unknown engine {value:?} in the environment variable FAULTSCOPE_ENGINE: set it to wasmi or wasmtime, or unset it"
+            )),
         }
     }
 
