@@ -61,10 +61,10 @@ pub(crate) fn write_all() -> Result<Packages> {
         npm: folder.join(format!("faultscope-{VERSION}.tgz")),
         wheel: folder.join(format!("faultscope-{}-py3-none-any.whl", python_version(VERSION))),
     };
-    fs::write(&packages.site, site_archive(&site)?)?;
+    fs::write(&packages.site, archive::zip(&site_archive(&site))?)?;
     let site = without_first_frames(site)?;
     fs::write(&packages.npm, npm_tarball(&site)?)?;
-    fs::write(&packages.wheel, wheel(&site)?)?;
+    fs::write(&packages.wheel, archive::zip(&wheel(&site)?)?)?;
     Ok(packages)
 }
 
@@ -118,9 +118,9 @@ fn take_text(files: &mut Files, path: &str) -> Result<String> {
     String::from_utf8(content).with_context(|| format!("{path} is not valid UTF-8"))
 }
 
-/// Packs the site into a folder whose name has no version, so that a host's configuration survives updates.
-fn site_archive(site: &Files) -> Result<Vec<u8>> {
-    archive::zip(&nest("faultscope", site))
+/// Returns the site in a folder whose name has no version, so that a host's configuration survives updates.
+fn site_archive(site: &Files) -> Files {
+    nest("faultscope", site)
 }
 
 fn npm_tarball(site: &Files) -> Result<Vec<u8>> {
@@ -144,8 +144,8 @@ fn python_version(version: &str) -> String {
     }
 }
 
-/// Builds a wheel as specified by PEP 427, with the licence metadata of PEP 639.
-fn wheel(site: &Files) -> Result<Vec<u8>> {
+/// Returns the files of a wheel as specified by PEP 427, with the licence metadata of PEP 639.
+fn wheel(site: &Files) -> Result<Files> {
     let version = python_version(VERSION);
     let mut files = read_sources("python")?;
     let mut metadata = take_text(&mut files, "METADATA")?;
@@ -173,12 +173,12 @@ fn wheel(site: &Files) -> Result<Vec<u8>> {
     }
     record += &format!("{record_path},,\n");
     files.insert(record_path, record.into_bytes());
-    archive::zip(&files)
+    Ok(files)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::archive::tests::{read_tar_gz, read_zip};
+    use super::archive::tests::read_tar_gz;
     use super::*;
 
     /// Returns a site in which each file contains its own path.
@@ -206,7 +206,7 @@ mod tests {
 
     #[test]
     fn site_archive_has_one_folder() {
-        let files = read_zip(&site_archive(&small_site()).unwrap());
+        let files = site_archive(&small_site());
         assert_eq!(files.len(), small_site().len());
         assert_eq!(files["faultscope/chunks/raft.wasm"], b"chunks/raft.wasm");
     }
@@ -228,7 +228,7 @@ mod tests {
 
     #[test]
     fn wheel_has_what_its_metadata_names() {
-        let mut files = read_zip(&wheel(&small_site()).unwrap());
+        let mut files = wheel(&small_site()).unwrap();
         assert_contains(&files, &nest("faultscope/site", &small_site()));
         let version = python_version(VERSION);
         let info = format!("faultscope-{version}.dist-info");
@@ -252,7 +252,7 @@ mod tests {
     fn wheel_records_every_file() {
         let mut site = small_site();
         site.insert("abc".to_owned(), "abc".into());
-        let files = read_zip(&wheel(&site).unwrap());
+        let files = wheel(&site).unwrap();
         let (record_path, record) = files.iter().find(|(path, _)| path.ends_with("/RECORD")).unwrap();
         let record = String::from_utf8_lossy(record);
         let mut paths: Vec<&str> = record.lines().map(|line| line.split_once(',').unwrap().0).collect();

@@ -1,14 +1,14 @@
 //! Writes zip and tar archives with fixed timestamps and permissions.
 
-use std::io::{Cursor, Write};
+use std::io::Write;
+use std::process::{Command, Stdio};
 
-use anyhow::Result;
+use anyhow::{Context, Result, ensure};
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use zip::write::SimpleFileOptions;
-use zip::{CompressionMethod, DateTime, ZipWriter};
 
 use super::Files;
+use crate::tools;
 
 /// The modification time of tar entries, 2000-01-01. Zip cannot represent dates before 1980, and extracted files
 /// may be zipped again.
@@ -19,21 +19,23 @@ fn mode(content: &[u8]) -> u32 {
     if content.starts_with(b"#!") { 0o755 } else { 0o644 }
 }
 
+/// Packs the files with a program in `xtask/compress`, which is built on first use.
 pub(super) fn zip(files: &Files) -> Result<Vec<u8>> {
-    // A seekable writer needs no data descriptors, which PyPI rejects.
-    let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
-    let options = SimpleFileOptions::default()
-        .compression_method(CompressionMethod::Deflated)
-        .last_modified_time(DateTime::DEFAULT);
-    for (path, content) in files {
-        writer.start_file(path, options.unix_permissions(mode(content)))?;
-        writer.write_all(content)?;
-    }
-    Ok(writer.finish()?.into_inner())
+    let mut command = Command::new(tools::build("faultscope-zip")?);
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
+    // The program writes nothing until its input is closed.
+    drop(write_tar(files, child.stdin.take().context("faultscope-zip has no input")?)?);
+    let output = child.wait_with_output()?;
+    ensure!(output.status.success(), "cannot write a zip archive; see the message above");
+    Ok(output.stdout)
 }
 
 pub(super) fn tar_gz(files: &Files) -> Result<Vec<u8>> {
-    let mut builder = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::default()));
+    Ok(write_tar(files, GzEncoder::new(Vec::new(), Compression::default()))?.finish()?)
+}
+
+fn write_tar<W: Write>(files: &Files, writer: W) -> Result<W> {
+    let mut builder = tar::Builder::new(writer);
     for (path, content) in files {
         let mut header = tar::Header::new_ustar();
         header.set_entry_type(tar::EntryType::Regular);
@@ -44,7 +46,7 @@ pub(super) fn tar_gz(files: &Files) -> Result<Vec<u8>> {
         header.set_mtime(MODIFIED_UNIX_SECONDS);
         builder.append_data(&mut header, path, content.as_slice())?;
     }
-    Ok(builder.into_inner()?.finish()?)
+    Ok(builder.into_inner()?)
 }
 
 #[cfg(test)]
@@ -52,7 +54,6 @@ pub(super) mod tests {
     use std::io::Read;
 
     use flate2::read::GzDecoder;
-    use zip::ZipArchive;
 
     use super::*;
 
@@ -60,12 +61,6 @@ pub(super) mod tests {
         let mut content = Vec::new();
         std::io::BufReader::new(reader).read_to_end(&mut content).unwrap();
         content
-    }
-
-    pub(in crate::package) fn read_zip(bytes: &[u8]) -> Files {
-        let mut archive = ZipArchive::new(Cursor::new(bytes)).unwrap();
-        let names: Vec<String> = archive.file_names().map(str::to_owned).collect();
-        names.into_iter().map(|name| (name.clone(), read_all(archive.by_name(&name).unwrap()))).collect()
     }
 
     pub(in crate::package) fn read_tar_gz(bytes: &[u8]) -> Files {
@@ -86,12 +81,5 @@ pub(super) mod tests {
         let mut archive = tar::Archive::new(GzDecoder::new(bytes.as_slice()));
         let modes = archive.entries().unwrap().map(|entry| entry.unwrap().header().mode().unwrap());
         assert_eq!(modes.collect::<Vec<_>>(), [0o755, 0o644]);
-    }
-
-    #[test]
-    fn zip_has_no_data_descriptors() {
-        const FLAGS_OFFSET: usize = 6;
-        const DATA_DESCRIPTOR_FLAG: u8 = 0b1000;
-        assert_eq!(zip(&script_and_text()).unwrap()[FLAGS_OFFSET] & DATA_DESCRIPTOR_FLAG, 0);
     }
 }
