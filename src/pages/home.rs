@@ -157,6 +157,10 @@ fn coding_link(lang: Lang) -> Html {
 
 /// Formats the number of labs, or of labs that match the query.
 fn count_label(found: usize, query: &str, lang: Lang) -> String {
-    let text = if query.trim().is_empty() { strings::LABS_COUNT } else { strings::FOUND_COUNT };
-    fill!(text, lang, found, count = LAB_SUMMARIES.len())
+    match (query.trim().is_empty(), LAB_SUMMARIES.len()) {
+        (true, 1) => strings::ONE_LAB.get(lang).to_owned(),
+        (true, count) => fill!(strings::LABS_COUNT, lang, count),
+        (false, 1) => fill!(strings::FOUND_OF_ONE, lang, found),
+        (false, count) => fill!(strings::FOUND_COUNT, lang, found, count),
+    }
 }
