@@ -28,7 +28,8 @@ impl<'a> StatusPage<'a> {
         fs::create_dir_all(&folder)?;
         let mut figures = String::new();
         for run in featured::load()? {
-            figures += "<figure>";
+            // The animations exist only in the light theme, so their cards keep it too.
+            figures += "<figure data-theme=\"light\">";
             for (language, extension, lead) in
                 [("en", "svg", &run.lead.en), ("zh-CN", "zh.svg", &run.lead.zh)]
             {
