@@ -1,12 +1,15 @@
-//! The option `--labs`, which builds and tests only some labs.
+//! Finds the labs, and defines the option `--labs`, which builds and tests only some of them.
 
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Result, ensure};
 use faultscope_i18n::lab_selection::VARIABLE;
-use fs_err as fs;
 
 use crate::workspace;
+
+/// The folder of the labs, relative to the workspace root.
+pub(crate) const LABS_DIR: &str = "crates/labs/src/";
 
 /// The labs to build. The default is all of them.
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -39,21 +42,27 @@ impl LabSelection {
     }
 }
 
-/// Returns the ids of all labs in alphabetical order. They are the folders that have lessons.
-pub(crate) fn all_ids() -> Result<Vec<String>> {
-    let mut ids = Vec::new();
-    for entry in fs::read_dir(workspace::root().join("crates").join("labs").join("src"))? {
-        let entry = entry?;
-        if entry.path().join("lessons").is_dir() {
-            ids.push(entry.file_name().to_string_lossy().into_owned());
-        }
-    }
-    ids.sort();
-    Ok(ids)
+/// Returns the ids of the labs in alphabetical order, given the paths of all files relative to [`LABS_DIR`].
+///
+/// Each folder is a lab, unless it has a sibling `.rs` file of the same name, which marks shared code.
+pub(crate) fn ids_among<'a>(files: impl IntoIterator<Item = &'a Path>) -> Vec<&'a str> {
+    let (nested, top_level): (Vec<&Path>, Vec<&Path>) =
+        files.into_iter().partition(|file| file.iter().count() > 1);
+    let mut ids: Vec<&str> = nested.into_iter().filter_map(|file| file.iter().next()?.to_str()).collect();
+    ids.sort_unstable();
+    ids.dedup();
+    ids.retain(|id| !top_level.iter().any(|file| *file == Path::new(id).with_extension("rs")));
+    ids
+}
+
+/// Returns the ids of the labs of the workspace in `root`, in alphabetical order.
+pub(crate) fn all_ids(root: &Path) -> Result<Vec<String>> {
+    let files = workspace::list_files(&root.join(LABS_DIR))?;
+    Ok(ids_among(files.iter().map(PathBuf::as_path)).into_iter().map(str::to_owned).collect())
 }
 
 fn parse_id(id: &str) -> Result<String> {
-    let ids = all_ids()?;
+    let ids = all_ids(&workspace::root())?;
     ensure!(ids.iter().any(|known| known == id), "there is no such lab; choose from {}", ids.join(", "));
     Ok(id.to_owned())
 }

@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 use anyhow::Result;
 use fs_err as fs;
 
+use crate::lab_selection::{self, LABS_DIR};
 use crate::workspace;
 
 /// The folders that have a subfolder for each lab.
-const PER_LAB_FOLDERS: [&str; 3] = ["crates/labs/src", "crates/protocol/src", "crates/skills/src"];
+const PER_LAB_FOLDERS: [&str; 3] = [LABS_DIR, "crates/protocol/src", "crates/skills/src"];
 /// The inputs outside `crates`.
 const OTHER_INPUTS: [&str; 5] =
     ["Cargo.lock", "Cargo.toml", "static/featured.i18n", "xtask/src/content.rs", "xtask/src/labs.rs"];
@@ -36,12 +37,12 @@ impl SourceStamps {
     pub(super) fn read(root: &Path) -> Result<Self> {
         let files = workspace::list_files(&root.join("crates"))?;
         let files = files.into_iter().filter(|file| file.iter().nth(1).is_none_or(|name| name != "tests"));
+        let ids = lab_selection::all_ids(root)?;
         let mut stamps = Self::default();
         for file in files.map(|file| Path::new("crates").join(file)).chain(OTHER_INPUTS.map(PathBuf::from)) {
             let path = root.join(&file);
             let module = PER_LAB_FOLDERS.iter().find_map(|it| file.strip_prefix(it).ok()?.iter().next());
-            let is_lab = |name: &&str| root.join(PER_LAB_FOLDERS[0]).join(name).join("lessons").is_dir();
-            let lab = module.and_then(|name| name.to_str()).filter(is_lab);
+            let lab = module.and_then(|name| ids.iter().find(|id| name == id.as_str()));
             let sources = lab.map_or(&mut stamps.shared, |id| stamps.labs.entry(id.to_owned()).or_default());
             (&file, fs::metadata(&path)?.modified()?).hash(&mut sources.hasher);
             if lab.is_some() && file.extension().is_some_and(|extension| extension == "rs") {
@@ -87,6 +88,7 @@ mod tests {
         let labs = ["a", "b", "c"];
         OTHER_INPUTS.iter().for_each(|file| write(file, "", 0));
         labs.iter().for_each(|id| write(&format!("crates/labs/src/{id}/lessons/x.lesson"), "", 0));
+        write("crates/labs/src/coordination.rs", "", 0);
         write("crates/labs/src/a/mod.rs", "use faultscope_protocol::{a, b}; b::f(); abc::f();", 0);
         let read = || labs.map(|id| SourceStamps::read(&root).unwrap().of_lab(id));
         for (file, expected) in [

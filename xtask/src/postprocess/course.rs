@@ -311,15 +311,10 @@ mod tests {
         let entries = parse(&source).unwrap();
         let lines: Vec<String> = entries.iter().flat_map(|it| fields(it, "labs")).map(Entry::text).collect();
         let mut listed: Vec<&str> = lines.iter().flat_map(|line| line.split_ascii_whitespace()).collect();
-        let mut folders: Vec<String> = (fs::read_dir(root.join("crates/labs/src")).unwrap())
-            .map(|entry| entry.unwrap())
-            .filter(|entry| entry.path().join("lessons").is_dir())
-            .map(|entry| entry.file_name().to_string_lossy().into_owned())
-            // The course teaches the built-in protocols, and the playground has none.
-            .filter(|lab| lab != "playground")
-            .collect();
+        let mut folders = crate::lab_selection::all_ids(&root).unwrap();
+        // The course teaches the built-in protocols, and the playground has none.
+        folders.retain(|lab| lab != "playground");
         listed.sort_unstable();
-        folders.sort_unstable();
         assert_eq!(listed, folders);
     }
 }

@@ -1,13 +1,13 @@
 //! Checks that every lab is in the catalogue and has the standard layout, and that every protocol is used by a lab.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use super::Finding;
 use super::imports::{self, Import};
 use super::tokens::{Token, starts_with_pattern};
 use super::tree::SourceTree;
-
-pub(crate) const LABS_DIR: &str = "crates/labs/src/";
+use crate::lab_selection::{self, LABS_DIR};
 
 const CATALOGUE: &str = "crates/labs/src/catalogue.rs";
 /// The lab that new labs are copied from.
@@ -22,11 +22,9 @@ const OPTIONAL_MODULES: [&str; 3] = ["experiments", "protocol", "query"];
 const TRAIT_FILES: [(&str, &str); 3] =
     [("LabModel", "model.rs"), ("LabAssumptions", "assumptions.rs"), ("LabView", "view/mod.rs")];
 
-/// Returns the names of the lab directories. A directory with a sibling `.rs` file of the same name is shared
-/// code, not a lab.
+/// Returns the names of the lab directories.
 pub(crate) fn lab_names(tree: &SourceTree) -> Vec<&str> {
-    let is_shared = |name: &str| tree.text(&format!("{LABS_DIR}{name}.rs")).is_some();
-    tree.folders_in(LABS_DIR).into_iter().filter(|name| !is_shared(name)).collect()
+    lab_selection::ids_among(tree.files().filter_map(|(path, _)| path.strip_prefix(LABS_DIR)).map(Path::new))
 }
 
 /// Returns the paths that this check is configured with.

@@ -1,9 +1,10 @@
 //! Checks that the simulator, the web app and the CLI do not refer to any specific protocol.
 
 use super::Finding;
-use super::labs::{LABS_DIR, lab_names};
+use super::labs::lab_names;
 use super::tokens::{Token, split_words, starts_with_pattern};
 use super::tree::SourceTree;
+use crate::lab_selection::LABS_DIR;
 
 /// Directories whose code must work with any lab.
 const GENERIC_DIRS: [&str; 4] = ["crates/sim/src/", "crates/controller/src/", "src/", "crates/cli/src/"];
