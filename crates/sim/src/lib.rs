@@ -29,6 +29,7 @@ mod names;
 mod nemesis;
 mod network;
 mod node;
+mod recent_states;
 mod recorder;
 mod run;
 mod run_spec;

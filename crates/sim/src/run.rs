@@ -1,7 +1,7 @@
 //! A run: the execution determined by a config and a list of scheduled actions.
 //!
 //! A run stores an index of its steps, periodic snapshots and its latest state (the head). Earlier states are
-//! reconstructed by replaying from the nearest snapshot.
+//! reconstructed by replaying from the nearest snapshot, or from a state that was recently reconstructed.
 //!
 //! Logs and traces are not stored either, but replayed on demand. The memory that snapshots take is an estimate, which
 //! large protocols and monitors refine with `unshared_bytes` and `with_snapshot_bytes`. `crates/labs/tests/memory.rs`
@@ -15,6 +15,7 @@ use crate::SimConfig;
 use crate::action::{Action, ActionTime, ScheduledAction, sort_by_time};
 use crate::monitor::{ChangeFilter, Property};
 use crate::node::EffectList;
+use crate::recent_states::RecentStates;
 use crate::recorder::Recorder;
 use crate::run_stats::RunStats;
 use crate::step_index::{IndexEntry, StepEntries, StepIndex};
@@ -48,6 +49,8 @@ const MIN_SNAPSHOT_INTERVAL: u64 = 512;
 /// The interval, in steps, at which evicted snapshots are freed one at a time. All are freed well before the next
 /// eviction.
 const FREE_INTERVAL: u64 = 16;
+/// The number of replayed steps from which the resulting state is worth caching.
+const MIN_CACHED_REPLAY_STEPS: u64 = 8;
 
 /// An execution that supports stepping, seeking and adding actions.
 ///
@@ -83,6 +86,7 @@ pub struct Run {
     evicted: Vec<Arc<SimState>>,
     /// Steps between two snapshots: a power of two.
     snapshot_interval: u64,
+    recent: RecentStates<SimState>,
     head: SimState,
 }
 
@@ -116,6 +120,7 @@ impl Run {
             snapshot_bytes: 0,
             evicted: Vec::new(),
             snapshot_interval: MIN_SNAPSHOT_INTERVAL,
+            recent: RecentStates::default(),
             head: start,
         }
     }
@@ -249,26 +254,24 @@ impl Run {
 
     /// Returns the state after `step`, which should not be beyond the head. Step 0 is the initial state.
     pub fn state_after(&self, step: u64) -> SimState {
-        let mut state = self.nearest_snapshot(step).clone();
-        let mut scratch = Step::default();
-        let mut effects = EffectList::new();
-        while state.world.steps() < step
-            && state.advance(&self.actions, u64::MAX, &mut scratch, &mut effects).is_some()
-        {}
+        if step < self.len() {
+            return self.replay_to(step);
+        }
+        let mut state = self.head.clone();
+        self.advance_to(&mut state, step, &mut |_, _| {});
         state
     }
 
     /// Replays to the state immediately after `step`, never using the head. While looking for a next step,
     /// the head may already have moved later inputs into a paused node's inbox.
-    fn replay_from_snapshot(&self, step: u64) -> SimState {
-        let after = self.snapshots.partition_point(|snapshot| snapshot.world.steps() <= step);
-        let mut state = SimState::clone(&self.snapshots[after.max(1) - 1]);
-        let mut scratch = Step::default();
-        let mut effects = EffectList::new();
+    fn replay_to(&self, step: u64) -> SimState {
         let step = step.min(self.len());
-        while state.world.steps() < step
-            && state.advance(&self.actions, u64::MAX, &mut scratch, &mut effects).is_some()
-        {}
+        let snapshot = self.snapshot_before(step);
+        let recent = self.recent.latest_in(snapshot.world.steps() + 1, step);
+        let mut state = recent.as_deref().unwrap_or(snapshot).clone();
+        if self.advance_to(&mut state, step, &mut |_, _| {}) >= MIN_CACHED_REPLAY_STEPS {
+            self.recent.insert(state.world.steps(), state.clone());
+        }
         state
     }
 
@@ -287,33 +290,39 @@ impl Run {
 
     /// Replays steps `first..=last`, calling `observer` with each step and the state after it.
     pub fn replay(&self, first: u64, last: u64, mut observer: impl FnMut(&SimState, &Step)) {
-        self.replay_from(self.state_after(first.max(1) - 1), last, &mut observer);
+        let mut state = self.state_after(first.max(1) - 1);
+        if self.advance_to(&mut state, last.min(self.len()), &mut observer) >= MIN_CACHED_REPLAY_STEPS {
+            self.recent.insert(state.world.steps(), state);
+        }
     }
 
     /// Replays steps `1..=last` without monitors or history, which take up to half of a step's time. Calls
     /// `observer` with each step and the world after it.
     pub fn replay_world(&self, last: u64, mut observer: impl FnMut(&World, &Step)) {
-        let start = SimState { properties: Vec::new(), recorder: None, ..self.state_after(0) };
-        self.replay_from(start, last, &mut |state, step| observer(&state.world, step));
+        let mut state = SimState { properties: Vec::new(), recorder: None, ..self.state_after(0) };
+        self.advance_to(&mut state, last.min(self.len()), &mut |state, step| observer(&state.world, step));
     }
 
-    fn replay_from(&self, mut state: SimState, last: u64, observer: &mut dyn FnMut(&SimState, &Step)) {
-        let last = last.min(self.len());
+    /// Executes the steps after `state` up to step `last`, and returns how many there were.
+    fn advance_to(&self, state: &mut SimState, last: u64, observer: &mut dyn FnMut(&SimState, &Step)) -> u64 {
+        let start = state.world.steps();
         let mut step = Step::default();
         let mut effects = EffectList::new();
         while state.world.steps() < last
             && state.advance(&self.actions, u64::MAX, &mut step, &mut effects).is_some()
         {
-            observer(&state, &step);
+            observer(state, &step);
         }
+        state.world.steps() - start
     }
 
     /// Returns the latest stored state at or before `step`. It needs no replay but may lag by up to one
     /// snapshot interval.
     pub fn nearest_snapshot(&self, step: u64) -> &SimState {
-        if step >= self.head.world.steps() {
-            return &self.head;
-        }
+        if step >= self.len() { &self.head } else { self.snapshot_before(step) }
+    }
+
+    fn snapshot_before(&self, step: u64) -> &SimState {
         let after = self.snapshots.partition_point(|snapshot| snapshot.world.steps() <= step);
         &self.snapshots[after.max(1) - 1]
     }
@@ -326,9 +335,10 @@ impl Run {
 
     /// Discards the steps after `step` but keeps later actions scheduled.
     pub fn rewind(&mut self, step: u64) {
-        self.head = self.replay_from_snapshot(step);
+        self.head = self.replay_to(step);
         self.index = self.index.prefix(step as usize);
         self.snapshots.retain(|snapshot| snapshot.world.steps() <= step);
+        self.recent.discard_after(step);
         self.recompute_snapshot_bytes();
     }
 
@@ -355,7 +365,8 @@ impl Run {
             snapshot_bytes: 0,
             evicted: Vec::new(),
             snapshot_interval: self.snapshot_interval,
-            head: self.replay_from_snapshot(step),
+            recent: RecentStates::default(),
+            head: self.replay_to(step),
         };
         prefix.recompute_snapshot_bytes();
         prefix

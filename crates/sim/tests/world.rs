@@ -351,6 +351,18 @@ fn action_after_truncation_replays_identically() {
     assert_eq!(replayed.head().world.node(NodeId::server(2)).map(|node| node.status), Some(Status::Down));
 }
 
+#[test]
+fn truncation_discards_cached_states() {
+    let mut run = run(7, Vec::new(), 500_000);
+    let discarded = run.state_after(200).world.fingerprint();
+    run.truncate(100);
+    run.apply_action(0, Action::Crash { node: NodeId::server(2), keep: 0 });
+    run.play_until(2_000_000, u64::MAX);
+    let expected = self::run(7, run.actions().to_vec(), 2_000_000).state_after(200).world.fingerprint();
+    assert!(run.len() > 200 && expected != discarded);
+    assert_eq!(run.state_after(200).world.fingerprint(), expected);
+}
+
 /// Changing the actions keeps the common prefix and gives the same result as a fresh run.
 #[test]
 fn with_actions_matches_fresh_run() {
