@@ -50,10 +50,10 @@ pub(super) enum Step {
     MainPaths,
     /// Build the release site (full)
     Dist,
-    /// Run every end-to-end test of dist/ in Chromium (full)
-    Browser,
     /// Check the transfer budgets of dist/ (full)
     Sizes,
+    /// Run every end-to-end test of dist/ in Chromium (full)
+    Browser,
     /// Install the packages of dist/ into five site generators and play their embeds (exhaustive)
     Hosts,
     /// Open dist/ in Firefox and WebKit and compare fingerprints with the CLI (exhaustive)
