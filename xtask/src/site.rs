@@ -67,6 +67,9 @@ pub(crate) fn build(
         let bindgen = bindgen.recv().context("building xtask/bindgen panicked")??;
         let app = CompiledApp { mode, labs: options.labs.clone(), wasm, bindgen };
         app.generate_bindings()?;
+        if mode == BuildMode::Release {
+            app.split()?;
+        }
         Ok(app)
     });
     (app, PendingContent(content))
@@ -123,7 +126,7 @@ impl CompiledApp {
         let root = workspace::root();
         let mut page = expand_trunk_links(&root, site, &fs::read_to_string(root.join("index.html"))?)?;
         match self.mode {
-            BuildMode::Release => self.write_chunked(&tools::build("faultscope-split")?, site)?,
+            BuildMode::Release => copy_files(&self.wasm.with_extension("chunks"), site)?,
             BuildMode::Development => {
                 self.write_unsplit(site)?;
                 let reload =
@@ -159,23 +162,22 @@ impl CompiledApp {
 
     /// Writes the unsplit module and its script.
     fn write_unsplit(&self, folder: &Path) -> Result<()> {
-        let cache = self.wasm.with_extension("bindings");
-        fs::create_dir_all(folder)?;
-        for file in workspace::list_files(&cache)? {
-            let destination = folder.join(&file);
-            fs::create_dir_all(destination.parent().unwrap_or(folder))?;
-            fs::copy(cache.join(&file), destination)?;
-        }
+        copy_files(&self.wasm.with_extension("bindings"), folder)?;
         chunks::install_stub_loader(folder)
     }
 
-    /// Writes the main module, its script and the chunks.
-    fn write_chunked(&self, splitter: &Path, site: &Path) -> Result<()> {
-        let fragment_dir = site.with_extension("fragments");
-        let fragments = chunks::split(splitter, &self.wasm, &fragment_dir)?;
-        self.run_bindgen(&fragment_dir.join("main.wasm"), site)?;
-        chunks::bundle(splitter, &fragments, &fragment_dir, site)?;
-        Ok(fs::remove_dir_all(fragment_dir)?)
+    /// Writes the main module, its script and the chunks beside the linked module. This needs no content, so it
+    /// overlaps with generating that.
+    fn split(&self) -> Result<()> {
+        let splitter = tools::build("faultscope-split")?;
+        staging::build_and_replace(&self.wasm.with_extension("chunks"), |folder| {
+            let fragment_dir = folder.join("fragments");
+            fs::create_dir_all(&fragment_dir)?;
+            let fragments = chunks::split(&splitter, &self.wasm, &fragment_dir)?;
+            self.run_bindgen(&fragment_dir.join("main.wasm"), folder)?;
+            chunks::bundle(&splitter, &fragments, &fragment_dir, folder)?;
+            Ok(fs::remove_dir_all(fragment_dir)?)
+        })
     }
 
     fn run_bindgen(&self, wasm: &Path, folder: &Path) -> Result<()> {
@@ -195,6 +197,16 @@ fn path_remapping() -> Result<String> {
         prefixes.iter().map(|prefix| format!("--remap-path-prefix={}=", prefix.display())).collect();
     // A JSON array of strings is also valid TOML.
     Ok(format!("build.rustflags={}", serde_json::to_string(&flags)?))
+}
+
+/// Copies every file under `from` to the same relative path under `to`.
+fn copy_files(from: &Path, to: &Path) -> Result<()> {
+    for file in workspace::list_files(from)? {
+        let destination = to.join(&file);
+        fs::create_dir_all(destination.parent().unwrap_or(to))?;
+        fs::copy(from.join(&file), destination)?;
+    }
+    Ok(())
 }
 
 /// Returns whether `output` exists and was modified after `input`.
