@@ -122,7 +122,7 @@ impl General {
     }
 
     fn decide(&mut self, fx: &mut Effects<'_, Self>) {
-        let awaits_all = fx.params().without.is_enabled(Rule::AwaitAll as u8);
+        let awaits_all = fx.params().is_enabled(Rule::AwaitAll);
         let attacks = self.exchanged > if awaits_all { fx.params().acknowledgements } else { 0 };
         self.attacked = Some(attacks);
         fx.note(Note::Decided { round: self.round, attacks });

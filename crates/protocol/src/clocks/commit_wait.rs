@@ -125,7 +125,7 @@ impl Server {
             return fx.note(Note::Rejected);
         }
         let interval = fx.params().true_time(fx.id(), fx.now_us());
-        let uses_latest = fx.params().without.is_enabled(Rule::Start as u8);
+        let uses_latest = fx.params().is_enabled(Rule::Start);
         let timestamp_us = if uses_latest { interval.latest_us } else { interval.clock_us() };
         self.timestamp_us = Some(timestamp_us);
         self.is_waiting = true;
@@ -138,7 +138,7 @@ impl Server {
     fn try_commit(&mut self, fx: &mut Effects<'_, Self>) {
         let Some(timestamp_us) = self.timestamp_us.filter(|_| self.is_waiting) else { return };
         let earliest_us = fx.params().true_time(fx.id(), fx.now_us()).earliest_us;
-        if earliest_us <= timestamp_us && fx.params().without.is_enabled(Rule::CommitWait as u8) {
+        if earliest_us <= timestamp_us && fx.params().is_enabled(Rule::CommitWait) {
             return fx
                 .set_timer(Timer::CommitWait, (timestamp_us.abs_diff(earliest_us) + 1).max(MIN_WAIT_US));
         }

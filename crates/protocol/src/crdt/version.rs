@@ -39,7 +39,7 @@ pub struct Timestamp {
 
 /// A set of updates: the first so many of each of the [`REPLICAS`].
 ///
-/// `Ord` is lexicographic. Use [`VersionVector::covers`] for the causal order.
+/// [`VersionVector::covers`] is the causal order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct VersionVector(pub [u32; REPLICAS.len()]);
 

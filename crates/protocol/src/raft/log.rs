@@ -90,9 +90,6 @@ pub struct Entry {
     pub op: LogOperation,
 }
 
-/// The number of entries per shared chunk. The first append after a clone copies half a chunk on average.
-const CHUNK_LEN: usize = 32;
-
 /// The result of applying a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -119,6 +116,9 @@ pub struct Snapshot {
     /// The configuration as of `last_included_index`.
     pub config: MembershipConfig,
 }
+
+/// The number of entries per shared chunk. The first append after a clone copies half a chunk on average.
+const CHUNK_LEN: usize = 32;
 
 /// A Raft log. Cloning only increments two reference counts, which matters because every disk write and world
 /// snapshot holds a copy.
