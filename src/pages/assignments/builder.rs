@@ -82,7 +82,7 @@ pub(super) struct BuilderProps {
 #[component]
 pub(super) fn Builder(props: &BuilderProps) -> Html {
     let (lang, draft, error) = (props.lang, use_reducer(Draft::load), use_state(|| None));
-    let lab = use_state(|| LAB_SUMMARIES[0].id.to_owned());
+    let lab = use_state(|| LAB_SUMMARIES.first().unwrap_or(&catalogue::CODING_LAB).id.to_owned());
     let placeholder = use_labs(vec![(*lab).clone()], lang);
     let offered = use_memo(((*lab).clone(), placeholder.is_none()), |(id, _)| {
         catalogue::lab(id).map(|lab| assignable_items(lab, &lesson_text)).unwrap_or_default()
