@@ -13,8 +13,14 @@ use crate::workspace;
 /// The folders that have a subfolder for each lab.
 const PER_LAB_FOLDERS: [&str; 3] = [LABS_DIR, "crates/protocol/src", "crates/skills/src"];
 /// The inputs outside `crates`.
-const OTHER_INPUTS: [&str; 5] =
-    ["Cargo.lock", "Cargo.toml", "static/featured.i18n", "xtask/src/content.rs", "xtask/src/labs.rs"];
+const OTHER_INPUTS: [&str; 6] = [
+    "Cargo.lock",
+    "Cargo.toml",
+    "static/featured.i18n",
+    "xtask/src/content.rs",
+    "xtask/src/featured.rs",
+    "xtask/src/labs.rs",
+];
 
 /// The state of the sources at one moment.
 #[derive(Default)]
@@ -37,6 +43,9 @@ impl SourceStamps {
     pub(super) fn read(root: &Path) -> Result<Self> {
         let files = workspace::list_files(&root.join("crates"))?;
         let files = files.into_iter().filter(|file| file.iter().nth(1).is_none_or(|name| name != "tests"));
+        // Editors keep locks and swap files in hidden files, some of which are dangling links.
+        let files =
+            files.filter(|file| !file.file_name().unwrap_or_default().to_string_lossy().starts_with('.'));
         let ids = lab_selection::all_ids(root)?;
         let mut stamps = Self::default();
         for file in files.map(|file| Path::new("crates").join(file)).chain(OTHER_INPUTS.map(PathBuf::from)) {
