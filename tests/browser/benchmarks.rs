@@ -56,7 +56,8 @@ fn frame_time_of_every_lab() {
     let (warm_up, count) = if is_exhaustive() { (120, 600) } else { (0, 10) };
     let view = View { width: 1280, height: 720, ..View::DESKTOP };
     let script = format!("{FIRST_VISIT_JS}\n{FRAME_TIMER_JS}");
-    for lab in faultscope_labs::all_labs().take(if is_exhaustive() { usize::MAX } else { 1 }) {
+    let is_measured = |lab: &&Lab| is_exhaustive() || faultscope_testing::SAMPLE_LABS.contains(&lab.id);
+    for lab in faultscope_labs::all_labs().filter(is_measured) {
         let mut page = Page::open_with_script(&format!("#{}", lab.id), view, &script);
         wait_for_lab(&mut page, lab.id);
         let start_us = now_us(&mut page);

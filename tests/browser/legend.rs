@@ -7,7 +7,7 @@ use crate::prelude::*;
 
 checks![
     EveryLab(symbol_key_describes_every_mark),
-    SampleLabs(legend_lists_and_highlights_sent_messages),
+    EveryLab(legend_lists_and_highlights_sent_messages),
     Once(lesson_references_highlight_their_targets),
     Once(log_table_follows_cursor)
 ];

@@ -11,7 +11,7 @@ checks![
     SampleLabs(settings_are_validated_and_stored_in_url),
     Once(browser_back_reverts_setting),
     Once(product_links_to_run_and_experiment),
-    SampleLabs(every_variant_can_be_chosen),
+    EveryLab(every_variant_can_be_chosen),
     SampleLabs(language_and_theme_apply_and_persist),
     Once(shortcut_help_opens_and_restores_focus),
     SampleLabs(shared_link_opens_same_run)

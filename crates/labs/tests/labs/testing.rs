@@ -328,7 +328,10 @@ impl Page {
         let (session, label) = (&mut self.session, &hotspot.label);
         match &hotspot.interaction {
             Interaction::Act(actions) => session.apply_actions(actions).expect(label),
-            Interaction::Insert(added) => session.rewrite(session.actions_with(added)).expect(label),
+            // No other lab's hotspots may change the past.
+            Interaction::Insert(added) if matches!(session.lab().id, "byzantine" | "clocks") => {
+                session.rewrite(session.actions_with(added)).expect(label);
+            }
             Interaction::Select(selection) => self.options.selection.clone_from(selection),
             other => panic!("{label}: {other:?}"),
         }
