@@ -33,7 +33,7 @@ pub(crate) fn build(cli: CliProfile) -> Result<()> {
         let generated = content.wait();
         Ok((app?, generated?))
     })?;
-    console::with_progress("writing dist/", "1 min", || {
+    console::with_progress("writing dist/", "10 s", || {
         build_and_replace(&workspace::dist(), |site| {
             app.write_site(site, Some(&generated))?;
             for name in ["LICENSE-APACHE", "LICENSE-MIT"] {
