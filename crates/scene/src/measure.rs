@@ -245,6 +245,7 @@ mod tests {
             hit_target: HitTarget::None,
             layer: Layer::Nodes,
             identity: crate::Identity::default(),
+            groups: 0,
         }
     }
 

@@ -93,6 +93,8 @@ pub struct TextStyle {
     pub family: FontFamily,
     /// The horizontal alignment.
     pub anchor: Anchor,
+    /// Whether the letters are italic. They are measured like upright ones, which are no narrower.
+    pub is_italic: bool,
 }
 
 impl TextStyle {
@@ -102,7 +104,13 @@ impl TextStyle {
     /// Creates a regular, left-aligned sans-serif style of `size` pixels.
     #[must_use]
     pub const fn sans(size: f32) -> Self {
-        Self { size, weight: Weight::Regular, family: FontFamily::Sans, anchor: Anchor::Start }
+        Self {
+            size,
+            weight: Weight::Regular,
+            family: FontFamily::Sans,
+            anchor: Anchor::Start,
+            is_italic: false,
+        }
     }
 
     /// Creates a regular, left-aligned serif style of `size` pixels.
@@ -121,6 +129,12 @@ impl TextStyle {
     #[must_use]
     pub const fn bold(self) -> Self {
         Self { weight: Weight::Bold, ..self }
+    }
+
+    /// Uses italic letters.
+    #[must_use]
+    pub const fn italic(self) -> Self {
+        Self { is_italic: true, ..self }
     }
 
     /// Centres the text on its position.
@@ -150,7 +164,7 @@ impl TextStyle {
     /// Breaks text into lines of at most `width` pixels, at spaces and between Chinese characters.
     #[must_use]
     pub fn wrap(self, text: &str, width: f64) -> Vec<String> {
-        let can_precede_break = |ch: char| ch == ' ' || ch >= '\u{2E80}';
+        let can_precede_break = |ch: char| ch == ' ' || is_ideographic(ch);
         let mut lines: Vec<String> = Vec::new();
         for word in text.split_inclusive(can_precede_break) {
             // Closing punctuation may overhang the margin, so that no line starts with it.
@@ -172,6 +186,11 @@ impl TextStyle {
     pub fn bounds_of(self, at: Point, content: &str) -> Rect {
         text_bounds(at, content, self)
     }
+}
+
+/// Returns whether a character is in the Unicode blocks of Chinese and its punctuation, or beyond them.
+pub(crate) const fn is_ideographic(character: char) -> bool {
+    character >= '\u{2E80}'
 }
 
 /// A positioned line of text.
