@@ -204,6 +204,8 @@ pub struct RenderOptions {
     pub exercise_verbs: Option<Vec<String>>,
     /// Nodes whose labels are hidden because they would reveal the answer.
     pub masked_nodes: Vec<NodeId>,
+    /// The [parts](crate::lab::diagram::parts) that are not painted because they would reveal the answer.
+    pub masked_parts: Vec<String>,
     /// Whether to show only what an operator can observe, for an on-call exercise. The lab then draws no nodes,
     /// and the renderer adds nothing.
     pub is_dashboard: bool,

@@ -19,6 +19,7 @@ mod hotspot;
 mod lanes;
 pub mod layout;
 mod node;
+pub mod parts;
 mod stream;
 mod text;
 mod tint;
@@ -69,6 +70,8 @@ pub struct MessageStyle {
     /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot. A
     /// request with a payload is a larger one, so that a stream shows each request.
     pub is_background: bool,
+    /// The colour of the message, such as that of its term. If it is neutral, a dot takes the payload's colour.
+    pub tint: Tint,
 }
 
 impl MessageStyle {
@@ -86,6 +89,12 @@ impl MessageStyle {
     #[must_use]
     pub fn with_payload(self, payload: Chip) -> Self {
         Self { payload: Some(payload), ..self }
+    }
+
+    /// Sets the colour.
+    #[must_use]
+    pub fn with_tint(self, tint: Tint) -> Self {
+        Self { tint, ..self }
     }
 }
 
@@ -111,6 +120,10 @@ pub(crate) struct DiagramInputs<'a> {
     pub(crate) name: &'a dyn Fn(&Node) -> String,
     pub(crate) custom_names: &'a [(NodeId, &'a str)],
     pub(crate) appearance: &'a dyn Fn(&Node) -> NodeAppearance,
+    /// The names of all parts. The index of each is its bit in the groups of a mark.
+    pub(crate) parts: &'a [&'static str],
+    pub(crate) lit_parts: &'a [String],
+    pub(crate) hidden_parts: &'a [String],
 }
 
 /// A diagram being drawn.

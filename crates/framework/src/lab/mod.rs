@@ -673,6 +673,9 @@ pub trait Variant: Sync {
     /// Creates the recorder of the history that the diagram needs, if any.
     fn recorder(&self) -> Option<Box<dyn Recorder>>;
 
+    /// Returns the names of the standard parts, followed by the others of [`LabView::PARTS`].
+    fn parts(&self) -> Vec<&'static str>;
+
     /// See [`LabView::draw`].
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>);
 

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use crate::lab::appearance::NodeAppearance;
 use crate::lab::coding_task::CodingTask;
 use crate::lab::control::Control;
-use crate::lab::diagram::{Diagram, MessageStyle};
+use crate::lab::diagram::{Diagram, MessageStyle, parts};
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::impact::ImpactMeter;
 use crate::lab::model::{LabAssumptions, VariantRow};
@@ -150,6 +150,10 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
 
     fn recorder(&self) -> Option<Box<dyn Recorder>> {
         TypedRecorder::<M::History, M::Machine>::boxed()
+    }
+
+    fn parts(&self) -> Vec<&'static str> {
+        parts::with_standard(M::PARTS)
     }
 
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>) {

@@ -63,6 +63,9 @@ pub trait LabView: LabModel {
     const STATE: StateFn<Self::Machine>;
     /// The function that labels an epoch of [`LabView::timeline_epoch`], such as `T3`.
     const EPOCH_LABEL: fn(u64) -> String = |_| String::new();
+    /// The names that [`LabView::draw`] gives to [`Diagram::part`], in lower case. Lessons can also name the
+    /// [standard parts](crate::lab::diagram::parts::STANDARD).
+    const PARTS: &'static [&'static str] = &[];
 
     /// Returns a part of [`LabView::STATE`] that includes the field `key`, if the node has it.
     ///

@@ -104,6 +104,9 @@ pub fn render_with_hotspots(
         name: &|node| variant.node_name(world, node, lang),
         custom_names: &custom_names,
         appearance: &|node| variant.appearance(world, node, lang),
+        parts: &variant.parts(),
+        lit_parts: &focus.lit_parts,
+        hidden_parts: &focus.hidden_parts,
     };
     let mut diagram = Diagram::new(scene, source, &layout);
     variant.draw(state, &mut diagram);

@@ -14,6 +14,10 @@ pub mod font {
     pub const BODY: TextStyle = TextStyle::sans(12.0);
     /// Names and roles.
     pub const TITLE: TextStyle = TextStyle::sans(13.0).bold();
+    /// A few words that comment on the picture, such as "a majority".
+    pub const NOTE: TextStyle = TextStyle::serif(17.0).italic();
+    /// The one result that a moment is about, such as "3 of 5".
+    pub const NUMERAL: TextStyle = TextStyle::serif(56.0);
 }
 
 /// Returns the height of one line.

@@ -28,6 +28,7 @@ impl LessonStep {
             ignored_types: names(&self.ignored_types),
             ignored_nodes: nodes(&self.ignored_nodes),
             highlighted_nodes: nodes(&self.highlighted_nodes),
+            ..Focus::default()
         }
     }
 

@@ -1,0 +1,49 @@
+//! Parts: names for some of a diagram's marks, by which a lesson lights, hides, masks or annotates them.
+//!
+//! A mark can belong to several parts, and also to a node. A view lists its names in
+//! [`LabView::PARTS`](crate::lab::view::LabView::PARTS) and draws within [`Diagram::part`].
+
+use super::Diagram;
+
+/// The parts that every lab has, though it may draw nothing in them. `figure` is whatever belongs neither to a node
+/// nor to another part, and widgets add their own marks to the others.
+pub const STANDARD: [&str; 7] = ["figure", "timers", "logs", "votes", "charts", "phases", "headline"];
+
+/// Returns the standard parts, followed by those of `own` that are not among them.
+pub(crate) fn with_standard(own: &[&'static str]) -> Vec<&'static str> {
+    STANDARD.iter().chain(own.iter().filter(|name| !STANDARD.contains(name))).copied().collect()
+}
+
+/// Returns the bit of the part `name` in the groups of a mark, or 0 if it is not among the first 32 of `parts`.
+pub fn group_of(parts: &[&str], name: &str) -> u32 {
+    parts.iter().take(u32::BITS as usize).position(|part| *part == name).map_or(0, |index| 1 << index)
+}
+
+impl Diagram<'_> {
+    /// Adds everything that `draw` draws to the part `name`, which must be standard or listed in
+    /// [`LabView::PARTS`](crate::lab::view::LabView::PARTS). Parts can be nested, and drawn in several pieces.
+    pub fn part<R>(&mut self, name: &str, draw: impl FnOnce(&mut Self) -> R) -> R {
+        let outer = self.scene.groups;
+        self.scene.groups |= group_of(self.source.parts, name);
+        let result = draw(self);
+        self.scene.groups = outer;
+        result
+    }
+
+    /// Returns whether the current beat of a lesson names a part. A view may then emphasise it.
+    pub fn is_lit(&self, part: &str) -> bool {
+        self.source.lit_parts.iter().any(|lit| lit == part)
+    }
+
+    /// Returns whether a lesson has not introduced a part yet. The renderer removes its marks, so a view need only
+    /// ask in order to use the space.
+    pub fn is_hidden(&self, part: &str) -> bool {
+        self.source.hidden_parts.iter().any(|hidden| hidden == part)
+    }
+
+    /// Returns whether a part would answer the open question. The renderer removes its marks, so a view need only
+    /// ask in order to draw a placeholder, outside the part.
+    pub fn is_masked(&self, part: &str) -> bool {
+        self.options.masked_parts.iter().any(|masked| masked == part)
+    }
+}
