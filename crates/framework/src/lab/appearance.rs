@@ -194,6 +194,8 @@ pub struct RenderOptions {
     pub selected: Option<NodeId>,
     /// The id of the selected message.
     pub selected_message: Option<u64>,
+    /// The id of the message under the pointer. Like the selected one, it is always labelled.
+    pub hovered_message: Option<u64>,
     /// What is selected within the lab's own picture, in numbers that its view defines.
     pub selection: Vec<u32>,
     /// The centre of the hotspot under the pointer, in CSS pixels.
