@@ -3,7 +3,6 @@
 pub(crate) mod binary_card;
 pub(crate) mod binary_picker;
 pub(crate) mod diagram;
-pub(crate) mod direct_controls;
 pub(crate) mod error_card;
 pub(crate) mod header_controls;
 pub(crate) mod history_dialog;

@@ -84,7 +84,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
             <header class="top-bar home-page">
                 { home_link(lang) }
                 <div class="toolbar">
-                    <div class="toolbar-wide">{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }</div>
+                    { language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
                 </div>
             </header>
             { props.error_card.clone() }

@@ -38,12 +38,12 @@ pub(crate) fn store_streaks(streaks: &Streaks) {
     storage::set_item(STREAKS_KEY, streaks.to_string());
 }
 
-/// Returns whether labs should open in the *Inspect* view.
+/// Returns whether labs should open with the *Inspect* drawer.
 pub(crate) fn prefers_inspect() -> bool {
     storage::get_item(INSPECT_KEY).as_deref() == Some("yes")
 }
 
-/// Records whether labs should open in the *Inspect* view.
+/// Records whether labs should open with the *Inspect* drawer.
 pub(crate) fn set_prefers_inspect(prefers_inspect: bool) {
     storage::set_item(INSPECT_KEY, if prefers_inspect { "yes" } else { "no" }.to_owned());
 }

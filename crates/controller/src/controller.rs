@@ -15,12 +15,12 @@ mod publish;
 mod run_until;
 pub mod script_api;
 mod shortcuts;
+mod views;
 
 use std::cell::Ref;
 
 use embed::Clip;
 use faultscope_core::NodeId;
-use faultscope_framework::run::lesson_progress;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
@@ -33,7 +33,7 @@ use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::highlight::Highlight;
 use crate::input::{Environment, Input};
-use crate::intent::{Selection, Tab, Tool};
+use crate::intent::{Selection, Tool};
 use crate::layout::Layout;
 use crate::lesson::{LessonOrigin, LessonState, RECORDER_PARAM};
 use crate::live_region::LiveRegion;
@@ -41,7 +41,6 @@ use crate::notice::Notice;
 use crate::panel_params;
 use crate::session_handle::SessionHandle;
 use crate::url::HistoryEntry;
-use crate::view_mode::ViewMode;
 
 /// The state of the lab page.
 pub struct Controller {
@@ -116,23 +115,6 @@ impl SelectionState {
     }
 }
 
-/// Returns the initial mode: *Learn* for an unmodified lab or a lesson, unless the page is embedded or the
-/// user prefers *Inspect*.
-fn initial_view_mode(session: &Session, environment: &Environment) -> ViewMode {
-    let is_untouched = session.run().actions().is_empty()
-        && session.step() <= session.boot_steps()
-        && session.panels().is_empty();
-    let is_lesson = lesson_progress::find_link_token(session.panels()).is_some()
-        || session.user_lesson().is_some()
-        || session.panels().iter().any(|panel| panel == RECORDER_PARAM);
-    // *Learn* has the most space for the editor.
-    let has_editor = session.traits().has_editor && session.panels().is_empty();
-    let is_plain = (environment.is_lab_link || is_untouched || is_lesson || has_editor)
-        && session.comparison().is_none();
-    let prefers_inspect = environment.is_embedded || environment.prefers_inspect;
-    if is_plain && !prefers_inspect { ViewMode::Learn } else { ViewMode::Inspect }
-}
-
 impl Controller {
     /// Creates the controller of a page and opens its first run, as [`Controller::open`] does.
     pub fn new(
@@ -140,7 +122,7 @@ impl Controller {
         requested_lesson: Option<&str>,
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
-        let view_mode = initial_view_mode(&run.read(), &environment);
+        let view_mode = views::initial_mode(&run.read(), requested_lesson.is_some(), &environment);
         let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
         let mut controller = Self {
             environment,
@@ -158,6 +140,7 @@ impl Controller {
             effects: Vec::new(),
         };
         let effects = controller.open(run, requested_lesson);
+        controller.reset_tools();
         (controller, effects)
     }
 
@@ -311,18 +294,5 @@ impl Controller {
     /// Returns whether a lesson shows the operator's dashboard in place of the diagram.
     pub fn is_on_call(&self) -> bool {
         self.lesson.state.active().is_some_and(LessonProgress::is_diagram_hidden)
-    }
-
-    /// Returns the effective view mode. An on-call exercise hides the panels, which would reveal the fault.
-    pub fn visible_mode(&self) -> ViewMode {
-        match self.layout.view_mode {
-            ViewMode::Inspect if self.is_on_call() => ViewMode::Learn,
-            view_mode => view_mode,
-        }
-    }
-
-    /// Returns the panel shown on a phone. Only *Inspect* has tabs.
-    pub fn visible_tab(&self) -> Tab {
-        if self.visible_mode() == ViewMode::Inspect { self.layout.tab } else { Tab::Lesson }
     }
 }

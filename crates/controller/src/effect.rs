@@ -40,7 +40,7 @@ pub enum Effect {
     FetchLesson(&'static str, &'static str),
     /// Records the lab's lesson with this id as completed.
     StoreCompletedLesson(&'static Lab, &'static str),
-    /// Records whether labs should open in the *Inspect* view.
+    /// Records whether labs should open with the *Inspect* drawer.
     StorePrefersInspect(bool),
     /// Collapses or expands a pane.
     TogglePane(Pane),

@@ -130,11 +130,13 @@ pub enum Intent {
     Theme(ThemeChoice),
     /// Changes the set of visible panels.
     SetViewMode(ViewMode),
+    /// Opens or closes *Tools*: stepping, the speed, the clock, the timeline and the faults.
+    ShowTools(bool),
     /// Opens an overlay, or closes the current one.
     Overlay(Option<Overlay>),
     /// Updates the URL and the timeline after the space-time lanes were rearranged or a timeline drag ended.
     ViewChanged,
-    /// Selects the panel shown below the diagram on a phone.
+    /// Opens the *Inspect* drawer at this tab of the phone layout.
     Tab(Tab),
     /// Opens or navigates a lesson.
     Lesson(LessonIntent),
@@ -259,7 +261,7 @@ pub enum Overlay {
     Legend,
     /// The links, embed snippets and downloads for sharing the run.
     Share,
-    /// The variants, on a narrow screen.
+    /// The lab's variants.
     Variants,
     /// The actions for the selection, as a sheet that takes the focus.
     Actions,

@@ -54,24 +54,28 @@ impl EmbedHost {
 }
 
 impl LabPage {
-    /// Renders the content below or beside the diagram.
+    /// Renders the controls of an embed without a lesson.
     pub(super) fn view_embedded(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let lang = ctx.props().lang;
+        html! {
+            <div class="playback-bar">
+                { self.view_timeline(lang, on_intent) }
+                { playback_bar_row(&self.playback_props(lang, on_intent)) }
+                { self.view_embed_links(lang, on_intent) }
+            </div>
+        }
+    }
+
+    /// Renders what an embed has in place of the page's header: warnings, the legend, a restart and the full page.
+    pub(super) fn view_embed_links(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let handle = self.controller.session().clone();
         html! {
             <>
-                if !matches!(self.controller.lesson_state(), LessonState::About) {
-                    <div class="lesson-pane">{ self.view_lesson(self.panel_props(lang, on_intent)) }</div>
-                }
-                <div class="playback-bar">
-                    { assumption_warning(&self.controller.session().read(), "", lang) }
-                    { self.view_timeline(lang, on_intent) }
-                    { playback_bar_row(&self.playback_props(lang, on_intent)) }
-                    if !self.controller.is_on_call() { { legend_sheet::open_button(lang, on_intent) } }
-                    <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}
-                        aria-label={strings::RESTART_EMBED.get(lang)} title={strings::RESTART_EMBED.get(lang)}>{ icon(Icon::Restart) }</button>
-                    { full_page_link(move || handle.read().link(), lang) }
-                </div>
+                { assumption_warning(&self.controller.session().read(), "", lang) }
+                if !self.controller.is_on_call() { { legend_sheet::open_button(lang, on_intent) } }
+                <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}
+                    aria-label={strings::RESTART_EMBED.get(lang)} title={strings::RESTART_EMBED.get(lang)}>{ icon(Icon::Restart) }</button>
+                { full_page_link(move || handle.read().link(), lang) }
             </>
         }
     }

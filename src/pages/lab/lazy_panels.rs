@@ -11,9 +11,9 @@ use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
     BranchSheet, CompareSheet, ConsolePanel, EventLog, ExperimentSheet, FaultSheet, Inspector, LegendSheet,
-    LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, Recorder, Rules, RunUntilSheet,
-    SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet, Verdicts,
-    cost_table, selection_popover, selection_sheet,
+    LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, PlayPanel, Recorder, Rules,
+    RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet,
+    Verdicts, cost_table, selection_popover, selection_sheet,
 };
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
@@ -25,6 +25,8 @@ use crate::prelude::*;
 pub(crate) enum LazyView {
     /// The lesson, or the lab's introduction.
     Lesson(LessonProps),
+    /// The side panel of *Play*.
+    Play(PanelProps),
     /// All side panels of the wide layout.
     Sidebar(PanelProps),
     /// The content of a tab on a phone.
@@ -98,6 +100,7 @@ impl LazyView {
             | Self::Share(LessonProps { panel, .. })
             | Self::Recorder(panel)
             | Self::Editor(panel)
+            | Self::Play(panel)
             | Self::Sidebar(panel)
             | Self::Tab(_, panel)
             | Self::Console(panel)
@@ -180,6 +183,7 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
 fn render_panel(view: LazyView) -> Html {
     match view {
         LazyView::Lesson(props) => html! { <LessonPanel ..props /> },
+        LazyView::Play(panel) => html! { <PlayPanel ..panel /> },
         LazyView::Sidebar(panel) => html! {
             <>
                 <Verdicts ..panel.clone() />

@@ -7,10 +7,8 @@ use faultscope_framework::run::session::Session;
 use super::Controller;
 use crate::effect::Effect;
 use crate::highlight::ResolvedHighlight;
-use crate::intent::{Intent, LessonIntent, Tab};
-use crate::lesson::LessonState;
+use crate::intent::{Intent, LessonIntent};
 use crate::notice::Notice;
-use crate::view_mode::ViewMode;
 use crate::{reopen, speed, strings};
 
 impl Controller {
@@ -136,6 +134,7 @@ impl Controller {
             }
 
             Intent::SetViewMode(view_mode) => self.set_view_mode(view_mode),
+            Intent::ShowTools(is_open) => self.layout.is_tools_open = is_open,
             Intent::Overlay(overlay) => {
                 if overlay.is_some() {
                     // The overlay may have been opened from the notice.
@@ -143,7 +142,7 @@ impl Controller {
                 }
                 self.layout.overlay = overlay;
             }
-            Intent::Tab(tab) => self.layout.tab = tab,
+            Intent::Tab(tab) => self.open_tab(tab),
             Intent::TogglePane(pane) => self.effects.push(Effect::TogglePane(pane)),
             // The lanes are part of the link, but the space-time diagram owns them.
             Intent::ViewChanged => self.run.is_edited = true,
@@ -176,6 +175,7 @@ impl Controller {
             | Intent::Theme(_)
             | Intent::Highlight(_)
             | Intent::SetViewMode(_)
+            | Intent::ShowTools(_)
             | Intent::AutomaticSpeed
             | Intent::Lesson(LessonIntent::ShowHint)
             | Intent::Speed(_) => false,
@@ -199,24 +199,6 @@ impl Controller {
                         Intent::TogglePlay | Intent::Pause | Intent::Lesson(LessonIntent::Skip)
                     )
             }
-        }
-    }
-
-    pub(super) fn set_view_mode(&mut self, view_mode: ViewMode) {
-        if view_mode != ViewMode::Presentation {
-            self.effects.push(Effect::StorePrefersInspect(view_mode == ViewMode::Inspect));
-        }
-        if self.layout.view_mode != ViewMode::Presentation {
-            self.layout.view_before_presentation = self.layout.view_mode;
-        }
-        self.layout.view_mode = view_mode;
-        if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {
-            // These views have neither tabs nor space for a comparison.
-            (self.layout.tab, self.comparison) = (Tab::Lesson, None);
-            self.run.edit(|session| session.set_comparison(None));
-        }
-        if view_mode == ViewMode::Play && self.lesson.state != LessonState::About {
-            self.on_intent(Intent::Lesson(LessonIntent::Leave));
         }
     }
 }

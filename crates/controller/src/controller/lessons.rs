@@ -145,6 +145,7 @@ impl Controller {
         if is_recording && (self.layout.view_mode == ViewMode::Play || self.comparison.is_some()) {
             self.set_view_mode(ViewMode::Learn);
         }
+        self.reset_tools();
     }
 
     /// Loads a lesson's source, which may be generated, compiled in or fetched from the site.
@@ -153,6 +154,7 @@ impl Controller {
         if self.layout.view_mode == ViewMode::Play {
             self.layout.view_mode = ViewMode::Learn;
         }
+        self.reset_tools();
         let session = self.run.read();
         let generated = counterexample_lessons::lesson_text(session.lab(), session.variant(), source);
         match generated.or_else(|| Some(source.text.to_owned()).filter(|text| !text.is_empty())) {
@@ -247,7 +249,10 @@ impl Controller {
     fn leave_lesson(&mut self) {
         self.run.edit(|session| session.set_focus(Focus::default()));
         match std::mem::take(&mut self.lesson).recorded_run {
-            Some(recorded) => self.replace_run(*recorded),
+            Some(recorded) => {
+                self.replace_run(*recorded);
+                self.reset_tools();
+            }
             None => {
                 self.selection.lesson_nodes.clear();
                 self.run.edit(Session::play_initial_span);

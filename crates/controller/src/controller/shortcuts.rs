@@ -109,7 +109,7 @@ impl Controller {
             return self.lesson.state != LessonState::About;
         }
         let is_behind_tab = self.environment.is_phone && self.visible_tab() != Tab::Lesson;
-        self.comparison.is_none() && self.layout.view_mode != ViewMode::Play && !is_behind_tab
+        self.comparison.is_none() && !self.shows_play_panel() && !is_behind_tab
     }
 
     /// Returns the intent that applies `tool` to the selection, or toggles the tool if it does not apply.

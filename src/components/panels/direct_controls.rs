@@ -5,7 +5,7 @@ use faultscope_framework::lab::schema::{SettingValue, Unit};
 use faultscope_framework::lab::units::format_scaled;
 use faultscope_sim::Action;
 
-use crate::components::panels::PanelProps;
+use super::PanelProps;
 use crate::prelude::*;
 
 /// Properties of [`DirectControls`].
