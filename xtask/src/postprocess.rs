@@ -82,10 +82,10 @@ pub(crate) fn finish_site(
         let minified = minify_js::minify(&fs::read_to_string(&path)?);
         fs::write(&path, minified)?;
     }
-    if let Some(content @ GeneratedContent { labs, search_index, interpreter, .. }) = generated {
+    if let Some(content @ GeneratedContent { labs, coding_labs, search_index, interpreter, .. }) = generated {
         playground::write(site, interpreter)?;
         page = first_frames::with_index(&shell::with_labs(&page, labs)?, content, &featured)?;
-        embed::add_lab_titles(site, labs)?;
+        embed::add_lab_titles(site, labs.iter().chain(coding_labs))?;
         fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;
     }
     if mode == BuildMode::Release {
