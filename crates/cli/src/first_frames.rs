@@ -38,7 +38,7 @@ type NamedSize = (&'static str, f64, f64);
 /// The size of a diagram on a phone, and beside the text of an embedded lesson.
 const NARROW_SIZE: NamedSize = ("narrow", 390.0, 450.0);
 /// The sizes of a lab page's diagram on a laptop and on a phone.
-const DIAGRAM_SIZES: [NamedSize; 2] = [("wide", 870.0, 580.0), NARROW_SIZE];
+const DIAGRAM_SIZES: [NamedSize; 2] = [("wide", 870.0, 600.0), NARROW_SIZE];
 /// The sizes of an embedded run's diagram in a column of 700 pixels and on a phone.
 const EMBED_SIZES: [NamedSize; 2] = [("wide", 698.0, 466.0), NARROW_SIZE];
 /// The size of a featured run's preview. Previews of any size have the same layout.

@@ -106,10 +106,11 @@ impl Controller {
         }
     }
 
-    /// Closes *Tools*, except beside the editor and the recorder, whose users move through the run all the time.
+    /// Closes *Tools*, except beside the editor and the recorder on a large screen, whose users move through the run
+    /// all the time.
     pub(super) fn reset_tools(&mut self) {
         let is_editing = self.layout.is_recording || self.run.read().traits().has_editor;
-        let is_in_learn = self.layout.view_mode == ViewMode::Learn && self.clip.is_none();
-        self.layout.is_tools_open = is_editing && is_in_learn && self.lesson.state == LessonState::About;
+        let has_room = self.layout.view_mode == ViewMode::Learn && !self.environment.is_phone;
+        self.layout.is_tools_open = is_editing && has_room && self.lesson.state == LessonState::About;
     }
 }
