@@ -17,6 +17,7 @@ pub(crate) mod playback_controls;
 pub(crate) mod playhead;
 pub(crate) mod question;
 pub(crate) mod quiz_export;
+pub(crate) mod scrubber;
 pub(crate) mod spacetime;
 pub(crate) mod split_panes;
 pub(crate) mod timeline;

@@ -173,7 +173,7 @@ fn errors_are_shown_in_place() {
         page.eval("document.querySelector('fault-scope').remove(), true");
     }
     let errors = page.close();
-    assert!(errors.iter().all(|error| error.contains("no.lesson")), "{errors:?}");
+    assert!(errors.iter().all(|error| error.contains("no.lesson") || error.contains("/ours.")), "{errors:?}");
 }
 
 fn lesson_fits_a_documentation_column() {

@@ -10,7 +10,8 @@ use super::{LabPage, Msg};
 use crate::components::error_card::LoadFailure;
 use crate::components::icons::icon;
 use crate::components::panels::{assumption_warning, legend_sheet};
-use crate::components::playback_controls::playback_bar_row;
+use crate::components::playback_controls::{play_button, playback_bar_row, tools_button};
+use crate::components::scrubber::Scrubber;
 use crate::platform::embed;
 use crate::prelude::*;
 
@@ -33,6 +34,7 @@ fn load_script_api() -> Result<&'static ScriptApi, ChunkLoadError> {
 /// The connection to the embedding page.
 pub(super) struct EmbedHost {
     pub(super) script_api: Option<&'static ScriptApi>,
+    scrubber: Scrubber,
     _commands: EventListener,
 }
 
@@ -49,7 +51,7 @@ impl EmbedHost {
             });
         });
         let commands = embed::listen_for_commands(ctx.link().callback(Msg::Command));
-        Self { script_api: None, _commands: commands }
+        Self { script_api: None, scrubber: Scrubber::default(), _commands: commands }
     }
 }
 
@@ -57,12 +59,32 @@ impl LabPage {
     /// Renders the controls of an embed without a lesson.
     pub(super) fn view_embedded(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let lang = ctx.props().lang;
+        let (controls, shows_tools) = (self.playback_props(lang, on_intent), self.controller.shows_tools());
         html! {
-            <div class="playback-bar">
-                { self.view_timeline(lang, on_intent) }
-                { playback_bar_row(&self.playback_props(lang, on_intent)) }
-                { self.view_embed_links(lang, on_intent) }
+            <div class="clip-bar">
+                if shows_tools {
+                    <div class="playback-bar">{ self.view_timeline(lang, on_intent) }{ playback_bar_row(&controls) }</div>
+                    <div class="clip-links">{ self.view_embed_links(lang, on_intent) }</div>
+                } else {
+                    <div class="playback-buttons">{ play_button(&controls) }</div>
+                    { for self.view_scrubber(lang, on_intent) }
+                }
+                { tools_button(shows_tools, lang, on_intent) }
             </div>
+        }
+    }
+
+    /// Renders the scrubber, on which each of the run's actions starts a beat.
+    fn view_scrubber(&self, lang: Lang, on_intent: &Callback<Intent>) -> Option<Html> {
+        let (span, session) = (self.controller.clip_span()?, self.controller.session().read());
+        let divisions = span.divisions(session.run().actions().iter().map(|action| action.time.at_us));
+        Some(self.embed.as_ref()?.scrubber.view(span, &divisions, session.now_us(), lang, on_intent))
+    }
+
+    /// Moves the scrubber, if there is one, to the cursor.
+    pub(super) fn update_scrubber(&self, session: &Session) {
+        if let (Some(embed), Some(span)) = (&self.embed, self.controller.clip_span()) {
+            embed.scrubber.update(span.percent(session.now_us()));
         }
     }
 

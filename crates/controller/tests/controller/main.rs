@@ -3,6 +3,7 @@
 
 mod binaries;
 mod branches;
+mod clips;
 mod driver;
 mod effects;
 mod every_lab;
