@@ -597,9 +597,9 @@ fn share_snippet_keeps_height_in_narrow_column() {
     click_card(&mut page, "fault-scope");
     pause_after_autoplay(&mut page, "fault-scope");
     assert_eq!(page.eval("document.querySelector('#below').getBoundingClientRect().top"), below);
-    open_tools(&mut page, "fault-scope");
     let diagram_height = page.eval("inside('fault-scope').querySelector('.diagram-canvas').clientHeight");
     assert!(diagram_height.as_u64().unwrap() >= 240, "the diagram is only {diagram_height} px high");
+    open_tools(&mut page, "fault-scope");
     let are_shown = "['.timeline-container', '.restart'].every(it => inside('fault-scope').querySelector(it).checkVisibility())";
     assert_eq!(page.eval(are_shown), true, "the timeline and the restart button should be shown");
     page.finish();
