@@ -580,7 +580,7 @@ fn embed_follows_every_theme_switch_mechanism() {
 
 fn share_snippet_keeps_height_in_narrow_column() {
     let mut page = Page::open("#raft:basic;r1;s42;t60", View::DESKTOP);
-    page.click(".share");
+    choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('#share-element')?.value");
     let snippet = page.eval("document.querySelector('#share-element').value").as_str().unwrap().to_owned();
     page.finish();

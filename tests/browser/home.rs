@@ -65,8 +65,8 @@ fn course_and_lessons_link_to_each_other() {
         }
     }
     page.click("#commit [data-lesson] a");
-    page.wait_for("document.querySelector('.unit-link')");
-    page.click(".unit-link");
+    page.wait_for("document.querySelector('.lesson-nav')");
+    choose_from_menu(&mut page, ".unit-link");
     page.wait_for("document.querySelector('#commit:target')");
     page.finish();
 }

@@ -203,7 +203,7 @@ fn search_continues_and_keeps_its_result_in_another_view() {
         if is_held {
             page.eval("held.resolve(), true");
         }
-        page.click(".view-switch [data-view=inspect]");
+        page.click(".inspect-handle");
         assert!(text_content(&mut page, ".bug-search .found").contains("has not returned message"));
         assert_eq!(page.eval("document.querySelectorAll('.bug-search .pass').length"), 1);
     }

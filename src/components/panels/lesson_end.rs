@@ -35,7 +35,7 @@ pub(super) fn end_view(
         <>
             { summary(lesson, panel) }
             <div class="lesson-end">
-                { button("btn", LessonIntent::Leave, strings::ALL_LESSONS.get(lang), panel) }
+                { button("btn leave-lesson", LessonIntent::Leave, strings::ALL_LESSONS.get(lang), panel) }
                 if let Some(link) = next_lab_link(lab, &lesson.lesson().id, lang) {
                     { link }
                 } else if let Some(next) = next {

@@ -351,8 +351,8 @@ fn on_call_step_hides_the_fault_until_the_diagram_is_revealed() {
         .collect();
     assert!(!steps.is_empty(), "some lesson should have an on-call step");
     for (index, lesson) in steps {
-        let environment = Environment { prefers_inspect: true, ..Environment::default() };
-        let mut page = Page::open_in(&lesson_link(&lesson, index), None, environment);
+        let mut page = Page::open(&lesson_link(&lesson, index));
+        page.send(Intent::SetViewMode(ViewMode::Inspect));
         let url = page.url();
         assert!(url.contains(&format!("story_{}_{}", lesson.id, index + 1)) && !url.contains('@'), "{url}");
         assert!(page.controller.is_on_call() && page.controller.visible_mode() == ViewMode::Learn);

@@ -208,7 +208,7 @@ fn play_button_pauses_and_resumes_a_transition() {
 #[test]
 fn page_keys_start_and_drive_a_lesson() {
     let lab = LABS[0];
-    let mut page = Page::open_in(lab.opening, None, reduced_motion());
+    let mut page = Page::open_in(lab.id, None, reduced_motion());
     page.key("PageUp");
     assert!(!page.has_lesson());
     page.key("PageDown");
