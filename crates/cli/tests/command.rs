@@ -519,13 +519,24 @@ fn search_without_results_fails() {
 #[test]
 fn moves_prints_feedback_and_fails_an_exercise_that_lacks_an_offer() {
     let text = stdout_of(&["lesson", "ring/hash-ring", "--moves"]);
-    assert!(text.contains("solution: do.n2.leave => solved") && text.contains("Not yet: "), "{text}");
+    assert!(
+        text.contains("solution: do.n2.leave => solved") && text.contains("That did not work: "),
+        "{text}"
+    );
     let lesson = "run raft:basic;r1;s1;servers=1;clients=0\nstep\n  until n1.role = leader\n  text: Go\n  goal\n    \
                   reach reply ok\n    within 1s\n    allow do 1\n    solve do do.n1.write.x.1\n";
     let output = invoke_moves("moves.lesson", lesson);
     let error = utf8(&output.stderr);
     assert_eq!(output.status.code(), Some(1), "{error}");
     assert!(error.contains("needs “offer do.n1.write.x.1”") && error.contains("its only button"), "{error}");
+}
+
+#[test]
+fn moves_points_out_a_goal_that_is_met_for_the_wrong_reason() {
+    let lesson = "run raft:basic;r1;s1;servers=2;clients=0\nstep\n  text: Go\n  goal\n    reach any.status = paused\n    \
+                  within 100ms\n    allow pause 1\n    miss made pause.n2\n      text: Not n2\n    solve do pause.n1\n";
+    let text = utf8(&invoke_moves("doubt.lesson", lesson).stdout);
+    assert!(text.contains("check the goal: the lesson calls this a mistake: Not n2"), "{text}");
 }
 
 #[test]

@@ -73,6 +73,8 @@ pub enum Intent {
     Act(Action),
     /// Applies actions at the cursor and starts playback, so that their effect is seen.
     ActAndPlay(Vec<Action>),
+    /// Starts another attempt at the exercise with this move.
+    RetryWith(Action),
     /// Uses a hotspot of the diagram or a switch.
     Interact {
         /// The effect.

@@ -207,6 +207,13 @@ impl Controller {
         self.highlight_step_nodes();
     }
 
+    /// Returns to the start of the exercise, and makes a move there.
+    pub(super) fn retry_with(&mut self, action: Action) {
+        self.retry_exercise();
+        self.sync_lesson();
+        self.apply_actions(&[action]);
+    }
+
     pub(super) fn show_hint(&mut self) {
         self.lesson.exercise.iter_mut().for_each(|current| current.attempt.show_hint());
     }

@@ -66,6 +66,7 @@ impl Controller {
 
             Intent::Act(action) => self.apply_actions(&[action]),
             Intent::ActAndPlay(actions) => self.act_and_play(&actions),
+            Intent::RetryWith(action) => self.retry_with(action),
             Intent::Interact { interaction, keeps_selection } => self.interact(interaction, keeps_selection),
             Intent::PauseAndSelect(selection) => {
                 self.on_intent(Intent::Pause);

@@ -685,6 +685,9 @@ pub trait Variant: Sync {
     /// See [`LabView::controls`].
     fn controls(&self, world: &World, settings: &Settings) -> Vec<Control>;
 
+    /// See [`LabView::command_obstacle`].
+    fn command_obstacle(&self, world: &World, node: &Node, command: &Payload) -> Option<LocalizedText>;
+
     /// See [`LabView::timeline_epoch`].
     fn timeline_epoch(&self, world: &World) -> u64;
 

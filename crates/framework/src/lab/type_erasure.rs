@@ -175,6 +175,10 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         self.model.controls(world.into(), settings)
     }
 
+    fn command_obstacle(&self, world: &World, node: &Node, command: &Payload) -> Option<LocalizedText> {
+        self.model.command_obstacle(world.into(), node.into(), command.get()?)
+    }
+
     fn timeline_epoch(&self, world: &World) -> u64 {
         self.model.timeline_epoch(world.into())
     }

@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 use crate::lab::appearance::NodeAppearance;
 use crate::lab::control::Control;
 use crate::lab::diagram::{Diagram, MessageStyle};
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::model::LabModel;
 use crate::lab::on_call_console::OnCallConsole;
 use crate::lab::schema::Settings;
@@ -150,6 +150,19 @@ pub trait LabView: LabModel {
     fn controls(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Vec<Control> {
         let _ = (world, settings);
         Vec::new()
+    }
+
+    /// Returns why `command` would do nothing at the running `node`, as a sentence that may contain `{node}`. An
+    /// exercise disables the move with this reason. Return `None` for a refusal from which a learner should learn,
+    /// such as a follower's.
+    fn command_obstacle(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        node: TypedNode<'_, Self::Machine>,
+        command: &<Self::Machine as Protocol>::Command,
+    ) -> Option<LocalizedText> {
+        let _ = (world, node, command);
+        None
     }
 
     /// Returns the term, ballot or view that tints the timeline, or 0 before the first.

@@ -5,7 +5,7 @@ use faultscope_sim::{Action, IndexEntry, ScheduledAction, Status, World};
 
 use super::forecast::{Outcome, Plan};
 use super::{Attempt, AttemptState};
-use crate::lab::i18n::{Lang, LocalizedString, LocalizedText, fill};
+use crate::lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_list};
 use crate::lab::units::format_duration;
 use crate::run::lesson::Exercise;
 use crate::run::session::{Session, join_moves};
@@ -204,8 +204,24 @@ fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> Stri
     };
     let (node, path) = field.split_once('.').unwrap_or_default();
     let (node, value, path) = (format!("{{{node}}}"), format!("{{{field}}}"), path.replace('_', " "));
+    let (operator, target) = requirement.split_once(' ').unwrap_or_default();
+    let relation = match operator {
+        ">=" => strings::MUST_BE_AT_LEAST,
+        ">" => strings::MUST_BE_MORE,
+        "<=" => strings::MUST_BE_AT_MOST,
+        "<" => strings::MUST_BE_LESS,
+        "!=" => strings::MUST_CHANGE,
+        _ => strings::MUST_BE,
+    };
     let text = LocalizedString::from_fn(&|lang| {
-        fill!(strings::UNMET_FIELD, lang, node, field = path, value, requirement)
+        fill!(
+            strings::UNMET_FIELD,
+            lang,
+            node,
+            field = path,
+            value,
+            requirement = fill!(relation, lang, target)
+        )
     });
     exercise.fill_completely(&text, session, lang).unwrap_or_default()
 }
@@ -227,9 +243,7 @@ fn describe_move(exercise: &Exercise, action: &Action, session: &Session, lang: 
     let Some((group, button)) = exercise.button(action).filter(|_| !is_plain) else {
         return session.describe_move(action, lang);
     };
-    let (label, name) = (exercise.label(group, lang), button.name(session, lang));
-    let template = if name.is_empty() { strings::MOVE_BUTTON } else { strings::MOVE_GROUP_BUTTON };
-    fill!(template, lang, label, name)
+    fill!(strings::MOVE_BUTTON, lang, label = exercise.title(group, button, session, lang))
 }
 
 /// Names the running nodes whose role at the cursor differs from that in `before`.
@@ -252,8 +266,11 @@ fn describe_changes(before: &World, session: &Session, lang: Lang) -> String {
         }
     }
     let describe = |(role, names): &(String, Vec<String>)| {
-        let nodes = names.join(strings::LIST_SEPARATOR.get(lang));
-        fill!(strings::ROLE_CHANGE, lang, nodes, role)
+        // A role is capitalised as a label. An abbreviation stays so within a sentence.
+        let is_word = !role.chars().skip(1).any(char::is_uppercase);
+        let role = if is_word { role.to_ascii_lowercase() } else { role.clone() };
+        let text = if names.len() == 1 { strings::ROLE_CHANGE } else { strings::ROLE_CHANGES };
+        fill!(text, lang, nodes = format_list(names, lang), role)
     };
     let clauses: Vec<String> = changes.iter().take(MAX_CHANGES).map(describe).collect();
     clauses.join(strings::CLAUSE_SEPARATOR.get(lang))

@@ -1,7 +1,8 @@
-//! Says in plain words what a user did, such as "You crashed n1, then healed the network."
+//! Says in plain words what a user did, such as "You crashed n1, then healed the network.", and why a
+//! command would do nothing.
 
 use faultscope_core::NodeId;
-use faultscope_sim::{Action, LinkSelector};
+use faultscope_sim::{Action, LinkSelector, Payload, Status};
 
 use super::Session;
 use crate::lab::i18n::{Lang, LocalizedText, fill, format_list, format_percent};
@@ -44,9 +45,18 @@ impl Session {
     }
 
     fn command_text(&self, tokens: &[String], lang: Lang) -> String {
-        let words: Vec<&str> = tokens.iter().map(String::as_str).collect();
-        let body = self.run().config().factory.parse_command(&words);
-        body.map_or_else(|_| words.join(" "), |body| self.quotable_command(&body, lang))
+        self.parse_command(tokens).map_or_else(|| tokens.join(" "), |body| self.quotable_command(&body, lang))
+    }
+
+    fn parse_command(&self, tokens: &[String]) -> Option<Payload> {
+        self.run().config().factory.parse_command(&Vec::from_iter(tokens.iter().map(String::as_str))).ok()
+    }
+
+    /// Returns the lab's reason why `action` would do nothing at the cursor, if it is a command.
+    pub(crate) fn command_obstacle(&self, action: &Action) -> Option<LocalizedText> {
+        let Action::Command { node, tokens } = action else { return None };
+        let node = self.world().node(*node).filter(|node| node.status == Status::Up)?;
+        self.variant.command_obstacle(self.world(), node, &self.parse_command(tokens)?)
     }
 }
 

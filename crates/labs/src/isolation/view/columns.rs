@@ -79,11 +79,11 @@ fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, story:
     let session = node.id.number();
     let mut style = NodeStyle { tint: story::tint(session), ..diagram.node_style(node.id, NodeShape::Box) };
     // The graph and the table name a session's later transactions T1.2, T1.3 and so on.
-    let txn = query::session(node).map_or(TxnId::first(session), |session| session.txn);
+    let txn = story.name(query::session(node).map_or(TxnId::first(session), |session| session.txn));
     if story.person(session).is_some() {
         style.name = format!("{} · {txn}", style.name);
     } else if style.name == TxnId::first(session).to_string() {
-        style.name = txn.to_string();
+        style.name = txn;
     }
     if rect.height < 60.0 {
         diagram.node(node.id, rect, &NodeStyle { icon: None, ..style });

@@ -130,7 +130,7 @@ impl Graph<'_> {
             widgets.text(inside.take_bottom(14.0), person, font::CAPTION.middle(), ColorToken::InkSoft);
         }
         let font = if radius >= 22.0 { font::TITLE } else { font::CAPTION };
-        let names = [txn, TxnId::first(txn.session)].map(|txn| txn.to_string());
+        let names = [self.frame.story.name(txn), TxnId::first(txn.session).to_string()];
         widgets.first_fitting(inside, &[&names[0], &names[1]], font.middle(), ColorToken::Ink);
         if matches!(end, Some(Outcome::Aborted(_))) {
             widgets.badge(at.polar(radius + 3.0, 0.125), Icon::Cross, ColorToken::Danger);

@@ -12,11 +12,13 @@ mod table;
 mod verdict;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::isolation::{DATABASE, Isolation, Message, Response, Scenario, TxnId};
+use faultscope_protocol::isolation::{
+    Command, DATABASE, Isolation, Message, Response, Scenario, Statement, TxnId,
+};
 
 use self::frame::Frame;
 use self::graph::Graph;
-use self::history::Round;
+use self::history::{Numbering, Round};
 use self::story::Story;
 use self::verdict::Verdict;
 use super::model::IsolationModel;
@@ -35,7 +37,8 @@ impl LabView for IsolationModel {
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match world.params().filter(|_| node.id != DATABASE) {
-            Some(params) => Story { scenario: params.scenario, lang }.actor(TxnId::first(node.id.number())),
+            Some(params) => Story { scenario: params.scenario, lang, numbering: Numbering::default() }
+                .actor(TxnId::first(node.id.number())),
             None => text::DATABASE.get(lang).to_owned(),
         }
     }
@@ -57,7 +60,7 @@ impl LabView for IsolationModel {
 
     fn draw(&self, world: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
         let Some(params) = world.params() else { return diagram.peers() };
-        let story = Story { scenario: params.scenario, lang: diagram.lang() };
+        let story = Story { scenario: params.scenario, lang: diagram.lang(), numbering: round.numbering };
         let [tab, scroll] = [0, 1].map(|index| diagram.selection().get(index).copied().unwrap_or(0));
         let frame = &Frame { world, params, engine: query::engine(world), round, story, tab, scroll };
         let graph =
@@ -87,6 +90,20 @@ impl LabView for IsolationModel {
             Message::Query { statement, .. } => MessageStyle::labeled(story::keyword(statement)),
             Message::Turn { .. } => MessageStyle::background(),
             _ => MessageStyle::labeled(strings::message(sent.body, false)),
+        }
+    }
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let session = query::session(node)?;
+        // A command waits for a pending statement, so what counts is the state after that.
+        let is_ending = session
+            .steps
+            .last()
+            .is_some_and(|step| matches!(step.statement, Statement::Commit | Statement::Abort));
+        match (command, is_ending || session.has_ended()) {
+            (Command::Next | Command::Abort, true) => Some(text::HAS_ENDED),
+            (Command::Retry, false) => Some(text::STILL_RUNNING),
+            _ => None,
         }
     }
 

@@ -57,7 +57,7 @@ fn draw_version(
             reads.any(|(reader, read)| (reader, read.key, read.writer) == (txn, version.key, version.writer))
         };
         let readers = frame.round.transactions.iter().filter(|&&txn| has_read(txn));
-        let readers = readers.map(ToString::to_string).collect::<Vec<_>>().join(", ");
+        let readers = readers.map(|&txn| frame.story.name(txn)).collect::<Vec<_>>().join(", ");
         let (band, height) = (cell.inset(-3.0, 0.0), (cell.height / 3.6).max(13.0));
         let (above, below) =
             (cell.take_top(height).inset(-6.0, 0.0), cell.take_bottom(height).inset(-6.0, 0.0));
@@ -67,7 +67,8 @@ fn draw_version(
             widgets.first_fitting(above, &[&full, &readers], font::CAPTION.middle(), ColorToken::InkSoft);
         }
         let number = format!("v{}", version.number);
-        let origin = writer.map_or_else(|| number.clone(), |txn| format!("{number} {txn}"));
+        let origin =
+            writer.map_or_else(|| number.clone(), |txn| format!("{number} {}", frame.story.name(txn)));
         let state = if version.commit_ts.is_some() { text::COMMITTED } else { text::PENDING };
         let full = format!("{origin} {}", state.get(lang));
         widgets.first_fitting(below, &[&full, &origin, &number], font::CAPTION.middle(), ColorToken::InkSoft);

@@ -113,6 +113,13 @@ fn retry_waits_for_a_pending_rollback() {
 }
 
 #[test]
+fn names_of_transactions_restart_at_a_reset() {
+    let spec = "isolation:mysql-repeatable-read;r1;s1;automatic=off;@1000do.c2.next;@20000do.c2.abort;@40000do.c2.reset;\
+                @50000do.c2.next;@70000do.c2.abort;@71000do.c2.retry";
+    assert_shows(&open(spec, 150_000), "Bob · T2.2");
+}
+
+#[test]
 fn diagram_and_summary_locate_the_error_in_a_schedule() {
     let page = play("serializable", "r1(x) w2(q");
     assert_shows(&page, "position 10");

@@ -6,7 +6,7 @@ mod history;
 mod row;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::isolation::percolator::{CLIENTS, Message, ORACLE, Percolator, ROWS};
+use faultscope_protocol::isolation::percolator::{CLIENTS, Command, Message, ORACLE, Percolator, ROWS};
 
 use self::history::Recent;
 use super::model::PercolatorModel;
@@ -24,6 +24,10 @@ impl LabView for PercolatorModel {
 
     fn summary(&self, _: World<'_>, recent: &Recent, _: &Settings) -> Map<String, Value> {
         merge_fields([json!({ "total": recent.snapshot.map(|(_, [bob, joe])| bob + joe) })])
+    }
+
+    fn command_obstacle(&self, world: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        (!query::client(world, node.id)?.accepts(*command)).then_some(strings::STILL_BUSY)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
