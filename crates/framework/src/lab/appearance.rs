@@ -5,13 +5,6 @@ use faultscope_scene::Point;
 
 use crate::lab::i18n::Lang;
 
-/// Returns every unordered pair of `ids`.
-pub fn all_pairs(ids: impl IntoIterator<Item = NodeId>) -> Vec<(NodeId, NodeId)> {
-    let ids: Vec<NodeId> = ids.into_iter().collect();
-    let after = |index: usize| ids[index + 1..].iter().copied();
-    ids.iter().enumerate().flat_map(|(index, &id)| after(index).map(move |other| (id, other))).collect()
-}
-
 /// The outline of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Outline {
@@ -100,6 +93,10 @@ pub enum LegendSymbol {
     Epoch,
     /// A thick ring.
     Thick,
+    /// A solid disc with a crown.
+    Crown,
+    /// Seats that fill up to an outlined majority.
+    Seats,
     /// A dashed outline.
     Tentative,
     /// The arc around a disc.
@@ -141,8 +138,8 @@ impl LegendSymbol {
     pub fn appears_in(self, appearance: &NodeAppearance) -> bool {
         match self {
             Self::Epoch => appearance.epoch > 0,
-            Self::Thick => appearance.outline == Outline::Thick,
-            Self::Tentative => appearance.outline == Outline::Tentative,
+            Self::Thick | Self::Crown => appearance.outline == Outline::Thick,
+            Self::Tentative | Self::Seats => appearance.outline == Outline::Tentative,
             Self::Arc => appearance.timer_arc.is_some(),
             Self::Blocked => appearance.is_blocked,
             _ => true,

@@ -20,6 +20,8 @@ mod lanes;
 pub mod layout;
 mod node;
 pub mod parts;
+mod seats;
+mod server_disc;
 mod stream;
 mod text;
 mod tint;
@@ -42,6 +44,8 @@ pub use self::gauge::{HashRingArc, Vote, VoteState};
 pub use self::lanes::Lanes;
 pub use self::node::{NodeShape, NodeStyle};
 pub(crate) use self::node::{draw_badge, draw_disc, draw_timer_arc};
+pub use self::seats::Seats;
+pub(crate) use self::server_disc::solid;
 pub use self::stream::RecentOutcomes;
 pub use self::text::{elide, font};
 pub use self::tint::Tint;
@@ -122,6 +126,8 @@ pub(crate) struct DiagramInputs<'a> {
     pub(crate) appearance: &'a dyn Fn(&Node) -> NodeAppearance,
     /// The names of all parts. The index of each is its bit in the groups of a mark.
     pub(crate) parts: &'a [&'static str],
+    /// Whether a beat lights anything, so that the rest is dimmed.
+    pub(crate) has_focus: bool,
     pub(crate) lit_parts: &'a [String],
     pub(crate) hidden_parts: &'a [String],
 }

@@ -115,8 +115,8 @@ pub trait LabView: LabModel {
         lang: Lang,
     ) -> NodeAppearance;
 
-    /// Returns whether the entry at `index` in a node's log is committed, even if that node does not know it. The
-    /// log table draws such an entry solid, as the diagram does.
+    /// Returns whether the log table draws the entry at `index` in a node's log solid although its
+    /// [`LabView::appearance`] cannot tell, such as one that a crashed node knew to be committed.
     fn is_committed(
         &self,
         world: TypedWorld<'_, Self::Machine>,

@@ -105,6 +105,7 @@ pub fn render_with_hotspots(
         custom_names: &custom_names,
         appearance: &|node| variant.appearance(world, node, lang),
         parts: &variant.parts(),
+        has_focus: focus.dims(),
         lit_parts: &focus.lit_parts,
         hidden_parts: &focus.hidden_parts,
     };

@@ -61,14 +61,14 @@ pub struct NodeStyle {
 /// The smallest radius at which a disc holds its id.
 const MIN_LABELED_RADIUS: f64 = 9.0;
 /// The width below which a badge on the rim of a disc would cover its label.
-const SMALL_DISC_WIDTH: f64 = 40.0;
+pub(super) const SMALL_DISC_WIDTH: f64 = 40.0;
 /// The remaining fraction of a timer below which its arc turns red.
 const URGENT_FRACTION: f64 = 0.15;
 
 /// The identity of the shapes that make up a node's body.
 const BODY: Identity = Identity { name: 1, datum: 0, role: MarkRole::Plain };
 
-fn is_down(status: Status) -> bool {
+pub(super) fn is_down(status: Status) -> bool {
     matches!(status, Status::Down | Status::Absent)
 }
 
@@ -86,7 +86,7 @@ impl<'a> Diagram<'a> {
 
     /// Returns the name that identifies a node without its id: a custom name, or one of the lab's that no other
     /// node has. Text refers to the node by this name alone, so the diagram does too.
-    fn unique_name(&self, id: NodeId) -> Option<String> {
+    pub(super) fn unique_name(&self, id: NodeId) -> Option<String> {
         if let Some(custom) = self.custom_name(id) {
             return Some(custom.to_owned());
         }
@@ -285,7 +285,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Returns widgets that draw on the same layer as node names, which stays visible when a lesson masks the data.
-    fn name_widgets(&mut self, id: NodeId) -> WidgetPainter<'_> {
+    pub(super) fn name_widgets(&mut self, id: NodeId) -> WidgetPainter<'_> {
         WidgetPainter { layer: Layer::Nodes, ..self.widgets(id) }
     }
 
@@ -337,7 +337,7 @@ impl<'a> Diagram<'a> {
                         style.tint.text(),
                     );
                 }
-                widgets.disc_label(inside, node.id, name.as_deref(), name_font.middle());
+                widgets.disc_label(inside, node.id, name.as_deref(), name_font.middle(), ColorToken::Ink);
             }
         }
         center.polar(radius + 2.0, 0.125)
@@ -476,7 +476,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Draws a badge for each fault and for a forced write, leftwards from `corner`.
-    fn fault_badges(&mut self, node: &Node, corner: Point) {
+    pub(super) fn fault_badges(&mut self, node: &Node, corner: Point) {
         let view = self.scene.viewport().inset(1.0, 1.0);
         let mut pen = self.scene.pen(Layer::Labels, HitTarget::Node(node.id.code()));
         for (index, (icon, color)) in badges(node).enumerate() {
@@ -521,18 +521,25 @@ impl WidgetPainter<'_> {
     }
 
     /// Draws a disc's unique name, in a smaller font if necessary. Falls back to the name's index, and then to the id.
-    fn disc_label(&mut self, rect: Rect, id: NodeId, name: Option<&str>, font: TextStyle) {
+    pub(super) fn disc_label(
+        &mut self,
+        rect: Rect,
+        id: NodeId,
+        name: Option<&str>,
+        font: TextStyle,
+        color: ColorToken,
+    ) {
         if let Some(name) = name {
             let fitting = f64::from(font.size) * (rect.width - 5.0) / font.width_of(name).max(1.0);
             let size = (fitting as f32).floor().min(font.size);
             let font =
                 if size < font::CAPTION.size { font::CAPTION.middle() } else { TextStyle { size, ..font } };
-            if self.first_fitting(rect, &[name], font, ColorToken::Ink) > 0.0 {
+            if self.first_fitting(rect, &[name], font, color) > 0.0 {
                 return;
             }
         }
         let id = id.to_string();
-        self.first_fitting(rect, &[name.and_then(index_of).unwrap_or(&id)], font, ColorToken::Ink);
+        self.first_fitting(rect, &[name.and_then(index_of).unwrap_or(&id)], font, color);
     }
 }
 

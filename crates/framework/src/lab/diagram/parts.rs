@@ -30,6 +30,11 @@ impl Diagram<'_> {
         result
     }
 
+    /// Returns whether the current beat of a lesson lights anything. A view may then leave out what only distracts.
+    pub fn has_focus(&self) -> bool {
+        self.source.has_focus
+    }
+
     /// Returns whether the current beat of a lesson names a part. A view may then emphasise it.
     pub fn is_lit(&self, part: &str) -> bool {
         self.source.lit_parts.iter().any(|lit| lit == part)

@@ -9,8 +9,8 @@ use super::{messages, partitions};
 use crate::lab::Lab;
 use crate::lab::appearance::{LegendSymbol, Outline};
 use crate::lab::diagram::{
-    Chip, ChipState, HashRingArc, Lanes, NodeStyle, StripWindow, Tint, Vote, VoteState, WidgetPainter,
-    draw_badge, draw_disc, draw_timer_arc,
+    Chip, ChipState, HashRingArc, Lanes, NodeStyle, Seats, StripWindow, Tint, Vote, VoteState, WidgetPainter,
+    draw_badge, draw_disc, draw_timer_arc, solid,
 };
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
@@ -108,6 +108,19 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
         LegendSymbol::Tally => {
             let vote = |state| Vote { label: String::new(), state, tint };
             widgets.tally(row, &[VoteState::Yes, VoteState::Missing, VoteState::Missing].map(vote), 2);
+        }
+        LegendSymbol::Crown => {
+            widgets.pen().circle(area.at(0.5, 0.65), 12.0, solid(tint));
+            widgets.crown(area.at(0.5, 0.65), 13.0, tint);
+        }
+        LegendSymbol::Seats => {
+            let seats = Seats::in_row(area, 3, 0.5);
+            widgets.majority(&seats, 0..2, tint, false);
+            for (index, state) in
+                [VoteState::Yes, VoteState::Missing, VoteState::Missing].into_iter().enumerate()
+            {
+                widgets.seat(&seats, index, &Vote { label: String::new(), state, tint }, false);
+            }
         }
         LegendSymbol::Gauge => widgets.bar(row.inset(0.0, 3.0), 0.6, 0.0, Tint::owner(0)),
         LegendSymbol::Coins => widgets.coins(area.inflated(3.0).centered(24.0, 42.0), 3, 2, 5),
