@@ -224,8 +224,8 @@ pub struct Style {
     pub hatch: bool,
     /// Whether strokes have round caps, which turn dashes of length 1 into dots.
     pub round: bool,
-    /// Whether the colours are mixed with the background; see [`Style::dimmed`].
-    pub is_dimmed: bool,
+    /// How far the colours are mixed with the background, from 0 to the 1 of [`Style::dimmed`].
+    pub dimming: f32,
 }
 
 impl Default for Style {
@@ -239,7 +239,7 @@ impl Default for Style {
             dash: None,
             hatch: false,
             round: false,
-            is_dimmed: false,
+            dimming: 0.0,
         }
     }
 }
@@ -302,16 +302,22 @@ impl Style {
     /// Keeps 40% of each colour. Unlike a [faded](Self::faded) shape, a dimmed one still covers what is behind it.
     #[must_use]
     pub fn dimmed(self) -> Self {
-        Self { is_dimmed: true, ..self }
+        Self { dimming: 1.0, ..self }
+    }
+
+    /// Returns whether the style is dimmed at all.
+    #[must_use]
+    pub fn is_dimmed(&self) -> bool {
+        self.dimming > 0.0
     }
 
     /// Returns the styles in which a renderer paints a shape, from the bottom up. None of them is dimmed.
     pub fn passes(self) -> impl Iterator<Item = Self> {
-        let plain = Self { is_dimmed: false, ..self };
+        let plain = Self { dimming: 0.0, ..self };
         let is_opaque = |fill| theme::color(fill, Theme::Light).alpha == u8::MAX;
-        let backing = (self.is_dimmed && self.fill.is_some_and(is_opaque))
+        let backing = (self.is_dimmed() && self.fill.is_some_and(is_opaque))
             .then(|| Self::fill(ColorToken::Sheet).faded(self.opacity));
-        backing.into_iter().chain([if self.is_dimmed { plain.faded(DIMMED_OPACITY) } else { plain }])
+        backing.into_iter().chain([plain.faded(1.0 - self.dimming + DIMMED_OPACITY * self.dimming)])
     }
 
     /// Adds hatching over the fill.

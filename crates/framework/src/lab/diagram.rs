@@ -5,8 +5,9 @@
 //! shortens text and aggregates data instead, so disjoint rectangles give a diagram without overlaps. The
 //! renderer then moves dragged nodes and adds partitions and messages.
 //!
-//! During playback, marks move from one frame to the next. Widgets identify their own marks for that; a lab can add
-//! [`Chip::with_datum`], [`WidgetPainter::named`] and [`WidgetPainter::exact`].
+//! During playback, only what has an identity moves from one frame to the next, and anything else fades. Nodes and
+//! most widgets have one; a lab adds others with [`WidgetPainter::named`], [`WidgetPainter::nested`] and
+//! [`Chip::with_datum`].
 //!
 //! Lengths are pixels. The area is between [`MIN_SIZE`] and about [`MAX_SIZE`]; outside that range, and for
 //! previews, the renderer scales the finished picture.
@@ -321,11 +322,22 @@ impl<'a> WidgetPainter<'a> {
         Self { layer: Layer::Links, ..self }
     }
 
-    /// Names what is drawn next, so that it moves to its new place and size however much those change. Widgets
-    /// under different names are never mistaken for each other. A name need only be unique for its owner.
+    /// Makes one object of all that this painter draws. During playback it moves as one piece: its first mark goes to
+    /// its new place and size, and carries the others. Widgets that move by themselves, such as chips, tallies, bars
+    /// and arrows, are told apart from those under other names.
+    ///
+    /// `name` must say which thing it is, such as an event's id, and never where it is, such as its index on the
+    /// screen. It need only be unique for the owner.
     #[must_use]
     pub fn named(self, name: impl Hash) -> Self {
-        Self { identity: Identity { name: digest(name), ..self.identity }, ..self }
+        Self { identity: Identity { name: digest((self.identity.name, name)), ..self.identity }, ..self }
+    }
+
+    /// Returns a painter for another object, as [`named`](Self::named) does, but leaves this one usable. `name` need
+    /// only be unique within this painter's name.
+    #[must_use]
+    pub fn nested(&mut self, name: impl Hash) -> WidgetPainter<'_> {
+        self.part(digest(name), 0, MarkRole::Plain)
     }
 
     /// Draws marks that are never interpolated: those that move with virtual time, and crowds of dots.
@@ -371,9 +383,16 @@ impl<'a> WidgetPainter<'a> {
     /// Draws a straight arrow.
     pub fn arrow(&mut self, from: Point, to: Point, color: ColorToken) {
         if from.distance(to) >= 8.0 {
-            let mut pen = self.pen();
-            pen.line(from, to.towards(from, 6.0), Style::stroke(color, 1.5));
-            pen.arrowhead(from, to, 8.0, 7.0, Style::fill(color));
+            self.line_part(0).pen().line(from, to.towards(from, 6.0), Style::stroke(color, 1.5));
+            self.line_part(1).pen().arrowhead(from, to, 8.0, 7.0, Style::fill(color));
+        }
+    }
+
+    /// Returns a painter for one stroke of an arrow. Under a name it moves by itself, so that the arrow can turn.
+    fn line_part(&mut self, index: u32) -> WidgetPainter<'_> {
+        match self.identity.name {
+            0 => WidgetPainter { scene: self.scene, occupied: self.occupied, ..*self },
+            _ => self.part(index, 0, MarkRole::Line),
         }
     }
 

@@ -14,7 +14,7 @@ mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
-use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Shape, Style};
+use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, MarkRole, Point, Rect, Scene, Shape, Style};
 use faultscope_sim::{Node, SimState, World};
 pub use legend::{LegendEntry, legend};
 pub use motion::{MOVEMENT_US, Motion, SETTLING_US};
@@ -183,8 +183,9 @@ fn draw_links(diagram: &mut Diagram<'_>, world: &World) {
         let is_marked = style.width < 3.0 && is_altered(world, from, to);
         let style = if is_marked { Style::stroke(ColorToken::Warn, 1.0).dashed(2.0, 4.0) } else { style };
         let mut pen = diagram.scene.pen(Layer::Links, HitTarget::Link(from.code(), to.code()));
-        // With a name, a link that takes the place of another swings over even if its colour changes.
-        route.draw(pen.identify(Identity::named("link")), 0.0..1.0, style);
+        // A node's only line, and its only stream, swing over when their other end changes.
+        let identity = Identity { role: MarkRole::Line, ..Identity::named((from, style.width < 3.0)) };
+        route.draw(pen.identify(identity), 0.0..1.0, style);
     }
     for (from, to) in std::mem::take(&mut diagram.unanswered) {
         // Requests across a partition end at its line, which needs no further mark.

@@ -49,7 +49,7 @@ pub fn is_batchable(mark: &Mark) -> bool {
 }
 
 fn is_solid(style: &Style) -> bool {
-    !style.hatch && !style.is_dimmed && style.opacity >= 1.0
+    !style.hatch && !style.is_dimmed() && style.opacity >= 1.0
 }
 
 /// Returns a key that is equal for styles with the same font.

@@ -94,7 +94,7 @@ impl WidgetPainter<'_> {
         }
         if (1..=votes.len()).contains(&threshold) {
             let x = rect.x + threshold as f64 * pitch + THRESHOLD_GAP / 2.0;
-            self.part(0, 0, MarkRole::Plain).marker(rect.centered(0.0, 2.0 * radius), x, ColorToken::Ink);
+            self.nested("threshold").marker(rect.centered(0.0, 2.0 * radius), x, ColorToken::Ink);
         }
         let width = votes.len() as f64 * pitch + THRESHOLD_GAP;
         self.reserve(Rect { width, ..rect });
@@ -132,9 +132,9 @@ impl WidgetPainter<'_> {
         let (width, corner) = (rect.width, 2.0);
         self.pen().rect(rect, corner, Style::fill(ColorToken::Sunk));
         let outline = Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.0).dashed(3.0, 2.0);
-        for (fraction, style) in [(filled, Style::fill(tint.stroke())), (pending, outline)] {
+        for (name, fraction, style) in [(0, filled, Style::fill(tint.stroke())), (1, pending, outline)] {
             if fraction > 0.0 {
-                let mut part = self.part(digest((style.fill, style.stroke)), 0, MarkRole::Extent);
+                let mut part = self.part(name, 0, MarkRole::Extent);
                 part.pen().rect(rect.take_left(width * fraction), corner, style);
             }
         }

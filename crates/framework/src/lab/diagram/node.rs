@@ -2,8 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_scene::{
-    Anchor, ColorToken, HitTarget, Icon, Identity, Layer, Mark, MarkRole, Pen, Point, Rect, Segment, Shape,
-    Style, TextStyle,
+    Anchor, ColorToken, HitTarget, Icon, Identity, Layer, Mark, Pen, Point, Rect, Segment, Shape, Style,
+    TextStyle,
 };
 use faultscope_sim::{Node, Status};
 
@@ -64,9 +64,6 @@ const MIN_LABELED_RADIUS: f64 = 9.0;
 pub(super) const SMALL_DISC_WIDTH: f64 = 40.0;
 /// The remaining fraction of a timer below which its arc turns red.
 const URGENT_FRACTION: f64 = 0.15;
-
-/// The identity of the shapes that make up a node's body.
-const BODY: Identity = Identity { name: 1, datum: 0, role: MarkRole::Plain };
 
 pub(super) fn is_down(status: Status) -> bool {
     matches!(status, Status::Down | Status::Absent)
@@ -309,7 +306,7 @@ impl<'a> Diagram<'a> {
         let now_us = self.now_us();
         let name = self.unique_name(node.id).filter(|_| style.icon.is_none());
         let mut widgets = self.name_widgets(node.id);
-        draw_disc(widgets.pen().identify(BODY), center, radius, node.status, style);
+        draw_disc(widgets.pen(), center, radius, node.status, style);
         if let Some(timer) = timer.filter(|_| reserves_timer_arc) {
             let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
             let remaining = timer.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64;
@@ -348,7 +345,7 @@ impl<'a> Diagram<'a> {
         let title = self.title(node, style, rect.width / 2.0);
         let suffix = self.id_after(&title, node.id);
         let mut widgets = self.name_widgets(node.id);
-        widgets.pen().identify(BODY).rect(rect, 6.0, body_style(node.status, style));
+        widgets.pen().rect(rect, 6.0, body_style(node.status, style));
         if is_down(node.status) && rect.height >= 16.0 {
             widgets.pen().rect(
                 rect.inset(5.0, 5.0_f64.min((rect.height - 14.0) / 2.0)),
@@ -395,11 +392,11 @@ impl<'a> Diagram<'a> {
             rect = rect.inset(8.0, 0.0);
         }
         if is_down(node.status) {
-            widgets.pen().identify(BODY).rect(rect, corner, Style::down());
+            widgets.pen().rect(rect, corner, Style::down());
             widgets.pen().rect(rect.inset(5.0, 5.0), corner - 5.0, Style::fill(ColorToken::NodeDown));
         } else {
             let body = Style::fill(ColorToken::Sheet).with_stroke(ColorToken::Ink, frame);
-            widgets.pen().identify(BODY).rect(rect, corner, body);
+            widgets.pen().rect(rect, corner, body);
         }
         if is_large {
             widgets.pen().rect(rect.take_top(18.0).centered(46.0, 4.0), 2.0, Style::fill(ColorToken::Ink));
@@ -443,7 +440,7 @@ impl<'a> Diagram<'a> {
             ];
             walls = walls.inset(4.0, 0.0);
             let mut pen = widgets.pen();
-            pen.identify(BODY).rect(walls, 0.0, body).polyline(&outline, true, trim).rect(footer, 0.0, trim);
+            pen.rect(walls, 0.0, body).polyline(&outline, true, trim).rect(footer, 0.0, trim);
             if is_down(node.status) {
                 widgets.pen().rect(walls.inset(5.0, 5.0), 2.0, plate);
             }
@@ -453,7 +450,7 @@ impl<'a> Diagram<'a> {
             walls = walls.inset(6.0, 0.0);
             footer = walls.take_bottom(if rect.height < 130.0 { 20.0 } else { rect.height.min(190.0) / 5.0 });
             header = Rect::from_center(roof.at(0.5, 1.0) - Point::new(0.0, 10.0), roof.width, 18.0);
-            widgets.pen().identify(BODY).rect(walls, 0.0, body);
+            widgets.pen().rect(walls, 0.0, body);
             draw_tent(&mut widgets.pen(), roof, footer, style.status_tint);
             walls.take_top(6.0);
             if is_down(node.status) {
@@ -462,7 +459,7 @@ impl<'a> Diagram<'a> {
             corner = header.at(1.0, 0.0) + Point::new(-4.0, 0.0);
         } else {
             let depth = (rect.width / 10.0).min(9.0);
-            widgets.pen().identify(BODY).path(cylinder(rect, depth), body);
+            widgets.pen().path(cylinder(rect, depth), body);
             corner = walls.take_top(2.0 * depth + 1.0).at(1.0, 0.3) + Point::new(-4.0, 0.0);
             walls.take_bottom(0.7 * depth);
             if is_down(node.status) {
