@@ -140,7 +140,7 @@ fn draw_table(
         let [pointer, name, open, health] = columns(row);
         widgets.pen().line(row.at(0.0, 0.0), row.at(1.0, 0.0), Style::stroke(ColorToken::Hair, 1.0));
         if index == usize::from(balancer.last_picked) {
-            widgets.pen().arrowhead(
+            widgets.nested("pointer").pen().arrowhead(
                 pointer.at(0.0, 0.5),
                 pointer.at(0.75, 0.5),
                 8.0,
@@ -202,5 +202,5 @@ fn draw_health(
         tint: Tint::Ok,
         ..Vote::default()
     };
-    widgets.tally(rect, &(0..limit).map(vote).collect::<Vec<_>>(), limit as usize);
+    widgets.nested(backend.id).tally(rect, &(0..limit).map(vote).collect::<Vec<_>>(), limit as usize);
 }

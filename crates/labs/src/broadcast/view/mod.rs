@@ -52,7 +52,7 @@ impl LabView for BroadcastModel {
             }
             if index > 0 && !diagram.options.is_question_open && diagram.options.dragged.is_empty() {
                 let gap = Rect::from_corners(layout.phone(index - 1).at(1.0, 0.0), phone.at(0.0, 1.0));
-                phone::draw_swap(diagram, gap, &left_rows, &rows);
+                phone::draw_swap(diagram, gap, node.id, &left_rows, &rows);
             }
             left_rows = rows;
         }

@@ -44,7 +44,6 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     if let Some(id) = missed {
         let rect = screen.take_top(pitch - 3.0);
         widgets.bubble(rect, &label::chip(id).with_state(ChipState::Absent), strings::VIEW_MISSED.get(lang));
-        draw_cross(&mut widgets, rect);
     } else if shows_verdicts {
         let is_holding = node.machine().is_some_and(|process| process.queue.held_back().next().is_some());
         draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, is_holding, lang);
@@ -62,10 +61,6 @@ fn missed_message(diagram: &Diagram<'_>, node: Node<'_>, chat: &Chat) -> Option<
         .filter(|&id| current_state(node).is_none_or(|process| !process.queue.has_delivered(id)))
 }
 
-fn draw_cross(widgets: &mut WidgetPainter<'_>, bubble: Rect) {
-    widgets.badge(bubble.at(1.0, 0.0) + Point::new(-5.0, 5.0), Icon::Cross, ColorToken::Danger);
-}
-
 fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, is_own: bool, lang: Lang) {
     let text = bubble.content.map_or("", |content| content.text().get(lang));
     let mut chip = label::chip(bubble.id);
@@ -77,9 +72,6 @@ fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, i
     let width = TextStyle::sans(14.0).width_of(text).max(chip.width()) + 16.0;
     let rect = if is_own { row.take_right(width) } else { row.take_left(width) };
     widgets.bubble(rect, &chip, text);
-    if bubble.overtaken.is_some() {
-        draw_cross(widgets, rect);
-    }
 }
 
 /// Explains the latest message that is out of order, or else why the screen lags, as far as there is room.
@@ -139,7 +131,7 @@ fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &C
 }
 
 /// Joins the latest two messages that neighbouring screens show in opposite orders, across the `gap` between them.
-pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, left: &Rows, right: &Rows) {
+pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, right_id: NodeId, left: &Rows, right: &Rows) {
     // Two messages that both screens delivered in causal order can only be swapped if they are concurrent.
     let on_both = |&(bubble, left_y): &(Bubble, f64)| {
         let &(other, right_y) = right.iter().find(|(other, _)| other.id == bubble.id)?;
@@ -152,13 +144,17 @@ pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, left: &Rows, right
         true => (strings::VIEW_NOT_TOTAL, ColorToken::Danger),
         false => (strings::VIEW_SWAPPED_DETAIL, ColorToken::InkSoft),
     };
-    let mut widgets = diagram.widgets(None).exact();
+    let mut widgets = diagram.widgets(None);
     for &(id, left_y, right_y) in pair {
         let (from, to) = (Point::new(ends.x, left_y), Point::new(ends.right(), right_y));
         let (bend, color) = (Point::new(ends.width / 2.0, 0.0), label::tint(id).stroke());
         let curve = vec![Segment::Move(from), Segment::Cubic(from + bend, to - bend, to)];
-        widgets.pen().path(curve, Style::stroke(color, 1.75));
-        widgets.pen().circle(from, 3.0, Style::fill(color)).circle(to, 3.0, Style::fill(color));
+        // The curve and its ends follow the bubbles as each screen scrolls.
+        let mut swap = widgets.nested((right_id, id));
+        swap.pen().path(curve, Style::stroke(color, 1.75));
+        for (side, at) in [("left", from), ("right", to)] {
+            swap.nested(side).pen().circle(at, 3.0, Style::fill(color));
+        }
     }
     let mut caption = Rect { y: pair[0].1.min(pair[1].2) - 56.0, height: 48.0, ..gap.inset(3.0, 0.0) };
     if caption.width >= 64.0 && caption.y >= gap.y {

@@ -184,13 +184,13 @@ fn draw_wire(diagram: &mut Diagram<'_>, layout: &Layout, situation: Situation<'_
     }
     let [start, out, back, end] = points;
     let curve = vec![Segment::Move(start), Segment::Cubic(out, back, end.towards(back, 8.0))];
-    let mut widgets = diagram.widgets(None).named((from, to)).behind();
+    let mut widgets = diagram.widgets(None).behind();
     widgets.pen().path(curve, Style::stroke(color, width));
     widgets.pen().arrowhead(back, end, 8.0 + width, 7.0 + width, Style::fill(color));
     let has_room = from != layout.traitor && (layout.place(to) != Place::Center || from == COMMANDER);
     if let Some(order) = situation.heard(from, to).and(situation.sent(from, to)).filter(|_| has_room) {
         let (rect, text) =
             (Rect::from_center(label, 74.0, area.height / 21.0), strings::order_name(&order, diagram.lang()));
-        parts::draw_tag(&mut diagram.widgets(None).named((from, to)), rect, order, &text);
+        parts::draw_tag(&mut diagram.widgets(None), rect, order, &text);
     }
 }

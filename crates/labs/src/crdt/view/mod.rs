@@ -81,7 +81,7 @@ impl LabView for CrdtModel {
 /// Draws everything that could reveal the answer to a question.
 fn draw_verdicts(diagram: &mut Diagram<'_>, layout: &Layout, frame: &Frame<'_>) {
     let violation = verdict::violated_intent(diagram);
-    verdict::draw_headline(&mut diagram.widgets(None).named("headline"), layout.header, frame, violation);
+    verdict::draw_headline(&mut diagram.widgets(None), layout.header, frame, violation);
     if layout.is_stacked {
         return;
     }
@@ -93,7 +93,7 @@ fn draw_verdicts(diagram: &mut Diagram<'_>, layout: &Layout, frame: &Frame<'_>) 
         for left in 0..2 {
             let gap =
                 Rect::from_corners(layout.device(left).at(1.0, 0.52), layout.device(left + 1).at(0.0, 1.0));
-            verdict::draw_comparison(&mut diagram.widgets(None).named(left), gap, frame, left);
+            verdict::draw_comparison(&mut diagram.widgets(None), gap, frame, left);
         }
     }
 }

@@ -111,6 +111,7 @@ pub(super) fn draw(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Fram
     let label_width = rows.iter().map(|(label, ..)| font::BODY.width_of(label)).fold(0.0, f64::max);
     for (label, entries, remark) in rows {
         let mut row = rect.take_top(pitch);
+        let widgets = &mut widgets.nested(&label);
         widgets.text(row.take_left(label_width + 6.0), &label, font::BODY, ColorToken::Ink);
         row.take_left(draw_entries(widgets, row, &entries));
         widgets.first_fitting(row, &[&remark], font::BODY.end(), ColorToken::InkSoft);

@@ -235,6 +235,6 @@ fn draw_summary(
         if cell.width >= 44.0 {
             widgets.first_fitting(cell.take_left(28.0), &[&id.to_string()], font::CAPTION, tint.text());
         }
-        widgets.bar(cell.centered(cell.width, 8.0), progress, 0.0, tint);
+        widgets.nested(id).bar(cell.centered(cell.width, 8.0), progress, 0.0, tint);
     }
 }

@@ -197,7 +197,7 @@ fn draw_spread(
     let tint = if suspects.is_empty() { Tint::Neutral } else { Tint::Danger };
     widgets.headline(rect.take_top(50.0), &figure, strings::MEMBERS_SUSPECTED.get(lang), tint);
     for (id, votes) in suspects.into_iter().take((rect.height / ROW_HEIGHT) as usize) {
-        let mut row = rect.take_top(ROW_HEIGHT);
+        let (mut row, mut widgets) = (rect.take_top(ROW_HEIGHT), widgets.nested(id));
         let detail = fill!(strings::SPREAD, lang, suspect = votes.suspected, faulty = votes.faulty);
         widgets.titled_line(
             row.take_top(16.0),

@@ -144,6 +144,7 @@ fn draw_bracket(
     let bracket = row.take_top((row.height - 13.0).clamp(4.0, 9.0));
     let bracket = Rect { x: left + 1.5, width: right - left - 3.0, ..bracket };
     let points = [(0.0, 0.45), (0.0, 0.9), (1.0, 0.9), (1.0, 0.45)].map(|(x, y)| bracket.at(x, y));
+    let mut widgets = widgets.nested(("bracket", color));
     widgets.pen().polyline(&points, false, Style::stroke(color, 1.5));
     let font = font::CAPTION.bold().middle();
     if let Some(text) = texts.iter().find(|text| font.width_of(text) <= row.width) {

@@ -172,7 +172,7 @@ pub(super) fn draw_replicas(world: World<'_>, params: &Params, diagram: &mut Dia
             ColorToken::Ink,
         );
         if row.width >= 90.0 {
-            let used = widgets.tally(Rect { width: row.width - 50.0, ..row }, &votes, desired);
+            let used = widgets.nested(index).tally(Rect { width: row.width - 50.0, ..row }, &votes, desired);
             row.take_left(used + 4.0);
         }
         widgets.text(

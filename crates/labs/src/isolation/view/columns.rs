@@ -62,7 +62,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         let row = steps.row(index - first, rows, 0.0);
         let row = row.inset(0.0, if row.height >= 30.0 { 1.5 } else { 0.5 });
         draw_number(diagram, Rect { x: gutter.x, width: 22.0, ..row }, index + 1, index + 1 == entries.len());
-        draw_entry(diagram, cell(row, usize::from(entry.txn.session) - 1), entry, frame.story);
+        draw_entry(diagram, cell(row, usize::from(entry.txn.session) - 1), index + 1, entry, frame.story);
     }
     let pages = [
         ("↑", text::EARLIER, steps.y - 24.0, first.saturating_sub(rows)),
@@ -114,7 +114,7 @@ fn draw_number(diagram: &mut Diagram<'_>, rect: Rect, number: usize, is_latest: 
 }
 
 /// Draws a statement and its outcome, with as much SQL as fits.
-fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, entry: &Entry, story: Story) {
+fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, number: usize, entry: &Entry, story: Story) {
     let tint = match entry.outcome {
         Outcome::WaitsFor(_) => Tint::Warn,
         Outcome::Aborted(AbortReason::Rollback) => Tint::Neutral,
@@ -122,7 +122,7 @@ fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, entry: &Entry, story: Story
         _ => story::tint(entry.txn.session),
     };
     let style = Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.0);
-    let mut widgets = diagram.widgets(entry.txn.node()).named((entry.txn, &entry.statement));
+    let mut widgets = diagram.widgets(entry.txn.node()).named((entry.txn, number));
     widgets.pen().rect(rect, 4.0, if tint == Tint::Warn { style.dashed(4.0, 3.0) } else { style });
     let mut inside = rect.inset(if rect.width >= 160.0 { 7.0 } else { 3.0 }, 0.0);
     let notation = entry.statement.notation(entry.txn.session);

@@ -124,6 +124,7 @@ impl Graph<'_> {
             Some(_) => Style::fill(ColorToken::Sunk).with_stroke(ColorToken::Control, 1.0),
             None => Style::fill(ColorToken::Sheet).with_stroke(tint.stroke(), 2.0).dashed(4.0, 3.0),
         };
+        let mut widgets = widgets.nested(txn);
         widgets.pen().circle(at, radius, style);
         let mut inside = Rect::from_center(at, 2.0 * radius, 30.0);
         if let Some(person) = self.frame.story.person(txn.session).filter(|_| radius >= 22.0) {

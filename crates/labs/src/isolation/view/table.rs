@@ -37,7 +37,14 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_>) {
                 let tip = cell.at(0.0, 0.5);
                 widgets.arrow(tip + Point::new(-VERSION_GAP, 0.0), tip, ColorToken::Control);
             }
-            draw_version(&mut widgets, cell, frame, version, **version == engine.committed(key));
+            let is_current = **version == engine.committed(key);
+            draw_version(
+                &mut widgets.nested((version.number, version.writer)),
+                cell,
+                frame,
+                version,
+                is_current,
+            );
         }
     }
 }

@@ -216,7 +216,7 @@ fn draw_proposer(
         };
         let mut votes: Vec<Vote> = voters.into_iter().flatten().map(vote).collect();
         votes.resize(acceptors, Vote::default());
-        widgets.tally(row, &votes, if is_hidden { 0 } else { acceptors / 2 + 1 });
+        widgets.nested(index).tally(row, &votes, if is_hidden { 0 } else { acceptors / 2 + 1 });
     }
 }
 
@@ -260,7 +260,7 @@ fn draw_storage(widgets: &mut WidgetPainter<'_>, mut rect: Rect, storage: Stored
             widgets.strip(rect, window, &entry);
             for slot in window.indices() {
                 let Some(cell) = window.cell(numbers, slot) else { continue };
-                widgets.first_fitting(
+                widgets.nested(slot).first_fitting(
                     cell,
                     &[&format!("#{slot}")],
                     font::CAPTION.middle(),

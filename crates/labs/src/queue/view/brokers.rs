@@ -129,7 +129,11 @@ pub(super) fn draw(
         let mut widgets = diagram.widgets(id);
         for view in &views {
             let row = LogRow { world, params, history, view, broker: id, is_leader: is_leader(view), lang };
-            row.draw(&mut widgets, inside.take_top(height(view)), figures_width);
+            row.draw(
+                &mut widgets.nested(usize::from(view.partition)),
+                inside.take_top(height(view)),
+                figures_width,
+            );
         }
     }
 }
@@ -234,12 +238,18 @@ impl LogRow<'_> {
             else {
                 continue;
             };
-            widgets.first_fitting(cell, &[&offset.to_string()], font::CAPTION.middle(), ColorToken::Quiet);
+            widgets.nested(offset).first_fitting(
+                cell,
+                &[&offset.to_string()],
+                font::CAPTION.middle(),
+                ColorToken::Quiet,
+            );
         }
         let x = window.edge_x(strip, high_watermark);
         widgets.marker(strip, x, ColorToken::Ink);
         if watermark_row.height > 0.0 {
             let line = Style::stroke(ColorToken::Ink, 1.0);
+            let mut widgets = widgets.nested("watermark");
             widgets.pen().line(Point::new(x, watermark_row.y + 2.0), Point::new(x, strip.y), line);
             let label = Rect { width: x - watermark_row.x - 4.0, ..watermark_row };
             let choices = [strings::HIGH_WATERMARK.get(self.lang)];

@@ -23,7 +23,8 @@ fn draw_newest(widgets: &mut WidgetPainter<'_>, mut rect: Rect, caption: (&str, 
         width <= row.width + 3.0
     });
     for chip in chips.iter().skip(chips.len() - fitting.count()) {
-        widgets.chip(row.take_left(chip.width()), chip);
+        // Offsets of different partitions can be equal, but their colours are not.
+        widgets.nested(chip.tint.stroke()).chip(row.take_left(chip.width()), chip);
         row.take_left(3.0);
     }
 }

@@ -247,9 +247,10 @@ fn draw_quorum(
         let mut outline = bounds.inflated(margin);
         outline.height += LABEL_HEIGHT;
         outline.y -= if is_write { LABEL_HEIGHT } else { 0.0 };
-        let mut widgets = diagram.widgets(None).behind();
+        let first = run.first().map(|&(id, _)| id);
+        let mut widgets = diagram.widgets(None).behind().named((is_write, first));
         widgets.pen().rect(outline, 10.0, Style::fill(tint.fill()).faded(0.4));
-        widgets.pen().rect(outline, 10.0, Style::stroke(color, 2.0));
+        widgets.nested("outline").pen().rect(outline, 10.0, Style::stroke(color, 2.0));
         widest = if outline.width > widest.width + 1.0 { outline } else { widest };
         for &(id, _) in run {
             diagram.styled_link(quorum.client, id, Style::stroke(color, 1.25).faded(0.55));

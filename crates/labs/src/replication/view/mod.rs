@@ -220,7 +220,11 @@ fn draw_exposure(
     if acknowledged > replicated {
         let [x, right] =
             [replicated, acknowledged].map(|lsn| lanes.window.edge_x(track, lsn.saturating_add(1)));
-        widgets.pen().rect(Rect { x, width: right - x, ..track }, 4.0, Style::fill(ColorToken::WarnFill));
+        widgets.nested("at risk").pen().rect(
+            Rect { x, width: right - x, ..track },
+            4.0,
+            Style::fill(ColorToken::WarnFill),
+        );
     }
     banner.take_bottom(4.0);
     let lost = &lanes.history.lost;
@@ -229,7 +233,7 @@ fn draw_exposure(
         for write in lost.iter().rev().take(SHOWN) {
             let chip = Chip::new(write.to_string(), Tint::Neutral).with_state(ChipState::Lost);
             banner.take_right(6.0);
-            widgets.chip(banner.take_right(chip.width()), &chip);
+            widgets.nested("lost").chip(banner.take_right(chip.width()), &chip);
         }
         banner.take_right(6.0);
         let caption = match lost.len() {
@@ -332,6 +336,7 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
             true => (font::BODY.bold(), ColorToken::Warn),
             false => (font::CAPTION, ColorToken::InkSoft),
         };
+        let mut widgets = widgets.nested("position");
         if lsn == 0 {
             widgets.text(right, &label, font, color);
         } else if widgets.first_fitting(left.inset(1.0, 0.0), &[&label], font.end(), color) == 0.0 {
@@ -355,6 +360,7 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
             let bracket = Rect { x, width: right - x, ..below.take_top(7.0_f64.min(below.height - 13.0)) };
             let corners: [Point; 4] =
                 [(0.0, 0.4), (0.0, 1.0), (1.0, 1.0), (1.0, 0.4)].map(|(x, y)| bracket.at(x, y));
+            let mut widgets = widgets.nested("lag");
             widgets.pen().polyline(&corners, false, Style::stroke(ColorToken::InkSoft, 1.0));
             let text = fill!(strings::BEHIND, lang, count = primary.end() - common);
             let width = font::BODY.bold().width_of(&text).min(below.width);

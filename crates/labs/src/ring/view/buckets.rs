@@ -239,7 +239,7 @@ fn draw_bucket(
             let chip = Chip { tint: tint(key.before), ..cluster.chip(key) };
             let chip = chip.pending_if(!cluster.is_switched() && !cluster.has_arrived(key));
             let slot = rest.take_bottom((inside.height / fullest as f64).min(26.0));
-            widgets.chip(slot.inset(0.0, 1.5), &chip);
+            widgets.nested("keys").chip(slot.inset(0.0, 1.5), &chip);
         }
         return None;
     }

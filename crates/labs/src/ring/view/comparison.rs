@@ -90,7 +90,7 @@ fn draw_header(
     };
     widgets.value(heading.inset(1.0, 0.0), title, size, Anchor::Start, ColorToken::Ink);
     widgets.value(first.inset(1.0, 0.0), &share, 22.0, anchor, ColorToken::Ink);
-    widgets.bar(bar, moved as f64 / all as f64, 0.0, Tint::Neutral);
+    widgets.nested(title).bar(bar, moved as f64 / all as f64, 0.0, Tint::Neutral);
     if last.width >= font::BODY.width_of(&keys) + 76.0 {
         widgets.text(last.take_left(76.0), &servers, font::BODY, ColorToken::InkSoft);
     }
@@ -109,6 +109,7 @@ fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, t
     let mut widgets = diagram.widgets(None);
     for disc in places.discs.iter().filter(|disc| cluster.ownership.view.involves(disc.server)) {
         let (tint, radius) = (tint(disc.server), places.diameter / 2.0 - 1.5);
+        let mut widgets = widgets.nested(("modulo", disc.server));
         widgets.pen().circle(disc.center, radius, Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.5));
         let inside = Rect::from_center(disc.center, 2.0 * radius, 2.0 * radius);
         widgets.first_fitting(

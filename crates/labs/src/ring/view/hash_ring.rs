@@ -195,7 +195,7 @@ impl RingGeometry {
         }
         behind.pen().circle(point, (0.38 * self.width).max(3.0), stroke.with_fill(ColorToken::Sheet));
         if let Some(rect) = free {
-            diagram.widgets(None).chip(rect, chip);
+            diagram.widgets(None).named("ring").chip(rect, chip);
         }
     }
 

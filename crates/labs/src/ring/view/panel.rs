@@ -300,7 +300,7 @@ fn draw_row_ends(
     width: f64,
 ) -> Rect {
     let color = if cluster.is_down(load.server) { ColorToken::Danger } else { ColorToken::Ink };
-    let mut widgets = diagram.widgets(None);
+    let mut widgets = diagram.widgets(None).named(("row", load.server));
     widgets.text(row.take_left(width), &cluster.params.server_name(load.server), font::BODY.bold(), color);
     let delta = if cluster.has_change() { format_delta(load) } else { String::new() };
     let is_unchanged = load.gained == load.lost;
@@ -343,7 +343,7 @@ fn draw_key_rows(
         let line = draw_row_ends(cluster, diagram, first, load, name_width).inset(0.0, 1.5);
         for (index, chip) in chips.iter().enumerate() {
             let line = Rect { y: line.y + (index / columns) as f64 * pitch, ..line };
-            diagram.widgets(None).chip(line.column(index % columns, columns, 3.0), chip);
+            diagram.widgets(None).named(load.server).chip(line.column(index % columns, columns, 3.0), chip);
         }
     }
     true
@@ -367,7 +367,7 @@ fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads
         let row = rect.column(index / lines, columns, 14.0).row(index % lines, lines, 0.0);
         let mut track = draw_row_ends(cluster, diagram, row, load, name_width);
         let is_over = is_over_bound(cluster, diagram, load);
-        let mut widgets = diagram.widgets(None);
+        let mut widgets = diagram.widgets(None).named(("load", load.server));
         let color = if is_over { ColorToken::Danger } else { ColorToken::InkSoft };
         widgets.text(track.take_right(38.0), &format_thousands(load.held), font::BODY.end(), color);
         let bar = track.centered(track.width, (track.height - 4.0).min(14.0));
