@@ -306,7 +306,7 @@ impl<'a> Diagram<'a> {
         let now_us = self.now_us();
         let name = self.unique_name(node.id).filter(|_| style.icon.is_none());
         let mut widgets = self.name_widgets(node.id);
-        draw_disc(widgets.pen(), center, radius, node.status, style);
+        draw_disc(&mut widgets.pen(), center, radius, node.status, style);
         if let Some(timer) = timer.filter(|_| reserves_timer_arc) {
             let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
             let remaining = timer.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64;
