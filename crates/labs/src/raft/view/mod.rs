@@ -36,13 +36,13 @@ impl LabView for RaftModel {
 
     /// Returns a subset of [`state`] that includes `key`. The log is omitted unless requested, because formatting
     /// it takes time in proportion to the run's length.
-    fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, serde_json::Value> {
+    fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, Value> {
         let value = match (node.machine().and_then(Raft::as_server), key) {
             (_, "log") => return state(node),
             (Some(server), "role") => json!(server.role),
             (Some(server), "term") => json!(durable_state(node, server).term),
             _ => {
-                let mut state = state_with(node, |_| serde_json::Value::Null);
+                let mut state = state_with(node, |_| Value::Null);
                 state.remove("log");
                 return state;
             }
