@@ -140,6 +140,8 @@ impl WidgetPainter<'_> {
             }
             if len == 0 || rect.height < line_height(font) {
                 len = rest.len();
+            } else if let Some(start @ 1..) = font.start_of_broken_formula(rest, len, line.width) {
+                len = start;
             } else if len < rest.len() && rest[len..].starts_with(|ch: char| ch.is_ascii_graphic()) {
                 // Chinese may break anywhere, but Latin words stay whole.
                 let start = rest[..len].trim_end_matches(|ch: char| ch.is_ascii_graphic()).len();
@@ -183,6 +185,8 @@ impl WidgetPainter<'_> {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_scene::{Mark, Scene, Shape};
+
     use super::*;
 
     fn elided(content: &str, shown: &str) -> Option<String> {
@@ -201,6 +205,20 @@ mod tests {
             assert_eq!(elided(content, shown).as_deref(), Some(shown));
         }
         assert_eq!(elided("write z=19 ✓", "write").as_deref(), Some("✓"));
+    }
+
+    #[test]
+    fn paragraph_keeps_a_vector_on_one_line() {
+        let mut scene = Scene::default();
+        let rect = Rect::new(0.0, 0.0, font::BODY.width_of("it has (2, 0, "), 40.0);
+        WidgetPainter::new(&mut scene, &mut Vec::new(), None).paragraph(
+            rect,
+            "it has (2, 0, 0)",
+            font::BODY,
+            ColorToken::Ink,
+        );
+        let is_vector = |mark: &Mark| matches!(&mark.shape, Shape::Text(text) if text.content == "(2, 0, 0)");
+        assert!(scene.marks().any(is_vector), "{scene:?}");
     }
 
     #[test]
