@@ -17,6 +17,7 @@ const CODING_LAB_CHECKS: &[&str] = &[
     "legibility::",
     "lessons_and_traces::",
     "pacing::lessons",
+    "transitions::core_lessons",
     "translations::every",
     "translations::labs",
     "translations::properties",

@@ -36,6 +36,7 @@ mod stability;
 mod statistics;
 mod time_travel;
 mod timers;
+mod transitions;
 mod translations;
 
 use std::process::ExitCode;
@@ -83,6 +84,7 @@ fn main() -> ExitCode {
         statistics::CHECKS,
         time_travel::CHECKS,
         timers::CHECKS,
+        transitions::CHECKS,
         translations::CHECKS,
     ])
 }
