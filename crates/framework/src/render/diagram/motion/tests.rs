@@ -1,7 +1,7 @@
 //! Tests of the interpolation between frames that are drawn with the toolkit's widgets.
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, Identity, Style, SvgOptions, Theme, overlaps, svg};
+use faultscope_scene::{ColorToken, Identity, Point, Shape, Style, SvgOptions, Theme, overlaps, svg};
 
 use super::*;
 use crate::lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
