@@ -188,7 +188,7 @@ const MAIN_VALUES: [(&str, u64, &str, &[&str]); 15] = [
     ("queue:work-queue;r1;s1", 1_500_000, " done", &[" done"]),
     ("balance:weighted;r1;s1;clients=3", 1_500_000, "% of traffic", &["%"]),
     ("balance:weighted;r1;s1;clients=3", 1_500_000, " OK", &[" OK"]),
-    ("raft:basic;r1;s1", 500_000, " committed", &[" committed"]),
+    ("raft:basic;r1;s1;clients=0;@300000do.n1.write.x.7", 500_000, "x=7", &["x=7"]),
     ("raft:fixed-timeout;r1;s1", 3_000_000, "term ", &["term ", "T"]),
     ("paxos:multi;r1;s1;acceptors=5", 1_500_000, ".n", &[".n"]),
     ("replication:quorum-ack;r1;s1;standbys=3", 700_000, "epoch ", &["epoch ", "E"]),
