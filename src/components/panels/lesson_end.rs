@@ -9,6 +9,7 @@ use super::PanelProps;
 use super::copy_field::CopyField;
 use super::course_links::next_lab_link;
 use crate::components::icons::icon;
+use crate::platform::lab_views;
 use crate::prelude::*;
 use crate::state::progress;
 
@@ -31,11 +32,18 @@ pub(super) fn end_view(
     let uncompleted =
         following.clone().find(|lesson| !progress::completed_lessons().contains(lab, lesson.id));
     let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
+    // A lab's first skill needs only its first lesson.
+    let has_practice = current == Some(0) && !panel.handle.read().traits().has_editor && !host::is_embedded();
+    let handle = panel.handle.clone();
+    let practise = move |_: MouseEvent| lab_views::open_practice(&handle.read());
     html! {
         <>
             { summary(lesson, panel) }
             <div class="lesson-end">
                 { button("btn leave-lesson", LessonIntent::Leave, strings::ALL_LESSONS.get(lang), panel) }
+                if has_practice {
+                    <button type="button" class="btn practise-lesson" onclick={practise}>{ strings::PRACTISE_LESSON.get(lang) }</button>
+                }
                 if let Some(link) = next_lab_link(lab, &lesson.lesson().id, lang) {
                     { link }
                 } else if let Some(next) = next {

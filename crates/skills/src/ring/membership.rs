@@ -37,6 +37,7 @@ pub(super) fn propose_leave(generator: &mut Generator) -> Result<Question, Rejec
 
 fn propose(generator: &mut Generator, is_join: bool) -> Result<Question, Rejection> {
     let has_virtual_nodes = generator.case(4) == 0;
+    generator.rate(has_virtual_nodes);
     let count = generator.in_range(3..if has_virtual_nodes { 5 } else { 6 });
     let layout = Layout::draw(generator, count, has_virtual_nodes)?;
     let server = generator.choose(&layout.servers[1..])?;
@@ -118,6 +119,7 @@ impl Change {
         let tinted = |(start, end, server)| (start, end, tint(server));
         let moved = keys.iter().filter(|key| key.before != key.after).count();
         Ring {
+            is_unordered: false,
             points: servers.chain(chips).collect(),
             arcs: arcs(&owners).map(tinted).collect(),
             solution_arcs: arcs(points).filter(|&(.., id)| id == self.server).map(tinted).collect(),
