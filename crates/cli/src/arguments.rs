@@ -406,8 +406,11 @@ pub(crate) struct LessonArgs {
     /// Include the answers and solutions in a handout.
     #[arg(long)]
     pub(crate) answers: bool,
-    /// Step to show as a film strip, from 1.
-    #[arg(long, value_name = "N", required_if_eq("format", "film-strip"))]
+    /// Output JSON: one line for each lesson, with the text and timing of its beats.
+    #[arg(long, conflicts_with_all = ["format", "moves"])]
+    pub(crate) json: bool,
+    /// Step to show in a film strip at five frames a second, from 1.
+    #[arg(long, value_name = "N")]
     pub(crate) step: Option<usize>,
     /// Size of the diagram in pixels (default: 760x520).
     #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = parse_size)]
@@ -422,13 +425,13 @@ pub(crate) struct LessonArgs {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum LessonFormat {
-    /// Each step's text, time, question and goal.
+    /// Each step's beats, time, question and goal.
     Text,
     /// Animated SVG with the lesson's text as captions.
     Animation,
-    /// Printable HTML file with each step's frame beside its text.
+    /// Printable HTML file with each beat's frame beside its sentence.
     Handout,
-    /// SVG contact sheet of one step as it plays, at five frames a second.
+    /// SVG contact sheet of each beat's sentence with its middle and last frames, or of one step as it plays.
     FilmStrip,
     /// URL fragment that carries the lesson.
     Link,

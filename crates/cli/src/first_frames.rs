@@ -108,7 +108,7 @@ fn lesson_frames(lab: &'static Lab, source: &LessonSource) -> Result<String, Cli
     let render = |name: &str, session: &Session, is_paused| {
         let options = RenderOptions {
             is_paused,
-            is_question_open: lesson.is_question_open(),
+            masked_parts: lesson.masked_parts(),
             masked_nodes: lesson.masked_nodes(),
             is_dashboard: lesson.is_diagram_hidden(),
             ..RenderOptions::default()

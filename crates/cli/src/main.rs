@@ -19,6 +19,7 @@ mod history;
 mod input;
 mod invocation;
 mod lesson;
+mod lesson_json;
 mod lesson_pacing;
 mod list;
 mod markdown;

@@ -42,6 +42,8 @@ pub enum Effect {
     StoreCompletedLesson(&'static Lab, &'static str),
     /// Records whether labs should open with the *Inspect* drawer.
     StorePrefersInspect(bool),
+    /// Moves the keyboard focus to the options of the lesson's question, without choosing one.
+    FocusQuestion,
     /// Collapses or expands a pane.
     TogglePane(Pane),
     /// Highlights items in the space-time diagram.

@@ -198,19 +198,18 @@ pub enum LessonIntent {
     ShowHint,
     /// Gives up and reveals the hidden diagram.
     RevealDiagram,
-    /// Plays to the next step, or ends the lesson after the last one.
+    /// Cuts a wait short: starts the event that is being read about, finishes a beat, or plays the next step. After the
+    /// last step, ends the lesson. While a question awaits its answer, only leads to its options.
     Next,
     /// Replays the current step.
     Replay,
     /// Plays the step with this zero-based index.
     GoTo(usize),
-    /// Skips the animation.
-    Skip,
     /// Returns to the previous step, or leaves the lesson from the first one.
     Back,
     /// Chooses an answer by index and checks it.
     Choose(usize),
-    /// Reveals the answers.
+    /// Reveals the answer to the open question, which forfeits it. Nothing else does so.
     RevealAnswers,
     /// Leaves the lesson and keeps the run.
     Leave,

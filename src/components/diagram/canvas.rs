@@ -44,8 +44,8 @@ pub(crate) struct PaintOptions {
     pub(crate) reduce_motion: bool,
     /// The real time that drives movements, in microseconds, or `None` to paint the exact frame.
     pub(crate) motion_time_us: Option<u64>,
-    /// Whether a lesson is asking a question that the diagram must not give away.
-    pub(crate) hides_answer: bool,
+    /// The parts that would reveal the answer to a lesson's question.
+    pub(crate) masked_parts: Vec<String>,
     /// The verbs that the open exercise, if any, has a budget for.
     pub(crate) exercise_verbs: Option<Vec<String>>,
     /// The nodes whose labels would reveal the answer.
@@ -219,10 +219,9 @@ impl DiagramCanvas {
             },
             selection: options.picture_selection.clone(),
             hovered: self.hotspot_gesture.borrow().hovered,
-            is_question_open: options.hides_answer,
             exercise_verbs: options.exercise_verbs.clone(),
             masked_nodes: options.masked_nodes.clone(),
-            masked_parts: Vec::new(),
+            masked_parts: options.masked_parts.clone(),
             is_dashboard: options.is_dashboard,
             dragged: with_drag(session.node_positions(), self.dragged.get()),
             drawn_partitions: self.drawn_partitions.borrow().clone(),

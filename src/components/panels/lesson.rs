@@ -273,7 +273,7 @@ fn step_controls(lesson: &LessonProgress, main: MainButton, cx: &RenderContext) 
                 { icon(Icon::Replay) }<span>{ strings::REPLAY.get(lang) }</span>
             </button>
             <button type="button" class="btn" disabled={lesson.position() == 0} onclick={cx.on_click(LessonIntent::Back)}>{ strings::BACK.get(lang) }</button>
-            <button type="button" {class} disabled={main.intent == LessonIntent::RevealAnswers} onclick={cx.on_click(main.intent)}>{ main.label.get(lang) }</button>
+            <button type="button" {class} disabled={!main.is_enabled} onclick={cx.on_click(LessonIntent::Next)}>{ main.label.get(lang) }</button>
         </div>
     }
 }

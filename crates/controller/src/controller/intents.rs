@@ -21,14 +21,16 @@ impl Controller {
         }
         match intent {
             Intent::TogglePlay if self.player.playback.is_playing() => self.pause(),
-            Intent::TogglePlay => match self.lesson.state.play_intent() {
-                Some(intent) => self.on_lesson_intent(intent),
-                None if self.let_time_pass() => {}
-                None => {
-                    self.rewind_ended_clip();
-                    self.play();
-                }
-            },
+            Intent::TogglePlay
+                if self.lesson.state.active().is_some_and(|lesson| !lesson.has_open_goal()) =>
+            {
+                self.on_lesson_intent(LessonIntent::Next);
+            }
+            Intent::TogglePlay if self.let_time_pass() => {}
+            Intent::TogglePlay => {
+                self.rewind_ended_clip();
+                self.play();
+            }
             Intent::Play if self.lesson.state.active().is_some() => {}
             Intent::Play => self.play(),
             Intent::Pause => self.pause(),
@@ -181,6 +183,25 @@ impl Controller {
             | Intent::Lesson(LessonIntent::ShowHint)
             | Intent::Speed(_) => false,
             _ if self.is_playing_effects() => self.interrupt_effects(intent),
+            Intent::Lesson(LessonIntent::Next) if self.is_step_playing() => self.hurry_step(),
+            // Looking at something must not cost the reader the rest of the step.
+            Intent::Select(_)
+            | Intent::SelectWithoutPopover(_)
+            | Intent::Tool(_)
+            | Intent::Overlay(None)
+            | Intent::Tab(_)
+            | Intent::TogglePane(_)
+            | Intent::ViewChanged
+                if self.are_beats_playing() =>
+            {
+                false
+            }
+            Intent::Pause | Intent::Overlay(Some(_)) if self.are_beats_playing() => {
+                if self.player.playback.is_playing() {
+                    self.player.playback.toggle_transition();
+                }
+                matches!(intent, Intent::Pause)
+            }
             Intent::TogglePlay
                 if self.lesson.state.active().is_some() && self.player.playback.toggle_transition() =>
             {
@@ -193,13 +214,7 @@ impl Controller {
                 self.stop_animation();
                 false
             }
-            _ => {
-                self.skip_animation()
-                    && matches!(
-                        intent,
-                        Intent::TogglePlay | Intent::Pause | Intent::Lesson(LessonIntent::Skip)
-                    )
-            }
+            _ => self.skip_animation() && matches!(intent, Intent::TogglePlay | Intent::Pause),
         }
     }
 }

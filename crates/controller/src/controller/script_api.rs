@@ -36,7 +36,11 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
     let intent = match verb {
         "play" | "pause" if controller.player.playback.is_playing() == (verb == "play") => return Ok(()),
         "play" | "pause" => Intent::TogglePlay,
-        "next" if step_count.is_some() => Intent::Lesson(LessonIntent::Next),
+        "next" if step_count.is_some() => {
+            // A script moves by whole steps.
+            controller.skip_animation();
+            Intent::Lesson(LessonIntent::Next)
+        }
         "previous" if step_count.is_some() => Intent::Lesson(LessonIntent::Back),
         "next" => Intent::StepForward,
         "previous" => Intent::StepBack,
@@ -46,7 +50,10 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
         "lesson-step" if (1..=step_count.unwrap_or(0)).contains(&number()?) => {
             Intent::Lesson(LessonIntent::GoTo(number()? as usize - 1))
         }
-        "skip" => Intent::Lesson(LessonIntent::Skip),
+        "skip" => {
+            controller.skip_animation();
+            return Ok(());
+        }
         "act" => {
             let action = Action::parse(argument).map_err(|kind| describe_syntax_error_kind(&kind, lang))?;
             // Try the action on a fork first, since `on_intent` would report a rejection only in a notice.
@@ -54,8 +61,8 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             Intent::Act(action)
         }
         "step" | "time" => {
-            let target = number()?;
-            return seek(controller, |session| {
+            let (target, previous) = (number()?, controller.run.read().cursor_position());
+            let result = seek(controller, |session| {
                 if verb == "time" {
                     return session.advance(target, MAX_SEEK_STEPS);
                 }
@@ -63,6 +70,8 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
                 session.seek_step(target);
                 session.step() == target
             });
+            let was_stopped = controller.stop_at_question(previous);
+            return if was_stopped { Err(strings::ANSWER_FIRST.get(lang).to_owned()) } else { result };
         }
         "restore" => {
             let (spec, position) = parse_position(argument).ok_or_else(invalid)?;

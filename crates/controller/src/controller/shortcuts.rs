@@ -18,15 +18,17 @@ const NUDGE_PX: f64 = 16.0;
 impl Controller {
     pub(super) fn on_shortcut(&mut self, shortcut: Shortcut) {
         // During an animation, all shortcuts but these only skip to its end.
-        let keeps_animation = matches!(
-            shortcut,
+        let keeps_animation = match shortcut {
             Shortcut::Presentation
-                | Shortcut::Help
-                | Shortcut::Slower
-                | Shortcut::Faster
-                | Shortcut::TogglePlay
-        );
-        if (!keeps_animation && !self.is_playing_effects() && self.skip_animation())
+            | Shortcut::Help
+            | Shortcut::Slower
+            | Shortcut::Faster
+            | Shortcut::TogglePlay => true,
+            Shortcut::LessonNext => self.is_step_playing(),
+            Shortcut::LessonBack if self.are_beats_playing() => true,
+            _ => self.is_playing_effects(),
+        };
+        if (!keeps_animation && self.skip_animation())
             || (self.is_on_call() && !shortcut.is_available_on_call())
         {
             return;
@@ -92,8 +94,7 @@ impl Controller {
         let session = self.run.read();
         match self.lesson.state.active() {
             _ if !self.shows_lesson_panel() => None,
-            Some(_) if self.is_playing_effects() => Some(LessonIntent::Skip),
-            Some(_) => self.lesson.state.main_button().map(|button| button.intent),
+            Some(_) => (!self.is_playing_effects()).then_some(LessonIntent::Next),
             None => {
                 let shows_introduction = self.lesson.state == LessonState::About
                     && !self.layout.is_recording

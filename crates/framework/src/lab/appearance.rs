@@ -197,8 +197,6 @@ pub struct RenderOptions {
     pub selection: Vec<u32>,
     /// The centre of the hotspot under the pointer, in CSS pixels.
     pub hovered: Option<Point>,
-    /// Whether a question is open. Counts beside nodes are then hidden, as they could reveal the answer.
-    pub is_question_open: bool,
     /// The verbs that the open exercise has a budget for, such as `crash`. `None` outside an exercise.
     pub exercise_verbs: Option<Vec<String>>,
     /// Nodes whose labels are hidden because they would reveal the answer.

@@ -232,7 +232,7 @@ impl<'a> Diagram<'a> {
         let id = property.as_str();
         let found = self.source.properties.iter().find(|known| known.id == id && known.is_violated())?;
         match &found.status {
-            MonitorStatus::Triggered { at_us, evidence, .. } if !self.options.is_question_open => {
+            MonitorStatus::Triggered { at_us, evidence, .. } if !self.is_masked(parts::VERDICTS) => {
                 Some((*at_us, evidence))
             }
             _ => None,

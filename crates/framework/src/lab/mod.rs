@@ -673,8 +673,12 @@ pub trait Variant: Sync {
     /// Creates the recorder of the history that the diagram needs, if any.
     fn recorder(&self) -> Option<Box<dyn Recorder>>;
 
-    /// Returns the names of the standard parts, followed by the others of [`LabView::PARTS`].
+    /// Returns the names of the standard parts, followed by the others of [`LabView::PARTS`] and
+    /// [`LabView::ANSWER_PARTS`].
     fn parts(&self) -> Vec<&'static str>;
+
+    /// Returns what `mask answers` stands for: the verdicts, the counts beside nodes and [`LabView::ANSWER_PARTS`].
+    fn answer_parts(&self) -> Vec<String>;
 
     /// See [`LabView::draw`].
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>);

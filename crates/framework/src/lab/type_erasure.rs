@@ -153,7 +153,11 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
     }
 
     fn parts(&self) -> Vec<&'static str> {
-        parts::with_standard(M::PARTS)
+        parts::with_standard(&[M::PARTS, M::ANSWER_PARTS].concat())
+    }
+
+    fn answer_parts(&self) -> Vec<String> {
+        parts::answers(M::ANSWER_PARTS)
     }
 
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>) {

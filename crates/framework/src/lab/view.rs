@@ -66,6 +66,8 @@ pub trait LabView: LabModel {
     /// The names that [`LabView::draw`] gives to [`Diagram::part`], in lower case. Lessons can also name the
     /// [standard parts](crate::lab::diagram::parts::STANDARD).
     const PARTS: &'static [&'static str] = &[];
+    /// Further parts, which are likely to give away the answer to a question. A lesson masks them all as `answers`.
+    const ANSWER_PARTS: &'static [&'static str] = &[];
 
     /// Returns a part of [`LabView::STATE`] that includes the field `key`, if the node has it.
     ///

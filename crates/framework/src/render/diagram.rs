@@ -59,7 +59,7 @@ impl<'a> From<&'a Session> for Frame<'a> {
 }
 
 /// The size at which a preview is laid out before it is scaled down.
-const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
+pub(super) const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
 
 /// The distance from a node or message to the middle of its outline, in pixels.
 const OUTLINE_OFFSET_PX: f64 = 4.0;

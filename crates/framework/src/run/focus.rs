@@ -31,6 +31,9 @@ pub struct Focus {
     pub hidden_parts: Vec<String>,
     /// The note in the diagram.
     pub note: Option<FocusNote>,
+    /// Whether a message that is not lit appears only once it has moved, so that the frame of an event does not show its
+    /// consequences.
+    pub withholds_departures: bool,
 }
 
 /// A few words in the diagram, with a line to a node, to a part, or to one node's share of a part.
@@ -57,11 +60,31 @@ impl Focus {
         hidden_nodes: Vec::new(),
         hidden_parts: Vec::new(),
         note: None,
+        withholds_departures: false,
     };
 
     /// Returns whether anything is lit, so that the rest of the diagram is dimmed.
     pub fn dims(&self) -> bool {
         !(self.lit_nodes.is_empty() && self.lit_parts.is_empty() && self.lit_types.is_empty())
+    }
+
+    /// Returns whether pacing may spend time on a node's changes: it is not hidden, and it or its parts are not dimmed.
+    pub fn follows_node(&self, id: NodeId) -> bool {
+        let has_lit_parts = self.lit_nodes.is_empty() && !self.lit_parts.is_empty();
+        (!self.dims() || has_lit_parts || self.lit_nodes.contains(&id)) && !self.hidden_nodes.contains(&id)
+    }
+
+    /// Returns whether pacing may spend time on a message: it is neither hidden nor dimmed.
+    pub fn follows_message(&self, message: &InFlightMessage) -> bool {
+        let is_hidden = [message.from, message.to].iter().any(|end| self.hidden_nodes.contains(end));
+        !is_hidden && (!self.dims() || self.lit_types.iter().any(|lit| lit == message.body.name()))
+    }
+
+    /// Returns whether a message is [withheld](Self::withholds_departures) at the virtual time `now_us`.
+    pub fn withholds(&self, world: &World, message: &InFlightMessage, now_us: u64) -> bool {
+        // Under manual scheduling no time passes, so no message would ever move.
+        let is_departing = self.withholds_departures && message.sent_us >= now_us && !world.is_manual();
+        is_departing && !self.lit_types.iter().any(|lit| lit == message.body.name())
     }
 
     /// Returns whether a message of type `name` between the two nodes is ignored.

@@ -178,7 +178,7 @@ impl<'a> Diagram<'a> {
     pub fn node_style(&self, id: NodeId, shape: NodeShape) -> NodeStyle {
         let Some(node) = self.source.world.node(id) else { return NodeStyle::default() };
         let (name, appearance) = ((self.source.name)(node), (self.source.appearance)(node));
-        let is_hidden = self.options.is_question_open
+        let is_hidden = self.is_masked(super::parts::COUNTS)
             && !appearance.remark_is_input
             && contains_number(&appearance.remark);
         let is_disc = shape == NodeShape::Disc;

@@ -9,9 +9,19 @@ use super::Diagram;
 /// nor to another part, and widgets add their own marks to the others.
 pub const STANDARD: [&str; 7] = ["figure", "timers", "logs", "votes", "charts", "phases", "headline"];
 
+/// The name under which a question masks the violations of properties, in the diagram and in every panel.
+pub const VERDICTS: &str = "verdicts";
+/// The name under which a question masks the remarks beside nodes that contain a number.
+pub const COUNTS: &str = "counts";
+
 /// Returns the standard parts, followed by those of `own` that are not among them.
 pub(crate) fn with_standard(own: &[&'static str]) -> Vec<&'static str> {
     STANDARD.iter().chain(own.iter().filter(|name| !STANDARD.contains(name))).copied().collect()
+}
+
+/// Returns [`VERDICTS`] and [`COUNTS`], followed by `own`.
+pub(crate) fn answers(own: &[&str]) -> Vec<String> {
+    [VERDICTS, COUNTS].iter().chain(own).map(|name| (*name).to_owned()).collect()
 }
 
 /// Returns the bit of the part `name` in the groups of a mark, or 0 if it is not among the first 32 of `parts`.

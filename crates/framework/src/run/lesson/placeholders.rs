@@ -34,10 +34,7 @@ impl Placeholder {
                 other => other,
             };
         }
-        let resolve = |name: &str| {
-            let bound = bindings.iter().rfind(|(bound, _)| bound == name);
-            bound.map(|&(_, node)| node).or_else(|| name.parse().ok())
-        };
+        let resolve = |name: &str| named_node(name, bindings);
         if let Some(node) = resolve(key) {
             return Self::Filled(session.node_name(node, lang));
         }
@@ -62,6 +59,12 @@ impl Placeholder {
             Self::Unknown | Self::Literal => None,
         }
     }
+}
+
+/// Returns the node that has `name` as its id, or to which it was last bound.
+pub(super) fn named_node(name: &str, bindings: &[(String, NodeId)]) -> Option<NodeId> {
+    let bound = bindings.iter().rfind(|(bound, _)| bound == name);
+    bound.map(|&(_, node)| node).or_else(|| name.parse().ok())
 }
 
 fn describe(value: &Value, is_time: bool, session: &Session, lang: Lang) -> String {

@@ -23,6 +23,7 @@ impl LabView for BroadcastModel {
     const FORMATTERS: Formatters<Process> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Process> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["swaps", "hint", "anomalies", "drafts", "reasons"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
         strings::process_name(node.id).to_owned()
@@ -50,7 +51,7 @@ impl LabView for BroadcastModel {
                 diagram.route(peer.id, node.id, layout.link(left, index));
                 diagram.link(peer.id, node.id);
             }
-            if index > 0 && !diagram.options.is_question_open && diagram.options.dragged.is_empty() {
+            if index > 0 && !diagram.is_masked("swaps") && diagram.options.dragged.is_empty() {
                 let gap = Rect::from_corners(layout.phone(index - 1).at(1.0, 0.0), phone.at(0.0, 1.0));
                 phone::draw_swap(diagram, gap, node.id, &left_rows, &rows);
             }
@@ -60,7 +61,7 @@ impl LabView for BroadcastModel {
         if diagram.may_suggest("hold") || diagram.may_suggest("release") {
             diagram.hold_messages_on_tap();
         }
-        if !diagram.options.is_question_open {
+        if !diagram.is_masked("hint") {
             draw_hint(diagram, layout.footer, world);
         }
     }

@@ -14,7 +14,7 @@ use crate::broadcast::strings::{self, command_name, message_name, property};
 pub(super) type Rows = Vec<(Bubble, f64)>;
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &Chat) -> Rows {
-    let (lang, shows_verdicts) = (diagram.lang(), !diagram.options.is_question_open);
+    let (lang, shows_verdicts) = (diagram.lang(), !diagram.is_masked("anomalies"));
     let is_sequencer =
         node.id == SEQUENCER && node.params().is_some_and(|params| params.order == Order::Sequencer);
     let style = NodeStyle {
@@ -113,7 +113,7 @@ fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &C
     let (lang, is_up) = (diagram.lang(), node.status == Status::Up);
     let outline = if diagram.is_hovered(rect) { ColorToken::Accent } else { ColorToken::Rule };
     let send = strings::VIEW_SEND.get(lang);
-    let draft = if diagram.options.is_question_open { send } else { chat.draft(node.id).text().get(lang) };
+    let draft = if diagram.is_masked("drafts") { send } else { chat.draft(node.id).text().get(lang) };
     let (mut widgets, mut field) = (diagram.widgets(node.id), rect);
     let (center, radius) = (field.take_right(rect.height).center(), rect.height / 2.0);
     let button = Style::fill(if is_up { ColorToken::Accent } else { ColorToken::Control });

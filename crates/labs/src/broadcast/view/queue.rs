@@ -14,7 +14,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     diagram.panel(node.id, rect);
     let queue = query::current_state(node).map(|process| &process.queue);
     let length = queue.map_or(0, |queue| queue.held_back().count());
-    let (lang, shows_reasons) = (diagram.lang(), !diagram.options.is_question_open);
+    let (lang, shows_reasons) = (diagram.lang(), !diagram.is_masked("reasons"));
     let style = match length == 0 {
         true => Style::fill(ColorToken::Paper).with_stroke(ColorToken::Rule, 1.0),
         false => Style::fill(ColorToken::WarnWash).with_stroke(ColorToken::Warn, 1.5),

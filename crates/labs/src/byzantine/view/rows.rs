@@ -20,7 +20,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, situation: Situation<'_>, attempts
         false => area.take_top(if diagram.is_short() { 44.0 } else { 88.0 }),
     };
     verdict::draw(diagram, header.take_top(120.0), situation, attempts);
-    if !diagram.options.is_question_open {
+    if !diagram.is_masked("outcome") {
         let text = diagram.localize(verdict::explanation(situation));
         diagram.widgets(None).paragraph(header, text, TextStyle::serif(14.0), ColorToken::InkSoft);
     }

@@ -104,7 +104,7 @@ pub(super) fn draw(
     }
     let mut top = Rect { height: 118.0, ..area };
     verdict::draw(diagram, top.take_left(230.0), situation, attempts);
-    if !diagram.options.is_question_open {
+    if !diagram.is_masked("outcome") {
         verdict::draw_attempts(diagram, top.take_right(230.0), situation, attempts);
         let (rect, size) = match layout.has_center {
             true => (Rect::from_center(area.at(0.5, 0.845), 0.46 * area.width, 18.0), 14.0),
@@ -141,8 +141,7 @@ fn draw_tent(diagram: &mut Diagram<'_>, rect: Rect, situation: Situation<'_>, id
 
 fn draw_traitor(diagram: &mut Diagram<'_>, layout: &Layout, situation: Situation<'_>) {
     let (id, lang) = (layout.traitor, diagram.lang());
-    let (body, may_choose) =
-        (layout.body(id), diagram.may_suggest("do") && !diagram.options.is_question_open);
+    let (body, may_choose) = (layout.body(id), diagram.may_suggest("do") && !diagram.is_masked("choices"));
     diagram.node(id, body, &NodeStyle { icon: Some(Icon::Mask), ..NodeStyle::default() });
     let beside = |x, y| Rect::from_center(body.center() + Point::new(x, y), 130.0, 36.0);
     let (across, down) = (body.width / 2.0 + 66.0, body.height / 2.0 + 22.0);

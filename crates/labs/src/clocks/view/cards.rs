@@ -96,7 +96,7 @@ pub(super) fn draw_comparison(
     };
     let answer = answer.fill(lang, &names);
     let flagged = fill!(strings::WRONG_TIMESTAMPS, lang, answer);
-    let (implied, verdict) = match (diagram.options.is_question_open, is_wrong) {
+    let (implied, verdict) = match (diagram.is_masked("comparison"), is_wrong) {
         (true, _) => ("", Verdict("?", ColorToken::InkSoft)),
         (_, true) => (implied.get(lang), Verdict(&flagged, ColorToken::Danger)),
         _ => (implied.get(lang), Verdict(&answer, color)),
@@ -104,7 +104,7 @@ pub(super) fn draw_comparison(
     let scalars = format!("{} {sign} {}", scalar(one), scalar(other));
     row(diagram, upper, scalar_name(one), &[Text(&scalars), Verdict(implied, ColorToken::InkSoft)]);
     let Some((one, other)) = vectors else { return row(diagram, lower, strings::IN_FACT, &[verdict]) };
-    let cells = |vector, other| Cells(vector, if diagram.options.is_question_open { vector } else { other });
+    let cells = |vector, other| Cells(vector, if diagram.is_masked("comparison") { vector } else { other });
     let parts = [cells(one, other), Text(strings::VERSUS.get(lang)), cells(other, one), verdict];
     row(diagram, lower, strings::VECTOR, &parts);
 }

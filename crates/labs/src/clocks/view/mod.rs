@@ -27,6 +27,7 @@ impl LabView for LogicalModel {
     const FORMATTERS: Formatters<Process> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Process> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["comparison", "preview", "regions"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
         strings::process_name(node.id).to_owned()
@@ -62,7 +63,7 @@ impl LabView for LogicalModel {
         }
         let layout = Layout::new(area, !is_wide, world.servers().len(), &history.entries);
         let focus = Focus::choose(diagram, &layout);
-        if let Some(focus) = focus.filter(|_| !diagram.options.is_question_open) {
+        if let Some(focus) = focus.filter(|_| !diagram.is_masked("regions")) {
             regions::draw(diagram, &layout, focus.selected, key);
         }
         timelines::draw_processes(diagram, &layout, world, shows_time);

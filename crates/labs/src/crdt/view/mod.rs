@@ -25,6 +25,7 @@ impl LabView for CrdtModel {
     const FORMATTERS: Formatters<Replica> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Replica> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["key", "outcome"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
         strings::replica_name(node.id).to_owned()
@@ -55,11 +56,11 @@ impl LabView for CrdtModel {
             }
         }
         // A counter's key states its merge rule, for which a question may ask.
-        let is_key_hidden = diagram.options.is_question_open && self.data_type.kind() == Kind::Counter;
+        let is_key_hidden = diagram.is_masked("key") && self.data_type.kind() == Kind::Counter;
         if !layout.is_stacked && !is_key_hidden {
             stored::draw_key(&mut diagram.widgets(None).exact(), layout.key, &frame);
         }
-        if !diagram.options.is_question_open {
+        if !diagram.is_masked("outcome") {
             // Lessons and stored runs have no automatic edits to take over from.
             if params.is_automatic && diagram.options.exercise_verbs.is_none() {
                 let width = if layout.is_stacked { 72.0 } else { 136.0 };

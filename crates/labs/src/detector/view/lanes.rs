@@ -164,7 +164,7 @@ fn draw_lane_title(
     view: &Peer,
 ) {
     let (lang, id) = (diagram.lang(), node.id.to_string());
-    let error = detection_error(diagram, node, view).filter(|_| !diagram.options.is_question_open);
+    let error = detection_error(diagram, node, view).filter(|_| !diagram.is_masked("errors"));
     let subject = match params.method {
         DetectionMethod::Ping if params.is_enabled(Rule::ProcessAnswers) => strings::PINGS_TO,
         DetectionMethod::Ping => strings::CONNECTIONS_TO,

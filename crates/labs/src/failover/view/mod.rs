@@ -26,6 +26,7 @@ impl LabView for FailoverModel {
     const FORMATTERS: Formatters<Failover> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Failover> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["losses"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format_epoch(epoch as u32);
 
     fn summary(&self, world: World<'_>, history: &History, _: &Settings) -> Map<String, Value> {

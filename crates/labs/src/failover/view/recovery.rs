@@ -77,11 +77,8 @@ pub(super) fn summary(world: World<'_>, history: &History) -> Map<String, Value>
 pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, mut rect: Rect) {
     let (lang, is_wide, is_tall) = (diagram.lang(), diagram.is_wide(), rect.height >= 90.0);
     let recovery = recovery(world, diagram.now_us());
-    let lost = if diagram.options.is_question_open && history.lost_count > 0 {
-        None
-    } else {
-        Some(history.lost_count)
-    };
+    let lost =
+        if diagram.is_masked("losses") && history.lost_count > 0 { None } else { Some(history.lost_count) };
     let mut widgets = diagram.widgets(None);
     let mut left = rect.take_left(if is_wide { 0.24 * rect.width } else { 0.5 * rect.width });
     let mut right = rect;

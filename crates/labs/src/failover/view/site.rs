@@ -34,7 +34,7 @@ pub(super) fn draw_site(
     let mut inside = diagram.node(node.id, zone, &style);
     let (Some(log), Some(peer)) = (query::log_of(node), world.node(peer_of(node.id))) else { return };
     let peer_log = query::log_of(peer);
-    let shows_losses = !diagram.options.is_question_open;
+    let shows_losses = !diagram.is_masked("losses");
     let is_active = query::active_site(world).is_some_and(|(id, _)| id == node.id);
     let mut widgets = diagram.widgets(node.id);
     let mut line = inside.take_bottom(if inside.height >= 66.0 { 18.0 } else { 14.0 });

@@ -34,6 +34,7 @@ impl LabView for IsolationModel {
     const FORMATTERS: Formatters<Isolation> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Isolation> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["anomaly"];
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match world.params().filter(|_| node.id != DATABASE) {
@@ -64,7 +65,7 @@ impl LabView for IsolationModel {
         let [tab, scroll] = [0, 1].map(|index| diagram.selection().get(index).copied().unwrap_or(0));
         let frame = &Frame { world, params, engine: query::engine(world), round, story, tab, scroll };
         let graph =
-            Graph { frame, verdict: &Verdict::new(frame), hides_verdict: diagram.options.is_question_open };
+            Graph { frame, verdict: &Verdict::new(frame), hides_verdict: diagram.is_masked("anomaly") };
         let mut area = diagram.area();
         let (database, buttons) = if diagram.is_wide() {
             let side = area.take_right(0.45 * area.width);

@@ -34,6 +34,7 @@ impl LabView for LockModel {
     const FORMATTERS: Formatters<Lock> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Lock> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["warnings"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("c{epoch}");
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -244,7 +245,7 @@ fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, nod
     let tint = client_tint(node.id);
     let mut style = NodeStyle { tint, ..diagram.node_style(node.id, NodeShape::Box) };
     let mut warning = std::mem::take(&mut style.status);
-    if diagram.options.is_question_open {
+    if diagram.is_masked("warnings") {
         warning.clear();
     }
     if !warning.is_empty() {

@@ -121,7 +121,7 @@ pub(in crate::paxos) fn draw(world: &World, view: &dyn DiagramSource, diagram: &
         proposers.iter().chain(&learners).for_each(|&other| diagram.link(other, id));
     }
     let headline = bottom.take_left(bottom.width * if learners.len() > 1 { 0.36 } else { 0.48 });
-    if !diagram.options.is_question_open {
+    if !diagram.is_masked("outcome") {
         let (figure, caption, tint) = view.headline();
         let mut rect = headline.inset(4.0, 0.0).centered(headline.width, 50.0);
         let mut widgets = diagram.widgets(None);
@@ -193,7 +193,7 @@ fn draw_proposer(
     let relied_on = progress.filter(|_| view.needs_promises(id)).map(|progress| progress.ballot);
     let is_superseded =
         |acceptor: NodeId| relied_on.is_some_and(|ballot| view.promise(acceptor) > Some(ballot));
-    let (lang, is_hidden) = (diagram.lang(), diagram.options.is_question_open);
+    let (lang, is_hidden) = (diagram.lang(), diagram.is_masked("majority"));
     let mut widgets = diagram.widgets(id);
     let is_narrow = content.width < 100.0;
     let value_rect = match is_narrow {

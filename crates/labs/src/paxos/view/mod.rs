@@ -33,6 +33,7 @@ impl LabView for PaxosModel {
     const FORMATTERS: Formatters<Paxos> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Paxos> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome", "majority"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {

@@ -28,6 +28,7 @@ impl LabView for QuorumModel {
     const FORMATTERS: Formatters<Quorum> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Quorum> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["formula"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
 
     /// Names a client, or a server by whether it replicates any key of the workload.
@@ -156,7 +157,7 @@ impl LabView for QuorumModel {
 
 /// Draws R + W against N, unless that would answer an open question.
 fn draw_formula(diagram: &mut Diagram<'_>, params: &Params, rect: Rect) {
-    if diagram.options.is_question_open {
+    if diagram.is_masked("formula") {
         return;
     }
     let Params { read_quorum: r, write_quorum: w, replicas: n, .. } = *params;

@@ -32,7 +32,8 @@ impl LabView for RaftModel {
     const EPOCH_LABEL: fn(u64) -> String = |epoch| {
         if epoch == 0 { String::new() } else { format!("T{epoch}") }
     };
-    const PARTS: &'static [&'static str] = &["refills", "roles", "seats", "majority", "crown"];
+    const PARTS: &'static [&'static str] = &["refills", "roles", "seats", "crown"];
+    const ANSWER_PARTS: &'static [&'static str] = &["majority"];
 
     /// Returns a subset of [`state`] that includes `key`. The log is omitted unless requested, because formatting
     /// it takes time in proportion to the run's length.

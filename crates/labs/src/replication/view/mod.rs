@@ -29,6 +29,7 @@ impl LabView for ReplicationModel {
     const FORMATTERS: Formatters<Replication> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Replication> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["risk", "warnings"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| strings::format_epoch(epoch as u32);
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -215,7 +216,7 @@ fn draw_exposure(
     let lang = diagram.lang();
     let is_down = servers.iter().any(|node| node.id == primary && node.status == Status::Down);
     let at_risk =
-        if diagram.options.is_question_open || is_down { strings::AT_RISK_SHORT } else { strings::AT_RISK };
+        if diagram.is_masked("risk") || is_down { strings::AT_RISK_SHORT } else { strings::AT_RISK };
     let mut widgets = diagram.widgets(None).behind();
     if acknowledged > replicated {
         let [x, right] =
@@ -301,8 +302,7 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
     // A warning would answer the lessons' questions about what this server does next, unless it reports
     // what has already happened.
     let has_stopped = server.is_some_and(|server| server.has_stopped_replication);
-    let has_warning =
-        has_stopped || (style.status_tint != Tint::Neutral && !diagram.options.is_question_open);
+    let has_warning = has_stopped || (style.status_tint != Tint::Neutral && !diagram.is_masked("warnings"));
     let mut strip = row.centered(row.width, 38.0 + 2.0 * LABEL_HEIGHT + 8.0);
     strip = strip.take_right(lanes.width);
     let above = strip.take_top(if strip.height >= 52.0 { LABEL_HEIGHT } else { 0.0 });

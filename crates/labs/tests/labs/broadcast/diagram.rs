@@ -28,8 +28,8 @@ fn conversation(variant: &str) -> Page {
 
 /// Returns the texts of a server, or else the shared ones, in drawing order.
 fn texts(session: &Session, server: Option<u16>, is_question_open: bool) -> String {
-    let scene =
-        render(session, &RenderOptions { is_question_open, ..render_options(session, LAPTOP_SCREEN) });
+    let masked_parts = if is_question_open { session.variant().answer_parts() } else { Vec::new() };
+    let scene = render(session, &RenderOptions { masked_parts, ..render_options(session, LAPTOP_SCREEN) });
     texts_of(marks_of(&scene, server.map(NodeId::server))).join("|")
 }
 

@@ -38,7 +38,8 @@ fn preview_predicts_the_merged_list_unless_a_question_is_open() {
         tap(&mut page, "Alice: Add, Alice: add milk, Bob: Add, Bob: add eggs, Carol: go offline");
         tap(&mut page, "Alice: remove milk, Carol: Add, Carol: add milk, Carol: remove eggs");
         for is_question_open in [true, false] {
-            page.options.is_question_open = is_question_open;
+            page.options.masked_parts =
+                if is_question_open { page.session.variant().answer_parts() } else { Vec::new() };
             for text in ["Diverged", "2 to send, 1 to receive", "≠", reason] {
                 assert_count(&page, text, usize::from(!is_question_open));
             }

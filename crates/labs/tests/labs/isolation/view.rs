@@ -58,7 +58,7 @@ fn same_taps_have_another_outcome_at_each_level() {
 fn open_question_hides_the_verdict() {
     let mut page = take_over(1_000, &[1, 2, 1, 2, 1]);
     assert_shows(&page, "write skew");
-    page.options.is_question_open = true;
+    page.options.masked_parts = page.session.variant().answer_parts();
     assert!(!page.shows("write skew"));
 }
 

@@ -55,7 +55,7 @@ fn outcome(diagram: &Diagram<'_>, round: &Round) -> (String, Option<(Icon, Color
         (fill!(strings::VIEW_DIVERGED, lang, sequence), violated)
     } else if diagram.is_violated(property::VALID_RESULT) {
         (strings::VIEW_DECEIVED.get(lang).to_owned(), violated)
-    } else if let Some((number, ticket)) = sale.filter(|_| !diagram.options.is_question_open) {
+    } else if let Some((number, ticket)) = sale.filter(|_| !diagram.is_masked("outcome")) {
         let name = buyer_name(Some(NodeId::client(number)));
         (fill!(strings::VIEW_SOLD_ONCE, lang, ticket, name), Some((Icon::Tick, ColorToken::Ok)))
     } else {
@@ -118,7 +118,7 @@ fn draw_headings(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
             Column::NewView => (strings::COLUMN_NEW_VIEW, strings::COLUMN_NEW_VIEW_RULE, 0),
         };
         let (title, is_active) = (title.get(lang), column == layout.active);
-        let rule = if diagram.options.is_question_open { String::new() } else { fill!(rule, lang, count) };
+        let rule = if diagram.is_masked("rules") { String::new() } else { fill!(rule, lang, count) };
         if !layout.is_wide {
             let extra = if column == Column::PrePrepare { 20.0 } else { 0.0 };
             let rect = tabs.take_left(tabs.width / (layout.columns.len() - index) as f64 + extra);

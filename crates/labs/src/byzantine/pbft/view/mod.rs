@@ -25,6 +25,7 @@ impl LabView for PbftModel {
     const FORMATTERS: Formatters<PbftNode> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<PbftNode> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome", "rules"];
     const EPOCH_LABEL: fn(u64) -> String = |view| format!("v{view}");
 
     fn summary(&self, _: World<'_>, rounds: &Rounds, _: &Settings) -> Map<String, Value> {

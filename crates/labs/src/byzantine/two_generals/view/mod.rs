@@ -18,6 +18,7 @@ impl LabView for TwoGeneralsModel {
 
     const FORMATTERS: Formatters<General> = Formatters::without_commands(strings::message, strings::note);
     const STATE: StateFn<General> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         general_name(node.id, lang)
@@ -80,7 +81,7 @@ fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
         None => strings::GOAL.get(lang).to_owned(),
     };
     let (title, color) =
-        match round.attacks[0].zip(round.attacks[1]).filter(|_| !diagram.options.is_question_open) {
+        match round.attacks[0].zip(round.attacks[1]).filter(|_| !diagram.is_masked("outcome")) {
             None => (fill!(strings::ROUND, lang, round = round.number.max(1)), ColorToken::Ink),
             Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
             Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),

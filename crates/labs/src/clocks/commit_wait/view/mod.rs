@@ -25,6 +25,7 @@ impl LabView for CommitWaitModel {
 
     const FORMATTERS: Formatters<Server> = Formatters::without_commands(strings::message, strings::note);
     const STATE: StateFn<Server> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome", "wait"];
 
     fn summary(&self, _: World<'_>, exchange: &Exchange, _: &Settings) -> Map<String, Value> {
         merge_fields([json!({
@@ -130,7 +131,7 @@ fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, panel: Panel<'_>) {
 /// Returns a sentence on the order of the timestamps, and whether that order is right. A violation by transactions
 /// that are not shown takes precedence over a pair that is in order.
 fn verdict(diagram: &Diagram<'_>, Panel { exchange, is_replay }: Panel<'_>) -> Option<(String, bool)> {
-    let pair = exchange.post.zip(exchange.comment).filter(|_| !diagram.options.is_question_open);
+    let pair = exchange.post.zip(exchange.comment).filter(|_| !diagram.is_masked("outcome"));
     let shown = pair.map(|(post, comment)| {
         let (earlier, later) = (millis(post.timestamp_us), millis(comment.timestamp_us));
         let is_ordered = post.timestamp_us < comment.timestamp_us;

@@ -219,7 +219,7 @@ impl Timelines {
             (Some(0), _) => return,
             (Some(wait_us), _) => (fill!(strings::HIDDEN_FOR, lang, wait = millis(wait_us)), &*detail),
             (None, Some(_)) => (strings::ABORTED.get(lang).to_owned(), ""),
-            (None, None) if diagram.options.is_question_open => return,
+            (None, None) if diagram.is_masked("wait") => return,
             (None, None) => (strings::HIDING.get(lang).to_owned(), &*detail),
         };
         // The text ends before the message leaves, if there is room.

@@ -44,7 +44,7 @@ pub(super) fn draw_arithmetic(estimate: Option<Estimate>, rect: Rect, diagram: &
 }
 
 pub(super) fn draw(client: NodeId, estimate: Option<Estimate>, mut rect: Rect, diagram: &mut Diagram<'_>) {
-    let (lang, is_wide, is_hidden) = (diagram.lang(), diagram.is_wide(), diagram.options.is_question_open);
+    let (lang, is_wide, is_hidden) = (diagram.lang(), diagram.is_wide(), diagram.is_masked("estimate"));
     let mut widgets = diagram.widgets(None);
     widgets.pen().line(rect.at(0.0, 0.0), rect.at(1.0, 0.0), Style::stroke(ColorToken::Rule, 1.0));
     if rect.height >= 80.0 {

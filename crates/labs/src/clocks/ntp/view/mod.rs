@@ -20,6 +20,7 @@ impl LabView for NtpModel {
     const FORMATTERS: Formatters<NtpNode> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<NtpNode> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["estimate"];
 
     fn summary(&self, _: World<'_>, history: &NtpHistory, _: &Settings) -> Map<String, Value> {
         fields::summary(history)

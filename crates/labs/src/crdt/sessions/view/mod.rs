@@ -20,6 +20,7 @@ impl LabView for SessionsModel {
     const FORMATTERS: Formatters<Sessions> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Sessions> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["commentary", "outcome"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match REPLICAS.contains(&node.id) {
@@ -160,7 +161,7 @@ fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
             ColorToken::InkSoft,
         );
     }
-    if let Some((id, note)) = recent.note.filter(|_| !diagram.options.is_question_open) {
+    if let Some((id, note)) = recent.note.filter(|_| !diagram.is_masked("commentary")) {
         let text = nodes::labeled(diagram, id, &strings::note(&note, lang));
         let font = if diagram.is_short() { font::BODY } else { font::TITLE };
         diagram.widgets(None).text(rect, &text, font.middle(), ColorToken::Ink);

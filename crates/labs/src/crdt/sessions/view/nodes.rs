@@ -84,7 +84,7 @@ pub(super) fn draw_client(
         return;
     };
     let line = inside.take_bottom((0.35 * inside.height).max(15.0));
-    if !diagram.options.is_question_open {
+    if !diagram.is_masked("outcome") {
         let font = if diagram.is_wide() { font::BODY.bold() } else { font::CAPTION };
         diagram.widgets(id).text(line, verdict.get(lang), font.middle(), tint.text());
     }
