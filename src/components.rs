@@ -18,6 +18,7 @@ pub(crate) mod playhead;
 pub(crate) mod question;
 pub(crate) mod quiz_export;
 pub(crate) mod scrubber;
+pub(crate) mod sentence;
 pub(crate) mod spacetime;
 pub(crate) mod split_panes;
 pub(crate) mod timeline;

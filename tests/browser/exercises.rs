@@ -1,5 +1,6 @@
 //! The exercise panel and the row of moves. The controller's tests cover the feedback of every exercise.
 
+use super::lab_page::leave_step;
 use crate::prelude::*;
 
 checks![Once(wrong_move_gets_a_verdict_and_another_try)];
@@ -44,7 +45,7 @@ fn wrong_move_gets_a_verdict_and_another_try() {
         page.click(".lesson-nav .replay + .btn");
         page.wait_for("!document.querySelector('.move-bar')");
         assert_eq!(page.eval(CANVAS_SIZE_JS), size, "the moves should not resize the diagram");
-        page.click(".lesson-nav .btn.primary");
+        leave_step(&mut page);
         page.fast_forward_until("document.querySelector('.goal-status.ready')");
         press_move(&mut page, "cache-4");
         page.fast_forward_until(

@@ -11,14 +11,15 @@ use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::experiment::Experiment;
 use faultscope_framework::lab::i18n::LocalizedString;
 use faultscope_framework::run::lesson::Question;
+use faultscope_framework::run::lesson::sentence::Sentence;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 
 use super::about::About;
-use super::annotated_text::AnnotatedText;
 use super::exercise::ExercisePanel;
 use super::lesson_end::{end_view, standalone_end_view};
 use super::{PanelProps, about};
 use crate::components::icons::icon;
+use crate::components::sentence::{SentenceView, plain_sentence, unbroken};
 use crate::prelude::*;
 use crate::state::progress;
 
@@ -127,10 +128,13 @@ fn use_question_focus(container: &NodeRef, lesson: Option<&LessonProgress>) {
     let asking = lesson.filter(|lesson| lesson.question().is_some() && !lesson.is_in_transition());
     use_effect_with(asking.map(|lesson| (lesson.position(), lesson.is_revealed())), move |question| {
         let Some((container, (_, is_revealed))) = container.cast::<Element>().zip(*question) else { return };
-        let is_in_dialog = focus::active_element()
-            .is_some_and(|element| element.closest(".sheet, .menu").ok().flatten().is_some());
-        if !is_in_dialog {
-            focus::set_within(&container, if is_revealed { ".lesson-nav .primary" } else { "#question" });
+        let is_within = |selector| {
+            focus::active_element().is_some_and(|element| element.closest(selector).ok().flatten().is_some())
+        };
+        if !is_revealed && !is_within(".sheet, .menu") {
+            focus::set_within(&container, "#question");
+        } else if is_revealed && (focus::is_lost() || is_within(".prompt")) {
+            focus::set_within(&container, ".lesson-nav .primary");
         }
         focus::scroll_into_view(&container, ".explanation");
         focus::scroll_into_view(&container, ".option.on + .explanation");
@@ -169,6 +173,11 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
     let is_at_step = !lesson.is_in_transition();
     let question = lesson.question().filter(|_| is_at_step);
     let has_goal = lesson.lesson().steps.get(position).is_some_and(|step| step.goal.is_some());
+    let mut sentences = lesson.sentences(&panel.handle.read(), lang);
+    let current = sentences.pop();
+    let sentence = |sentence: Sentence, class: &'static str| {
+        html! { <SentenceView {sentence} {class} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} /> }
+    };
     html! {
         <>
             <div class="step-header">
@@ -177,13 +186,11 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
             </div>
             { progress_bar(lesson) }
             <div class={classes!("lesson-step", has_goal.then_some("with-goal"), question.map(|_| "with-question"))}>
-                <div class="earlier"></div>
+                <div class="earlier">{ for sentences.into_iter().map(|earlier| sentence(earlier, "earlier-sentence")) }</div>
                 // Screen readers announce the sentence, then the question and its options, then the explanation.
                 <div aria-live="polite">
-                    if let Some(text) = lesson.narration(lang) {
-                        <AnnotatedText text={text} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} />
-                    }
-                    { question.map(|question| question_view(question, lesson, cx)) }
+                    { current.map(|current| sentence(current, "narration")) }
+                    { question.map(|question| question_view(question, lesson, &panel.handle.read(), cx)) }
                 </div>
             </div>
             if let Some(view) = props.exercise.clone() {
@@ -203,7 +210,7 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
 
 /// Renders a segment for each step. The current one fills beat by beat, and its question counts as a beat.
 fn progress_bar(lesson: &LessonProgress) -> Html {
-    let (beat, beat_count) = (0, 1);
+    let (beat, beat_count) = lesson.beat_position();
     let parts = beat_count + usize::from(lesson.question().is_some());
     let filled = if lesson.is_in_transition() { beat + 1 } else { parts };
     let part = |index: usize| html! { <b class={(index < filled).then_some("filled")} /> };
@@ -226,9 +233,14 @@ pub(super) fn record_button(on_intent: &Callback<Intent>, lang: Lang) -> Html {
 }
 
 /// Renders a multiple-choice question and, once revealed, its answers.
-fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContext) -> Html {
+fn question_view(
+    question: &Question,
+    lesson: &LessonProgress,
+    session: &Session,
+    cx: &RenderContext,
+) -> Html {
     let lang = cx.lang;
-    let localize = |text: &LocalizedString| lesson.interpolate(text, lang);
+    let localize = |text: &LocalizedString| unbroken(&lesson.interpolate(text, lang));
     let option = |(index, choice): (usize, &faultscope_framework::run::lesson::Choice)| {
         let is_chosen = lesson.choice() == Some(index);
         let onclick = cx.on_click(LessonIntent::Choose(index));
@@ -253,7 +265,7 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
     html! {
         <div class={classes!("prompt", lesson.is_question_open().then_some("unanswered"))}>
             <p class="label">{ strings::PREDICT.get(lang) }</p>
-            <p class="prompt-text" id="question" tabindex="-1">{ localize(&question.text) }</p>
+            <p class="prompt-text" id="question" tabindex="-1">{ lesson.question_sentence(session, lang).as_ref().map(plain_sentence) }</p>
             <div role="group" aria-labelledby="question">{ for question.options.iter().enumerate().map(option) }</div>
             if !lesson.is_revealed() {
                 <button type="button" class="reveal" onclick={cx.on_click(LessonIntent::RevealAnswers)}>{ strings::SHOW_THE_ANSWER.get(lang) }</button>
@@ -267,12 +279,15 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
 fn step_controls(lesson: &LessonProgress, main: MainButton, cx: &RenderContext) -> Html {
     let lang = cx.lang;
     let class = classes!("btn", "primary", (!main.is_suggested).then_some("optional"));
+    // *Back* disables itself in the first step, and with `disabled` it would lose the focus.
+    let back = (lesson.position() > 0).then(|| cx.on_click(LessonIntent::Back));
+    let is_first = back.is_none().then_some("true");
     html! {
         <div class="lesson-nav">
             <button type="button" class="btn replay" onclick={cx.on_click(LessonIntent::Replay)} title={strings::REPLAY_STEP.get(lang)}>
                 { icon(Icon::Replay) }<span>{ strings::REPLAY.get(lang) }</span>
             </button>
-            <button type="button" class="btn" disabled={lesson.position() == 0} onclick={cx.on_click(LessonIntent::Back)}>{ strings::BACK.get(lang) }</button>
+            <button type="button" class="btn" aria-disabled={is_first} onclick={back}>{ strings::BACK.get(lang) }</button>
             <button type="button" {class} disabled={!main.is_enabled} onclick={cx.on_click(LessonIntent::Next)}>{ main.label.get(lang) }</button>
         </div>
     }

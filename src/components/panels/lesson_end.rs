@@ -9,6 +9,7 @@ use super::PanelProps;
 use super::copy_field::CopyField;
 use super::course_links::next_lab_link;
 use crate::components::icons::icon;
+use crate::components::sentence::unbroken;
 use crate::platform::lab_views;
 use crate::prelude::*;
 use crate::state::progress;
@@ -85,7 +86,7 @@ fn summary(lesson: &LessonProgress, panel: &PanelProps) -> Html {
                 <p class="narration">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
             } else {
                 <h2 tabindex="-1">{ strings::RECAP.get(lang) }</h2>
-                <ul class="recap">{ for recap.iter().map(|line| html! { <li class="narration">{ lesson.interpolate(line, lang) }</li> }) }</ul>
+                <ul class="recap">{ for recap.iter().map(|line| html! { <li class="narration">{ unbroken(&lesson.interpolate(line, lang)) }</li> }) }</ul>
             }
             if !lesson.predictions().is_empty() {
                 <div class="predictions">

@@ -2,7 +2,6 @@
 
 mod about;
 mod action_list;
-mod annotated_text;
 mod branch_sheet;
 pub(crate) mod code;
 mod command;
