@@ -213,6 +213,8 @@ fn search_continues_and_keeps_its_result_in_another_view() {
 fn history_is_drawn_beside_a_failure() {
     let mut page = open("lin-kv");
     assert!(find_bug(&mut page).contains("Not linearizable"));
+    // In the panel, the report would shrink the editor.
+    page.wait_for("document.querySelector('.diagram .bug-search')?.checkVisibility()");
     page.wait_for(
         "document.querySelector('.code-steps .bars svg') && !document.querySelector('dialog.history')",
     );

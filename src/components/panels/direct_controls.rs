@@ -2,6 +2,7 @@
 
 use faultscope_framework::lab::control::{Control, ControlKind, SwitchOption};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
+use faultscope_framework::lab::text_setting::on_one_line;
 use faultscope_framework::lab::units::format_scaled;
 use faultscope_sim::Action;
 
@@ -133,8 +134,10 @@ fn text_field(
     let Some(&setting) = session.schema().iter().find(|setting| setting.key == key) else {
         return Html::default();
     };
-    let value =
-        draft.as_ref().filter(|(edited, _)| *edited == index).map_or(stored, |(_, text)| text).to_owned();
+    let value = draft
+        .as_ref()
+        .filter(|(edited, _)| *edited == index)
+        .map_or_else(|| on_one_line(stored), |(_, text)| text.clone());
     // While the run is paused, the effect of the text may still lie ahead.
     let play = on_intent.reform(|()| Intent::Play);
     let onkeydown = Callback::from(move |event: KeyboardEvent| {

@@ -181,6 +181,8 @@ impl LabPage {
                     }
                     { accessible_list(&panel, &self.diagrams.list_hotspots()) }
                 }
+                // The editor panel fills this with its report.
+                if session.traits().has_editor { <div class="diagram-report" /> }
                 if let Some(view) = &exercise { { move_bar(view, tool, lang, on_intent) } }
             </section>
         }

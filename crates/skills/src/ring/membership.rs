@@ -119,11 +119,11 @@ impl Change {
         let tinted = |(start, end, server)| (start, end, tint(server));
         let moved = keys.iter().filter(|key| key.before != key.after).count();
         Ring {
-            is_unordered: false,
             points: servers.chain(chips).collect(),
             arcs: arcs(&owners).map(tinted).collect(),
             solution_arcs: arcs(points).filter(|&(.., id)| id == self.server).map(tinted).collect(),
             solution: solution(&moved.to_text(), &text!(strings::KEYS_MOVED)),
+            is_unordered: false,
         }
     }
 }
