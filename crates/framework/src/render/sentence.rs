@@ -67,7 +67,7 @@ pub(super) fn name_style(scene: &Scene, role: Role, label: &str) -> Option<Style
         }
         _ => datum_style(scene, label)?,
     };
-    Some(Style { is_dimmed: false, opacity: 1.0, ..style })
+    Some(Style { dimming: 0.0, opacity: 1.0, ..style })
 }
 
 /// Returns the style of the chip or cell that has `label`. A label without one gives an outline in its own colour.
