@@ -192,8 +192,10 @@ impl DiagramCanvas {
 
     fn frame(&self, session: &Session, options: &PaintOptions) -> RenderOptions {
         let (width, height) = self.size.get();
-        // Under reduced motion, show the time of the last step instead of interpolating.
-        let now_us = if options.reduce_motion { session.world().now_us() } else { session.now_us() };
+        // Under reduced motion, show the time of the last step instead of interpolating. A beat then shows only
+        // its end frame, which may lie between two steps.
+        let is_stepwise = options.reduce_motion && !session.focus().dims();
+        let now_us = if is_stepwise { session.world().now_us() } else { session.now_us() };
         RenderOptions {
             width,
             height,

@@ -128,6 +128,7 @@ impl LabPage {
             }
             GestureEvent::Hover(subject) => {
                 show_tooltip(canvas, subject, &self.controller.session().read(), ctx.props().lang);
+                self.paint(ctx);
                 None
             }
             GestureEvent::Dropped => canvas.take_dragged().map(Input::NodeDropped),

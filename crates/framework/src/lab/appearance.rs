@@ -185,7 +185,7 @@ pub struct RenderOptions {
     pub lang: Lang,
     /// The virtual time to render, which may fall between two steps.
     pub now_us: u64,
-    /// Whether playback is paused, in which case messages get arrowheads.
+    /// Whether playback is paused, in which case a message that has just been lost is named.
     pub is_paused: bool,
     /// The selected node.
     pub selected: Option<NodeId>,

@@ -10,7 +10,8 @@
 //! [`Chip::with_datum`].
 //!
 //! Lengths are pixels. The area is between [`MIN_SIZE`] and about [`MAX_SIZE`]; outside that range, and for
-//! previews, the renderer scales the finished picture.
+//! previews, the renderer scales the finished picture. Where there is room, it also lays the picture out up to 15%
+//! smaller and then enlarges it, so that the smallest font is shown at 13 px.
 
 mod chart;
 mod chip;
@@ -61,6 +62,8 @@ pub const MIN_SIZE: (f64, f64) = (344.0, 320.0);
 pub const MIN_DASHBOARD_SIZE: (f64, f64) = (344.0, 220.0);
 /// The size beyond which the picture is enlarged. Only one of the two dimensions can exceed it.
 pub const MAX_SIZE: (f64, f64) = (1_000.0, 600.0);
+/// The width from which there is space for side panels.
+pub(crate) const MIN_WIDE_WIDTH: f64 = 620.0;
 /// The margin around [`Diagram::area`], which leaves space for badges and selection marks.
 const MARGIN: f64 = 12.0;
 
@@ -75,7 +78,7 @@ pub struct MessageStyle {
     /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot. A
     /// request with a payload is a larger one, so that a stream shows each request.
     pub is_background: bool,
-    /// The colour of the message, such as that of its term. If it is neutral, a dot takes the payload's colour.
+    /// The colour of the message, such as that of its term. If it is neutral, the payload's is used.
     pub tint: Tint,
 }
 
@@ -141,7 +144,8 @@ pub struct Diagram<'a> {
     pub(crate) scene: Scene,
     /// The nodes drawn so far. The renderer sorts them by id when the lab has finished.
     pub(crate) placements: Vec<NodePlacement>,
-    pub(crate) links: Vec<(NodeId, NodeId, Style)>,
+    /// The links that the lab has chosen, each with the bits of its parts.
+    pub(crate) links: Vec<(NodeId, NodeId, Style, u32)>,
     /// The paths that the lab has chosen, by sender and receiver. The points run from the lower id to the higher.
     pub(crate) routes: Vec<((NodeId, NodeId), [Point; 4])>,
     /// The straight paths that the lab has chosen for single messages, by message id.
@@ -184,7 +188,7 @@ impl<'a> Diagram<'a> {
 
     /// Returns whether there is space for side panels: at least 620 px.
     pub fn is_wide(&self) -> bool {
-        self.options.width >= 620.0
+        self.options.width >= MIN_WIDE_WIDTH
     }
 
     /// Returns whether height is scarce: less than 420 px.
@@ -244,14 +248,22 @@ impl<'a> Diagram<'a> {
         self.placements.iter().find(|placement| placement.id == id).copied()
     }
 
-    /// Joins two nodes by a faint line, along the path that their messages take.
+    /// Returns the mean of the centres of the nodes drawn so far.
+    pub(crate) fn middle_of_nodes(&self) -> Point {
+        let sum =
+            self.placements.iter().fold(Point::default(), |sum, placement| sum + placement.bounds.center());
+        sum * (1.0 / self.placements.len().max(1) as f64)
+    }
+
+    /// Joins two nodes by a faint line, along the path that their messages take. Use it only for a link that means
+    /// something, such as which primary a replica follows. The renderer itself draws those that an action has altered.
     pub fn link(&mut self, from: NodeId, to: NodeId) {
         self.styled_link(from, to, Style::stroke(ColorToken::Link, 1.25));
     }
 
     /// Joins two nodes by a line with the given stroke, such as a wide one for a stream of requests.
     pub fn styled_link(&mut self, from: NodeId, to: NodeId, style: Style) {
-        self.links.push((from, to, style));
+        self.links.push((from, to, style, self.scene.groups));
     }
 
     /// Makes the message with this id travel in a straight line, as between two timelines, instead of between its

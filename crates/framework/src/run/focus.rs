@@ -93,9 +93,14 @@ impl Focus {
             || ends.iter().any(|end| self.ignored_nodes.contains(end))
     }
 
-    /// Returns whether messages of type `name` are watched.
+    /// Returns whether messages of type `name` are lit.
+    pub fn lights(&self, name: &str) -> bool {
+        self.lit_types.iter().any(|lit| lit == name)
+    }
+
+    /// Returns whether messages of type `name` are watched or lit.
     pub fn watches(&self, name: &str) -> bool {
-        self.watched_types.iter().any(|watched| watched == name)
+        self.watched_types.iter().any(|watched| watched == name) || self.lights(name)
     }
 
     /// Returns the lab's presentation of a message, with the overrides applied.

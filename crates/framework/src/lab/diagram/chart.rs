@@ -63,7 +63,11 @@ pub struct Chart<'a> {
 
 impl WidgetPainter<'_> {
     /// Draws a chart with its title, legend and scale, and returns the plot area. It needs about 120 × 50 px.
-    pub fn chart(&mut self, mut rect: Rect, chart: &Chart<'_>) -> Rect {
+    pub fn chart(&mut self, rect: Rect, chart: &Chart<'_>) -> Rect {
+        self.in_standard_part("charts", |widgets| widgets.draw_chart(rect, chart))
+    }
+
+    fn draw_chart(&mut self, mut rect: Rect, chart: &Chart<'_>) -> Rect {
         let mut header = rect.take_top(16.0);
         let used = self.text(header, chart.title, font::CAPTION.bold(), ColorToken::InkSoft);
         header.take_left(used + 6.0);

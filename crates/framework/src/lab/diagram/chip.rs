@@ -228,6 +228,10 @@ impl WidgetPainter<'_> {
     /// Draws the visible part of a log or queue. `cell` returns the datum at an index, or `None` for an empty
     /// slot.
     pub fn strip(&mut self, rect: Rect, window: StripWindow, cell: &dyn Fn(u64) -> Option<Chip>) {
+        self.in_standard_part("logs", |widgets| widgets.draw_strip(rect, window, cell));
+    }
+
+    fn draw_strip(&mut self, rect: Rect, window: StripWindow, cell: &dyn Fn(u64) -> Option<Chip>) {
         for index in window.indices() {
             let Some(slot) = window.cell(rect, index) else { continue };
             match cell(index) {
@@ -253,6 +257,10 @@ impl WidgetPainter<'_> {
     /// Draws a pointer at `x` in a row of at least 13 px above or below a strip, such as a consumer's offset.
     /// Its label goes on a side where it covers nothing, or is omitted.
     pub fn cursor(&mut self, row: Rect, x: f64, label: &str, tint: Tint, is_above: bool) {
+        self.in_standard_part("logs", |widgets| widgets.draw_cursor(row, x, label, tint, is_above));
+    }
+
+    fn draw_cursor(&mut self, row: Rect, x: f64, label: &str, tint: Tint, is_above: bool) {
         let (from, tip) = if is_above { (row.y, row.bottom() - 1.0) } else { (row.bottom(), row.y + 1.0) };
         let color = if tint == Tint::Neutral { ColorToken::Ink } else { tint.stroke() };
         let mut pointer = self.part(digest(color), 0, MarkRole::Plain);

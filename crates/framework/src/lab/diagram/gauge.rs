@@ -74,6 +74,10 @@ impl WidgetPainter<'_> {
     /// Draws votes from the left, with a bar after the first `threshold` unless that is 0, and returns the width
     /// used. The circles are as large as the height allows. If they would be tiny, it draws a count: "5/9".
     pub fn tally(&mut self, rect: Rect, votes: &[Vote], threshold: usize) -> f64 {
+        self.in_standard_part("votes", |widgets| widgets.draw_tally(rect, votes, threshold))
+    }
+
+    fn draw_tally(&mut self, rect: Rect, votes: &[Vote], threshold: usize) -> f64 {
         let pitch = ((rect.width - THRESHOLD_GAP) / votes.len().max(1) as f64).min(rect.height + 2.0);
         if pitch < MIN_VOTE_PITCH {
             let granted = votes.iter().filter(|vote| vote.state == VoteState::Yes).count();

@@ -62,8 +62,6 @@ pub struct NodeStyle {
 const MIN_LABELED_RADIUS: f64 = 9.0;
 /// The width below which a badge on the rim of a disc would cover its label.
 pub(super) const SMALL_DISC_WIDTH: f64 = 40.0;
-/// The remaining fraction of a timer below which its arc turns red.
-const URGENT_FRACTION: f64 = 0.15;
 
 pub(super) fn is_down(status: Status) -> bool {
     matches!(status, Status::Down | Status::Absent)
@@ -95,6 +93,16 @@ impl<'a> Diagram<'a> {
         names.iter().all(|(node, other)| *node == id || other != name).then(|| name.clone())
     }
 
+    /// Returns whether `text` is a node's id or name, in any of the forms to which the diagram shortens it.
+    pub(crate) fn is_name_of(&self, id: NodeId, text: &str) -> bool {
+        let own = self.source.world.node(id).map(self.source.name).unwrap_or_default();
+        let name = self.custom_name(id).unwrap_or(&own);
+        text == id.to_string()
+            || (!name.is_empty() && text.split(" · ").next() == Some(name))
+            || text.strip_suffix('…').is_some_and(|start| !start.is_empty() && name.starts_with(start))
+            || index_of(name) == Some(text)
+    }
+
     /// Returns the id to draw after `title`, which is empty if the title identifies the node.
     fn id_after(&self, title: &str, id: NodeId) -> String {
         let is_unique = self.unique_name(id).is_some_and(|name| title.starts_with(&name));
@@ -105,9 +113,7 @@ impl<'a> Diagram<'a> {
     /// the node already shows it.
     pub(crate) fn add_missing_names(&mut self) {
         // Lines and data mostly lie around or outside a circle of nodes, so its inside is tried first.
-        let sum =
-            self.placements.iter().fold(Point::default(), |sum, placement| sum + placement.bounds.center());
-        let middle = sum * (1.0 / self.placements.len().max(1) as f64);
+        let middle = self.middle_of_nodes();
         for index in 0..self.placements.len() {
             let NodePlacement { id, bounds, is_round, .. } = self.placements[index];
             let needs_name = (is_round && !id.is_client()) || self.custom_name(id).is_some();
@@ -303,14 +309,24 @@ impl<'a> Diagram<'a> {
         let radius =
             outer - if reserves_timer_arc { (outer / 4.5).min(10.0) } else { 1.5_f64.min(outer / 4.0) };
         let timer = node.timers().find(|timer| Some(node.timer_name(timer)) == style.timer_arc);
-        let now_us = self.now_us();
+        let (now_us, is_timer_lit) = (self.now_us(), self.is_lit("timers"));
         let name = self.unique_name(node.id).filter(|_| style.icon.is_none());
         let mut widgets = self.name_widgets(node.id);
         draw_disc(&mut widgets.pen(), center, radius, node.status, style);
         if let Some(timer) = timer.filter(|_| reserves_timer_arc) {
             let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
             let remaining = timer.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64;
-            draw_timer_arc(widgets.pen().identify(Identity::EXACT), center, outer - 2.0, remaining);
+            widgets.in_standard_part("timers", |widgets| {
+                let mut pen = widgets.pen();
+                draw_timer_arc(
+                    pen.identify(Identity::EXACT),
+                    center,
+                    outer - 2.5,
+                    remaining,
+                    style.tint,
+                    is_timer_lit,
+                );
+            });
         }
         let mut inside = Rect::from_center(center, 2.0 * radius, (1.4 * radius).clamp(13.0, 36.0));
         let size = (0.55 * radius as f32).floor().clamp(11.0, 17.0);
@@ -590,15 +606,22 @@ pub(crate) fn draw_disc(pen: &mut Pen<'_>, center: Point, radius: f64, status: S
     };
 }
 
-/// Draws a timer arc with the given fraction remaining.
-pub(crate) fn draw_timer_arc(pen: &mut Pen<'_>, center: Point, radius: f64, remaining: f64) {
-    let style = match remaining < URGENT_FRACTION {
-        true => Style::stroke(ColorToken::Danger, 3.0),
-        false => Style::stroke(ColorToken::Quiet, 2.0),
+/// Draws a timer arc with the given fraction remaining: in its node's tint, or heavier and in the accent if it is lit.
+pub(crate) fn draw_timer_arc(
+    pen: &mut Pen<'_>,
+    center: Point,
+    radius: f64,
+    remaining: f64,
+    tint: Tint,
+    is_lit: bool,
+) {
+    let width = (radius as f32 / 13.0).clamp(2.0, 3.25);
+    let style = match is_lit {
+        true => Style::stroke(ColorToken::Accent, 1.5 * width),
+        false => Style::stroke(tint.stroke(), width).faded(0.7),
     };
-    pen.circle(center, radius, Style::stroke(ColorToken::Hair, 1.0));
-    pen.arc(center, radius, 0.0, remaining, style);
-    pen.line(center.polar(radius - 3.0, remaining), center.polar(radius + 2.0, remaining), style);
+    pen.circle(center, radius, Style::stroke(ColorToken::Sunk, width));
+    pen.arc(center, radius, 0.0, remaining, style.rounded());
 }
 
 pub(crate) fn draw_badge(pen: &mut Pen<'_>, at: Point, icon: Icon, color: ColorToken) {

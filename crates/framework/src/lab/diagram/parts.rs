@@ -3,7 +3,7 @@
 //! A mark can belong to several parts, and also to a node. A view lists its names in
 //! [`LabView::PARTS`](crate::lab::view::LabView::PARTS) and draws within [`Diagram::part`].
 
-use super::Diagram;
+use super::{Diagram, WidgetPainter};
 
 /// The parts that every lab has, though it may draw nothing in them. `figure` is whatever belongs neither to a node
 /// nor to another part, and widgets add their own marks to the others.
@@ -13,6 +13,9 @@ pub const STANDARD: [&str; 7] = ["figure", "timers", "logs", "votes", "charts", 
 pub const VERDICTS: &str = "verdicts";
 /// The name under which a question masks the remarks beside nodes that contain a number.
 pub const COUNTS: &str = "counts";
+
+/// The bit of `figure`.
+pub(crate) const FIGURE: u32 = 1;
 
 /// Returns the standard parts, followed by those of `own` that are not among them.
 pub(crate) fn with_standard(own: &[&'static str]) -> Vec<&'static str> {
@@ -29,7 +32,29 @@ pub fn group_of(parts: &[&str], name: &str) -> u32 {
     parts.iter().take(u32::BITS as usize).position(|part| *part == name).map_or(0, |index| 1 << index)
 }
 
+/// Returns the bits of all of `names`.
+pub(crate) fn groups_of(parts: &[&str], names: &[String]) -> u32 {
+    names.iter().fold(0, |groups, name| groups | group_of(parts, name))
+}
+
+impl WidgetPainter<'_> {
+    /// Adds everything that `draw` draws to a standard part.
+    pub(super) fn in_standard_part<R>(&mut self, name: &str, draw: impl FnOnce(&mut Self) -> R) -> R {
+        let outer = self.scene.groups;
+        self.scene.groups |= group_of(&STANDARD, name);
+        let result = draw(self);
+        self.scene.groups = outer;
+        result
+    }
+}
+
 impl Diagram<'_> {
+    /// Returns the bits of the hidden and masked parts.
+    pub(crate) fn concealed_parts(&self) -> u32 {
+        groups_of(self.source.parts, self.source.hidden_parts)
+            | groups_of(self.source.parts, &self.options.masked_parts)
+    }
+
     /// Adds everything that `draw` draws to the part `name`, which must be standard or listed in
     /// [`LabView::PARTS`](crate::lab::view::LabView::PARTS). Parts can be nested, and drawn in several pieces.
     pub fn part<R>(&mut self, name: &str, draw: impl FnOnce(&mut Self) -> R) -> R {

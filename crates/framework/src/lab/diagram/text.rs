@@ -169,7 +169,11 @@ impl WidgetPainter<'_> {
 
     /// Draws the diagram's main figure with its caption, such as "3 of 12" and "keys moved". The caption goes
     /// below the figure if the rectangle is at least 46 px high, and otherwise beside it.
-    pub fn headline(&mut self, mut rect: Rect, figure: &str, caption: &str, tint: Tint) {
+    pub fn headline(&mut self, rect: Rect, figure: &str, caption: &str, tint: Tint) {
+        self.in_standard_part("headline", |widgets| widgets.draw_headline(rect, figure, caption, tint));
+    }
+
+    fn draw_headline(&mut self, mut rect: Rect, figure: &str, caption: &str, tint: Tint) {
         let color = if tint.text() == ColorToken::InkSoft { ColorToken::Ink } else { tint.text() };
         if rect.height >= 46.0 {
             self.value(rect.take_top(31.0), figure, 26.0, Anchor::Start, color);

@@ -1,10 +1,10 @@
 //! The diagram's legend: a sample of each symbol with its meaning. Labs describe their own symbols in
 //! [`crate::lab::Lab::legend`]; the common ones are described here.
 
-use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, MarkRole, Point, Rect, Scene, Style};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, Style};
 use faultscope_sim::Status;
 
-use super::pills::Pill;
+use super::pills::Look;
 use super::{messages, partitions};
 use crate::lab::Lab;
 use crate::lab::appearance::{LegendSymbol, Outline};
@@ -85,7 +85,7 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
         LegendSymbol::Blocked => disc(center, Tint::Warn, Outline::Plain),
         LegendSymbol::Arc => {
             disc(center, tint, Outline::Plain);
-            draw_timer_arc(&mut widgets.pen(), center, 17.0, 0.7);
+            draw_timer_arc(&mut widgets.pen(), center, 17.0, 0.7, tint, false);
         }
         LegendSymbol::Owner => {
             widgets.strip(row, window, &|index| Some(Chip::new("", Tint::owner(index as usize))));
@@ -147,22 +147,29 @@ fn draw_common_symbol(common: CommonSymbol) -> Scene {
     let mut scene = Scene::new(SAMPLE_SIZE.0, SAMPLE_SIZE.1, "");
     let area = scene.viewport().inset(6.0, 4.0);
     let mut pen = scene.pen(Layer::Nodes, HitTarget::None);
-    let (left, center, right) = (area.at(0.0, 0.5), area.center(), area.at(1.0, 0.5));
+    let (left, center) = (area.at(0.0, 0.5), area.center());
     let (status, icon, color) = match common {
         CommonSymbol::Message => {
             for (row, is_reply) in [(0, false), (1, true)] {
-                let bounds = area.row(row, 2, 4.0).inset(6.0, 0.0);
-                Pill { label: " ", payload: None }.paint(&mut pen, bounds, is_reply, MarkRole::Exact);
+                let (row, look) =
+                    (area.row(row, 2, 4.0).inset(6.0, 4.0), Look { tint: Tint::Neutral, is_reply });
+                let head = if is_reply { 0.0 } else { 1.0 };
+                pen.polyline(
+                    &[row.at(1.0 - head, 0.5), row.at(head, 0.0), row.at(head, 1.0)],
+                    true,
+                    look.tail(),
+                );
+                pen.circle(row.at(head, 0.5), 6.0, look.body(look.color()));
             }
             return scene;
         }
         CommonSymbol::Lost => {
-            pen.line(left, center, Style::stroke(ColorToken::Quiet, 1.25).dashed(2.0, 3.0));
+            let tail = Look { tint: Tint::Neutral, is_reply: false }.tail();
+            pen.polyline(&[left, area.at(0.65, 0.38), area.at(0.65, 0.62)], true, tail);
             messages::paint_cross(&mut pen, area.at(0.65, 0.5), 1.0);
             return scene;
         }
         CommonSymbol::Partition => {
-            pen.line(left, right, Style::stroke(ColorToken::Link, 1.0));
             pen.line(area.at(0.5, 0.0), area.at(0.5, 1.0), partitions::stroke());
             return scene;
         }

@@ -255,8 +255,6 @@ fn draw_client(
         if !world.node(client.address).is_some_and(query::is_responsive) {
             diagram.mark_unanswered(node.id, client.address);
         }
-    } else {
-        diagram.link(node.id, client.address);
     }
     let lang = diagram.lang();
     let mut widgets = diagram.widgets(node.id);

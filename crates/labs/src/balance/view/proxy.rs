@@ -31,7 +31,6 @@ pub(super) fn draw_proxy(
             true => strings::algorithm(&params.algorithm, lang),
             false => strings::STANDBY.get(lang).to_owned(),
         };
-        params.registry().into_iter().for_each(|registry| diagram.link(node.id, registry));
     }
     let mut inside = diagram.node(node.id, rect, &style);
     let mut widgets = diagram.widgets(node.id);

@@ -49,7 +49,6 @@ impl LabView for BroadcastModel {
             diagram.widgets(node.id).arrow(tray.at(0.5, 0.0), phone.at(0.5, 1.0), ColorToken::Control);
             for (left, peer) in world.servers().enumerate().take(index) {
                 diagram.route(peer.id, node.id, layout.link(left, index));
-                diagram.link(peer.id, node.id);
             }
             if index > 0 && !diagram.is_masked("swaps") && diagram.options.dragged.is_empty() {
                 let gap = Rect::from_corners(layout.phone(index - 1).at(1.0, 0.0), phone.at(0.0, 1.0));

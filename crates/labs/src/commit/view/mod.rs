@@ -168,9 +168,6 @@ impl LabView for CommitModel {
             );
             coordinator::draw(diagram, cell, acceptor, focus, &banks);
         }
-        if let Some(acceptor) = acceptors.first() {
-            diagram.link(coordinator.id, acceptor.id);
-        }
 
         let gap = if diagram.is_wide() { 0.2 * layout.banks.width / banks.len() as f64 } else { 6.0 };
         for (index, (&node, &balance)) in banks.iter().zip(&money.balances).enumerate() {
@@ -183,7 +180,6 @@ impl LabView for CommitModel {
                 balance,
                 &money,
             );
-            diagram.link(coordinator.id, node.id);
         }
 
         let headline = headline(world, history, focus, diagram);
@@ -428,7 +424,6 @@ fn draw_clients(diagram: &mut Diagram<'_>, layout: &Layout, world: World<'_>, fo
             cell.y += 16.0_f64.min(layout.clients.bottom() - cell.bottom());
         }
         diagram.captioned_disc(node.id, cell, &style);
-        diagram.link(node.id, NodeId::server(1));
     }
     if let Some(transfer) = focus {
         let description = describe(diagram, transfer);

@@ -49,10 +49,12 @@ impl LabView for CrdtModel {
                 stored::draw_panel(diagram, rect, &frame, node.id);
             }
             for (earlier, peer) in REPLICAS.into_iter().enumerate().take(index) {
-                let line = Style::stroke(ColorToken::Control, 1.25);
                 let is_cut = world.is_partitioned(peer, node.id) || world.is_partitioned(node.id, peer);
                 diagram.route(peer, node.id, layout.link(earlier, index));
-                diagram.styled_link(peer, node.id, if is_cut { line.dashed(2.0, 4.0) } else { line });
+                if is_cut {
+                    let line = Style::stroke(ColorToken::Control, 1.25).dashed(2.0, 4.0);
+                    diagram.styled_link(peer, node.id, line);
+                }
             }
         }
         // A counter's key states its merge rule, for which a question may ask.

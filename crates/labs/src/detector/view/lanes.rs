@@ -143,7 +143,6 @@ fn draw_peer(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, node: 
     let tint = Tint::from(severity);
     let style = NodeStyle { reserves_timer_arc: false, tint, ..diagram.node_style(node.id, NodeShape::Disc) };
     diagram.node(node.id, disc, &style);
-    diagram.link(node.id, OBSERVER);
     let state_font = if severity == Severity::Normal { font::BODY } else { font::BODY.bold() };
     let mut widgets = diagram.widgets(node.id);
     widgets.text(labels.take_top(15.0), state.get(lang), state_font.anchored(anchor), tint.text());

@@ -104,10 +104,7 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>) {
     for ((&node, slot), votes) in members.iter().zip(slots).zip(&votes) {
         draw_member(diagram, node, slot, votes.tint(observers));
     }
-    for (index, node) in members.iter().enumerate() {
-        for other in &members[..index] {
-            diagram.styled_link(node.id, other.id, Style::stroke(ColorToken::Hair, 1.0));
-        }
+    for node in &members {
         // An outstanding probe stays visible after its ping has been lost.
         if let Some(probe) = node.machine().and_then(|member| member.swim.probe) {
             let color =

@@ -94,7 +94,6 @@ impl LabView for FailoverModel {
         for (id, rect) in SITES.into_iter().zip(rects) {
             if let Some(node) = world.node(id) {
                 draw_site(world, history, diagram, node, rect);
-                diagram.link(id, WITNESS_ID);
                 route_to_site(world, diagram, id, is_centered);
             }
         }

@@ -50,7 +50,6 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         let bend =
             Point::new(from.lerp(to, 0.8).x, if diagram.is_wide() { from.y } else { from.lerp(to, 0.5).y });
         diagram.route(node.id, DATABASE, [from, Point::new(from.lerp(to, 0.3).x, bend.y), bend, to]);
-        diagram.link(node.id, DATABASE);
     }
 
     let entries = &frame.round.entries;

@@ -107,17 +107,6 @@ impl LabView for LockModel {
         service::draw(world, params, diagram, service);
         for (&client, rect) in clients.iter().zip(client_rects) {
             draw_client(world, params, diagram, client, rect);
-            diagram.link(client.id, params.resource());
-            match params.variant {
-                Variant::LocalMutex => diagram.link(client.id, params.machine_of(client.id)),
-                Variant::Store | Variant::SetExFirst => {
-                    let primary = query::as_client(client).map(|client| client.primary);
-                    if let Some(store) = primary.or_else(|| params.stores().next()) {
-                        diagram.link(client.id, store);
-                    }
-                }
-                _ => {}
-            }
         }
         if let Some(node) = world.servers().find(|node| node.role() == RESOURCE) {
             draw_counter(history, diagram, node, counter);

@@ -118,7 +118,6 @@ pub(in crate::paxos) fn draw(world: &World, view: &dyn DiagramSource, diagram: &
     }
     for (index, &id) in acceptors.iter().enumerate() {
         draw_acceptor(diagram, view, id, place(middle, index, acceptors.len(), 230.0));
-        proposers.iter().chain(&learners).for_each(|&other| diagram.link(other, id));
     }
     let headline = bottom.take_left(bottom.width * if learners.len() > 1 { 0.36 } else { 0.48 });
     if !diagram.is_masked("outcome") {

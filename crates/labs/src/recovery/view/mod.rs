@@ -114,12 +114,8 @@ impl LabView for RecoveryModel {
         } * row.width
             / count as f64;
         let money = Money::new(world);
-        let mut previous = None;
         for (index, node) in world.servers().enumerate() {
             draw_branch(diagram, row.column(index, count, gap), node, history, has_logs);
-            if let Some(previous) = previous.replace(node.id) {
-                diagram.link(previous, node.id);
-            }
         }
         timelines::draw(diagram, area, world, history);
         money.draw_total(diagram, footer, world);

@@ -126,8 +126,6 @@ impl LabView for SagaModel {
             if is_event_driven {
                 draw_event_path(diagram, exit, (node.id, rect.at(0.3, 0.0), -1.0));
                 exit = (node.id, rect.at(0.7, 0.0), -1.0);
-            } else {
-                diagram.link(ORDER_SERVICE, node.id);
             }
         }
         if is_event_driven {
@@ -233,7 +231,6 @@ fn draw_clients(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
             cell.y += 16.0;
         }
         diagram.captioned_disc(node.id, cell, &style);
-        diagram.link(node.id, ORDER_SERVICE);
     }
 }
 

@@ -5,7 +5,7 @@ use faultscope_scene::{ColorToken, Identity, Point, Shape, Style, SvgOptions, Th
 
 use super::*;
 use crate::lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
-use crate::render::diagram::pills::Pill;
+use crate::render::diagram::pills::{Look, Pill};
 
 const HALF_US: u64 = MOVEMENT_US / 2;
 /// Half the time that a delivered datum takes to reach its place.
@@ -65,7 +65,12 @@ fn with_message(scene: Scene, payload: &str, recipient: NodeId) -> Scene {
 fn with_message_between(mut scene: Scene, payload: &str, sender: NodeId, recipient: NodeId) -> Scene {
     let pill = Pill { label: "", payload: Some(&Chip::new(payload, Tint::Ok)) };
     let mut pen = scene.pen(Layer::Labels, HitTarget::Message(sender.code().into()));
-    pill.paint(&mut pen, cell(300.0), false, MarkRole::Message(sender.code(), recipient.code()));
+    pill.paint(
+        &mut pen,
+        cell(300.0),
+        Look { tint: Tint::Ok, is_reply: false },
+        MarkRole::Message(sender.code(), recipient.code()),
+    );
     scene
 }
 

@@ -77,7 +77,6 @@ impl LabView for WorkQueueModel {
                 draw_broker(node, history, diagram, rect, workers);
                 continue;
             }
-            diagram.link(broker.id, node.id);
             let mut style = diagram.node_style(node.id, NodeShape::Box);
             let inside = if node.id.is_client() {
                 if rect.height < 50.0 && rect.width < 150.0 {
