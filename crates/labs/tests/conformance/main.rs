@@ -12,6 +12,7 @@ mod explain;
 mod exports;
 mod faults;
 mod first_write;
+mod focus;
 mod fuzz;
 mod goals;
 mod golden;
@@ -85,6 +86,7 @@ fn main() -> ExitCode {
         time_travel::CHECKS,
         timers::CHECKS,
         transitions::CHECKS,
+        focus::CHECKS,
         translations::CHECKS,
     ])
 }

@@ -115,10 +115,8 @@ pub(super) fn draw(
                 style.zip(cross).map(|(style, cross)| (&lost.message, style, cross)).or(latest_loss);
         }
     }
-    // Under manual scheduling, and while a message is held or queued, its place does not follow from the time.
-    let has_left = |it: &InFlightMessage| it.sent_us < now_us || it.held || it.waiting || world.is_manual();
     let mut in_flight: Vec<&InFlightMessage> = world.messages_in_flight().collect();
-    in_flight.retain(|message| !is_hidden(message) && (!is_unlit(focus, message) || has_left(message)));
+    in_flight.retain(|message| !is_hidden(message) && !focus.withholds(world, message, now_us));
     let pointed = [diagram.options.selected_message, diagram.options.hovered_message];
     let pointed =
         Vec::from_iter(in_flight.iter().copied().filter(|message| pointed.contains(&Some(message.id))));

@@ -60,7 +60,7 @@ fn subject_of<'a>(diagram: &'a Diagram<'_>, note: &FocusNote) -> Vec<&'a Mark> {
     let mut marks: Vec<&Mark> = marks.filter(|mark| parts_of(mark) & group != 0).collect();
     let owner = match note.node {
         Some(_) => note.node.filter(|_| marks.iter().any(|mark| owner_of(mark) == note.node)),
-        None => marks.iter().min_by_key(|mark| mark.style.dimming > 0.0).and_then(|mark| owner_of(mark)),
+        None => marks.iter().min_by_key(|mark| mark.style.is_dimmed()).and_then(|mark| owner_of(mark)),
     };
     marks.retain(|mark| owner_of(mark) == owner);
     marks
