@@ -482,6 +482,27 @@ fn markdown_blocks_are_checked_with_their_line_numbers() {
 }
 
 #[test]
+fn beats_are_listed_drawn_and_reviewed() {
+    let source = "run raft:basic;r1;s1;clients=0\nstep\n  beat\n    en: {C} *times out*.\n    zh: 超时了。\n    \
+                  until any.role = candidate as C\n    focus $C\n    hold\nstep\n  until time >= 1s\n  text: Later\n";
+    let file = temp_file("beats.lesson", source.as_bytes());
+    for (lang, text, read_ms) in [("en", "n1 times out.", 750), ("zh", "超时了。", 680)] {
+        let lesson = json_lines(&stdout_of(&["lesson", &file, "--json", "--lang", lang])).remove(0);
+        let [beat, whole_step] = [0, 1].map(|step| &lesson["steps"][step]["beats"][0]);
+        assert!(beat["text"] == text && beat["read_ms"] == read_ms && beat["hold_ms"] == 1_200, "{beat}");
+        assert!(beat["play_ms"].as_u64().is_some_and(|ms| (1_000..=2_500).contains(&ms)), "{beat}");
+        assert!(whole_step["text"] == "Later" && whole_step["read_ms"] == 1_000, "{whole_step}");
+    }
+    assert!(stdout_of(&["lesson", &file]).contains("1.1 n1 times out.\n     read 0.8 s, play "));
+    for (format, caption) in [("film-strip", ">1.1 n1 times out.<"), ("animation", ">n1 times out.<")] {
+        assert!(stdout_of(&["lesson", &file, "--format", format]).contains(caption), "{format}");
+    }
+    let output =
+        invoke(&["lesson", &temp_file("unseen.lesson", source.replace("focus $C", "focus n9").as_bytes())]);
+    assert!(output.status.success() && utf8(&output.stderr).contains("line 3: “n9” is drawn in none"));
+}
+
+#[test]
 fn lists_core_and_further_lessons() {
     let list = stdout_of(&["labs"]);
     for lab in labs() {

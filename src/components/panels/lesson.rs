@@ -175,6 +175,7 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
     let has_goal = lesson.lesson().steps.get(position).is_some_and(|step| step.goal.is_some());
     let mut sentences = lesson.sentences(&panel.handle.read(), lang);
     let current = sentences.pop();
+    let skipped = sentences.split_off(lesson.played_beats().min(sentences.len()));
     let sentence = |sentence: Sentence, class: &'static str| {
         html! { <SentenceView {sentence} {class} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} /> }
     };
@@ -186,7 +187,11 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
             </div>
             { progress_bar(lesson) }
             <div class={classes!("lesson-step", has_goal.then_some("with-goal"), question.map(|_| "with-question"))}>
-                <div class="earlier">{ for sentences.into_iter().map(|earlier| sentence(earlier, "earlier-sentence")) }</div>
+                <div class="earlier">
+                    { for sentences.into_iter().map(|earlier| sentence(earlier, "earlier-sentence")) }
+                    // These have never been the current sentence, so screen readers have yet to announce them.
+                    <div aria-live="polite">{ for skipped.into_iter().map(|earlier| sentence(earlier, "earlier-sentence")) }</div>
+                </div>
                 // Screen readers announce the sentence, then the question and its options, then the explanation.
                 <div aria-live="polite">
                     { current.map(|current| sentence(current, "narration")) }

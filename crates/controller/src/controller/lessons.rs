@@ -129,7 +129,7 @@ impl Controller {
     pub(super) fn follow_beats(&mut self) -> bool {
         let Some(lesson) = self.lesson.state.active() else { return false };
         self.run.handle.write(|session| lesson.update_focus(session));
-        let new_beat = self.player.playback.beat().filter(|&beat| beat != lesson.beat_position().0);
+        let new_beat = self.player.playback.beat().filter(|&beat| beat + 1 != lesson.played_beats());
         if let Some(beat) = new_beat {
             self.lesson.state.lesson_mut().into_iter().for_each(|lesson| lesson.set_beat(beat));
         }

@@ -170,6 +170,14 @@ impl Page {
         self.send(Intent::Lesson(intent));
     }
 
+    /// Answers the open question, if any, and goes on from a step that has played.
+    pub(crate) fn leave_step(&mut self) {
+        if self.lesson().is_question_open() {
+            self.send_lesson(LessonIntent::Choose(0));
+        }
+        self.send_lesson(LessonIntent::Next);
+    }
+
     /// Presses a key without modifiers.
     pub(crate) fn key(&mut self, name: &str) {
         self.input(Input::Shortcut(

@@ -1,6 +1,7 @@
 //! Tests of the lab page's behaviour, which drive its controller on a virtual clock, without a browser.
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
+mod beats;
 mod binaries;
 mod branches;
 mod clips;

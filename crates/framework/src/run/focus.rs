@@ -77,14 +77,14 @@ impl Focus {
     /// Returns whether pacing may spend time on a message: it is neither hidden nor dimmed.
     pub fn follows_message(&self, message: &InFlightMessage) -> bool {
         let is_hidden = [message.from, message.to].iter().any(|end| self.hidden_nodes.contains(end));
-        !is_hidden && (!self.dims() || self.lit_types.iter().any(|lit| lit == message.body.name()))
+        !is_hidden && (!self.dims() || self.lights(message.body.name()))
     }
 
     /// Returns whether a message is [withheld](Self::withholds_departures) at the virtual time `now_us`.
     pub fn withholds(&self, world: &World, message: &InFlightMessage, now_us: u64) -> bool {
         // Under manual scheduling no time passes, so no message would ever move.
         let is_departing = self.withholds_departures && message.sent_us >= now_us && !world.is_manual();
-        is_departing && !self.lit_types.iter().any(|lit| lit == message.body.name())
+        is_departing && !self.lights(message.body.name())
     }
 
     /// Returns whether a message of type `name` between the two nodes is ignored.

@@ -25,6 +25,8 @@ pub struct LessonProgress {
     is_in_transition: bool,
     /// The zero-based index of the beat that the transition has reached.
     beat: usize,
+    /// The number of beats whose sentence has been the current one.
+    played_beats: usize,
     choice: Option<usize>,
     is_revealed: bool,
     /// The latest goal status. An achieved goal stays achieved when the reader seeks backwards.
@@ -79,6 +81,7 @@ impl LessonProgress {
             choices: Vec::new(),
             is_in_transition: true,
             beat: 0,
+            played_beats: 0,
             choice: None,
             is_revealed: false,
             goal_status: None,
@@ -197,7 +200,7 @@ impl LessonProgress {
     /// Returns [`LessonError`] if the run cannot be restored.
     pub fn replay_step(&mut self, session: &mut Session) -> Result<CursorTransition, LessonError> {
         self.player.restore(session)?;
-        (self.is_in_transition, self.beat) = (true, 0);
+        (self.is_in_transition, self.beat, self.played_beats) = (true, 0, 0);
         self.is_diagram_revealed = false;
         if std::mem::take(&mut self.is_solution_shown) {
             self.goal_status = None;
@@ -256,7 +259,13 @@ impl LessonProgress {
 
     /// Records that the transition has reached the beat with this zero-based index.
     pub const fn set_beat(&mut self, index: usize) {
-        self.beat = index;
+        (self.beat, self.played_beats) = (index, index + 1);
+    }
+
+    /// Returns the number of beats that have been played. If the step was skipped to its end, the sentences of the others
+    /// appeared all at once.
+    pub const fn played_beats(&self) -> usize {
+        self.played_beats
     }
 
     /// Returns the zero-based index of the latest beat whose sentence is shown, and the number of beats in the step.

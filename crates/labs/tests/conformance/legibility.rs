@@ -55,8 +55,7 @@ impl Viewing {
         let mut types: BTreeMap<&str, (bool, bool)> = BTreeMap::new();
         for message in world.messages_in_flight().filter(|message| !message.waiting) {
             let style = focus.message_style(session.variant(), world, message, Lang::En);
-            let is_hidden = [message.from, message.to].iter().any(|end| focus.hidden_nodes.contains(end));
-            if style.is_background || is_hidden || (focus.dims() && !focus.lights(message.body.name())) {
+            if style.is_background || !focus.follows_message(message) {
                 continue;
             }
             let marks = || picture.marks().filter(|mark| mark.hit_target == HitTarget::Message(message.id));

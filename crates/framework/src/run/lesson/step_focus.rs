@@ -63,7 +63,6 @@ impl Spotlight {
             focus.ignored_nodes.retain(|node| !nodes.contains(node));
             focus.hidden_parts.retain(|part| !parts.contains(part));
             focus.ignored_types.retain(|name| !types.contains(name));
-            focus.watched_types.extend_from_slice(&types);
             (focus.lit_nodes, focus.lit_parts, focus.lit_types, focus.note) = (nodes, parts, types, None);
         }
         if let Some((anchor, text)) = &self.note {

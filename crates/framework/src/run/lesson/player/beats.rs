@@ -139,3 +139,81 @@ impl StepRun<'_> {
         Placeholder::evaluate(key, self.session, &self.bindings, lang).into_text(lang)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::examples::ball::LAB;
+    use crate::lab::i18n::Lang;
+    use crate::run::lesson::{Lesson, LessonError, Player};
+    use crate::run::pacing::{BeatTiming, Subject};
+    use crate::run::session::Session;
+
+    fn play(lines: &str) -> Result<(Session, Player), LessonError> {
+        let (mut session, mut player) =
+            Player::new(&LAB, &Lesson::parse(&format!("run ball:again;r1;s1\n{lines}"))?)?;
+        player.next(&mut session)?;
+        Ok((session, player))
+    }
+
+    fn timings(lines: &str) -> Vec<BeatTiming> {
+        let (mut session, player) = play(lines).unwrap();
+        player.transition(&mut session).with_lead_in().timings()
+    }
+
+    #[test]
+    fn each_sentence_describes_the_end_of_its_beat() {
+        let beat = |ms: u32| format!("  beat\n    text: At {{time}}.\n    until time >= {ms}ms\n");
+        let (mut session, player) =
+            play(&format!("step\n  until time >= 10ms\n{}{}", beat(20), beat(30))).unwrap();
+        assert_eq!(player.narration(Lang::En), "At 20\u{a0}ms. At 30\u{a0}ms.");
+        player.transition(&mut session);
+        assert_eq!(session.now_us(), 10_000, "the lines before the first beat should not be played");
+    }
+
+    #[test]
+    fn events_take_between_one_and_two_and_a_half_seconds() {
+        for event in
+            ["do crash.n3", "until time >= 1ms", "until arrives Ball", "until time >= 3s\n    focus logs"]
+        {
+            let [timing] = timings(&format!("step\n  beat\n    text: Three short words.\n    {event}"))[..]
+            else {
+                panic!("{event} should be one beat")
+            };
+            assert_eq!((timing.read_us, timing.hold_us), (750_000, 600_000), "{event}");
+            assert!((1_000_000..=2_500_000).contains(&timing.play_us), "{event}: {timing:?}");
+        }
+    }
+
+    #[test]
+    fn only_focused_messages_are_given_time() {
+        let (mut session, player) =
+            play("step\n  beat\n    text: T\n    until time >= 60ms\n    focus Thanks").unwrap();
+        let subjects: Vec<Subject> =
+            player.transition(&mut session).parts().map(|(subject, _)| subject).collect();
+        assert!(
+            subjects.contains(&Subject::Message("Thanks")) && !subjects.contains(&Subject::Message("Ball"))
+        );
+    }
+
+    #[test]
+    fn step_without_beats_starts_after_a_second() {
+        let [timing] = timings("step\n  text: Any number of words.\n  until arrives Ball")[..] else {
+            panic!("the step should be one beat")
+        };
+        assert_eq!((timing.read_us, timing.hold_us), (1_000_000, 0));
+    }
+
+    #[test]
+    fn unknown_names_are_rejected_with_a_suggestion() {
+        for (lines, line, part) in [
+            ("hide lgos\nstep\n  text: T", 2, "did you mean “logs”?"),
+            ("step\n  text: T\n  mask verdict", 4, "did you mean “verdicts”?"),
+            ("step\n  beat\n    text: T\n    focus n1 Thank", 5, "did you mean “Thanks”?"),
+            ("step\n  beat\n    text: T\n    note n1 n2\n      text: N", 5, "expected note NODE"),
+            ("step\n  beat\n    text: {n1.colour}", 3, "n1.colour"),
+        ] {
+            let error = play(lines).err().unwrap_or_else(|| panic!("{lines} should be rejected"));
+            assert!(error.line == line && error.to_string().contains(part), "{lines}: {error}");
+        }
+    }
+}
