@@ -1,7 +1,7 @@
 //! The diagram's legend: a sample of each symbol with its meaning. Labs describe their own symbols in
 //! [`crate::lab::Lab::legend`]; the common ones are described here.
 
-use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, Style};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene};
 use faultscope_sim::Status;
 
 use super::pills::Look;
