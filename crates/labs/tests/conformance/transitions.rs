@@ -243,7 +243,10 @@ fn core_lessons_show_no_false_frame(lab: &'static Lab) {
         viewers.iter_mut().for_each(|viewer| viewer.motion = Motion::default());
         for (step, number) in lesson.steps.iter().zip(1..) {
             player.next(&mut session).expect("the step should play");
-            viewers.iter_mut().for_each(|viewer| viewer.options.is_dashboard = step.hides_diagram);
+            for Viewer { options, .. } in &mut viewers {
+                options.is_dashboard = step.hides_diagram;
+                (options.masked_nodes, options.masked_parts) = (player.masked_nodes(), player.masked_parts());
+            }
             let target = PlaybackTarget::Transition(player.transition(&mut session).with_lead_in());
             play(
                 &mut session,

@@ -35,7 +35,7 @@ use self::object::{Object, TrackedFrame};
 use self::overprinting::Precedence;
 use self::pairing::{Fate, Pairing};
 use self::pills::PillTrack;
-use self::track::{Change, Track};
+use self::track::{Change, FADE, Track};
 use crate::run::session::CursorPosition;
 
 /// The duration of a movement, in microseconds of real time.
@@ -174,14 +174,27 @@ impl Motion {
                 Fate::Vanishes => false,
                 _ if change == Change::Time || track.follows_time => false,
                 Fate::Fades | Fate::GivesWay => {
-                    if let Some(object) = track.object.take() {
-                        old.objects[object].displace(&mut track.mark, track.is_body);
+                    // The marks of an object leave together, from where it is drawn.
+                    let (mut place, mut is_whole_object) = (track.mark.bounds(), false);
+                    if let Some(index) = track.object.take() {
+                        let object = &old.objects[index];
+                        object.displace(&mut track.mark, track.is_body);
+                        (place, is_whole_object) =
+                            (object.shown_body().bounds(), object.is_named && !pairing.is_kept[index]);
                     }
-                    track.lingers = destinations.iter().any(|body| body.intersects(track.mark.bounds()));
-                    // The placeholder at a destination does not wait, because it lingers until it is covered.
-                    let is_placeholder = track.lingers && track.mark.identity.role != MarkRole::Plain;
-                    let wait = if is_placeholder { 0.0 } else { wait_of(track.mark.hit_target) };
-                    track.leave(fate == Fate::GivesWay, wait)
+                    let Mark { hit_target, identity, .. } = track.mark;
+
+                    let is_at_destination = destinations.iter().any(|body| body.intersects(place));
+                    let (wait, duration) = match identity.role {
+                        MarkRole::Extent | MarkRole::Coin => (wait_of(hit_target), 1.0),
+                        // What scrolls out of a list is gone before the next item reaches its place.
+                        _ if is_whole_object && new.time_to_clear(hit_target) > 0.0 => (0.0, FADE / 2.0),
+                        _ if fate == Fate::GivesWay => (wait_of(hit_target), 0.0),
+                        // A placeholder stays until what replaces it has arrived.
+                        role if is_at_destination && role != MarkRole::Plain => (0.0, 1.0),
+                        _ => (wait_of(hit_target), FADE),
+                    };
+                    track.leave(wait, duration)
                 }
             };
             if is_drawn {

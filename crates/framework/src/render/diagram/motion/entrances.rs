@@ -152,8 +152,7 @@ pub(super) fn start_in_place(
                 MarkRole::Plain | MarkRole::Line | MarkRole::Chip | MarkRole::Datum
             )
         {
-            let neighbors = new.objects.iter().filter(|other| other.body.hit_target == body.hit_target);
-            delay = neighbors.map(Object::time_to_clear).fold(delay, f64::max);
+            delay = delay.max(new.time_to_clear(body.hit_target));
         }
         let is_extending = enter(&mut new.objects[index], delay);
         for track in new.tracks.iter_mut().filter(|track| track.object == Some(index)) {

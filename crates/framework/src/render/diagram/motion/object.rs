@@ -172,6 +172,13 @@ impl TrackedFrame {
         self.objects.len() - 1
     }
 
+    /// Returns the time until the labelled objects of `owner` that slide, as in a list that scrolls, have cleared their
+    /// old places.
+    pub(super) fn time_to_clear(&self, owner: HitTarget) -> f64 {
+        let own = self.objects.iter().filter(|object| object.body.hit_target == owner);
+        own.map(Object::time_to_clear).fold(0.0, f64::max)
+    }
+
     /// Lets time pass.
     pub(super) fn age(&mut self, elapsed: f64) {
         self.tracks.retain_mut(|track| track.age(elapsed));
@@ -210,8 +217,7 @@ impl Object {
         matches!(approach, Some(Approach::Transfer | Approach::Delivery))
     }
 
-    /// Returns the time until a labelled object that slides, as in a list that scrolls, has cleared its old place.
-    pub(super) fn time_to_clear(&self) -> f64 {
+    fn time_to_clear(&self) -> f64 {
         match self.movement {
             Some(Movement { approach: Approach::Slide | Approach::Redirect, progress, .. })
                 if self.has_text && !self.is_node() =>

@@ -1,7 +1,7 @@
 //! Tests of the interpolation between frames that are drawn with the toolkit's widgets.
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, Identity, Point, Shape, Style, SvgOptions, Theme, overlaps, svg};
+use faultscope_scene::{ColorToken, Identity, Point, Shape, Style, SvgOptions, Theme, digest, overlaps, svg};
 
 use super::*;
 use crate::lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
@@ -351,6 +351,31 @@ fn object_moves_as_one_piece_and_makes_room_for_the_next() {
     let numbers = ["11", "12", "13", "14", "5"].map(|content| places(&halfway, content));
     assert_eq!(numbers, [vec![], vec![60.0], vec![140.0], vec![], vec![60.0, 140.0]]);
     assert_eq!(picture(&timeline(11), &timeline(12), SETTLING_US), timeline(12));
+}
+
+#[test]
+fn scrolling_bubbles_never_cover_each_other() {
+    let chat = |first: u32| {
+        frame(&|widgets| {
+            for id in first..first + 3 {
+                let rect = Rect::new(0.0, 43.0 * f64::from(id - first), 120.0, 37.0);
+                widgets.bubble(rect, &Chip::new(format!("#{id}"), Tint::Ok), "Hello");
+            }
+        })
+    };
+    // The new bubble is typed on the spot, or comes from a message.
+    for before in [chat(1), with_message(chat(1), "#4", HOLDER)] {
+        for tenth in 0..20 {
+            let picture = picture(&before, &chat(2), tenth * MOVEMENT_US / 10);
+            let is_old_bubble = |mark: &&Mark| {
+                matches!(mark.shape, Shape::Rect { .. }) && mark.identity.datum != digest("#4")
+            };
+            let bubbles: Vec<Rect> =
+                picture.marks().filter(is_old_bubble).map(|mark| mark.shape.bounds()).collect();
+            assert!(bubbles.windows(2).all(|pair| !pair[0].intersects(pair[1])), "{tenth}: {bubbles:?}");
+            assert_eq!(shown(&picture, &["#2", "#3"]), ["#2", "#3"], "{tenth}");
+        }
+    }
 }
 
 #[test]

@@ -40,10 +40,8 @@ pub(super) struct Track {
     pub(super) fade_in: FadeIn,
     /// The time since the mark began to leave, which is negative while it waits to.
     left: Option<f64>,
-    /// Whether the mark disappears without fading when it leaves.
-    is_sudden: bool,
-    /// Whether a leaving mark stays until whatever replaces it has nearly arrived.
-    pub(super) lingers: bool,
+    /// The time that leaving takes.
+    leaving_time: f64,
     /// Whether the mark changed when only time last passed.
     pub(super) follows_time: bool,
 }
@@ -68,8 +66,7 @@ impl Track {
             is_body: false,
             fade_in: FadeIn::default(),
             left: None,
-            is_sudden: false,
-            lingers: false,
+            leaving_time: 0.0,
             follows_time: false,
         }
     }
@@ -80,7 +77,7 @@ impl Track {
         self.fade_in.delay = (delay - elapsed).max(0.0);
         self.fade_in.remaining = (remaining - (elapsed - delay).max(0.0)).max(0.0);
         self.left = self.left.map(|left| left + elapsed);
-        self.left.is_none_or(|left| left < self.leaving_time())
+        self.left.is_none_or(|left| left < self.leaving_time)
     }
 
     pub(super) fn is_fading(&self) -> bool {
@@ -91,23 +88,14 @@ impl Track {
         self.left.is_some()
     }
 
-    /// Makes the mark leave after `wait`, by fading unless that `is_sudden`. Returns whether it is still to be drawn.
-    pub(super) fn leave(&mut self, is_sudden: bool, wait: f64) -> bool {
-        (self.left, self.is_sudden) = (Some(-wait), is_sudden);
+    /// Makes the mark fade out within `duration`, after `wait`. Returns whether it is still to be drawn.
+    pub(super) fn leave(&mut self, wait: f64, duration: f64) -> bool {
+        (self.left, self.leaving_time) = (Some(-wait), duration);
         if self.fade_in.delay > 0.0 {
             // A mark that is out of date before it has appeared is only shown if there will be time to see it.
             return self.fade_in.delay < wait;
         }
-        wait > 0.0 || !is_sudden
-    }
-
-    fn leaving_time(&self) -> f64 {
-        match self.mark.identity.role {
-            _ if self.is_sudden => 0.0,
-            MarkRole::Extent | MarkRole::Coin => 1.0,
-            _ if self.lingers => 1.0,
-            _ => FADE,
-        }
+        wait + duration > 0.0
     }
 
     /// Returns the mark as far as it has faded, unless it cannot be seen.
@@ -116,7 +104,7 @@ impl Track {
         let mut opacity = ease_out(1.0 - self.fade_in.remaining / FADE);
         let mut mark = self.mark.clone();
         if let Some(left) = self.left.filter(|&left| left > 0.0) {
-            let progress = left / self.leaving_time();
+            let progress = left / self.leaving_time;
             match (mark.identity.role, &mut mark.shape) {
                 (MarkRole::Extent, Shape::Rect { rect, .. }) => rect.width *= 1.0 - smoothstep(progress),
                 _ => opacity *= 1.0 - progress * progress,
