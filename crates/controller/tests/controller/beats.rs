@@ -19,7 +19,7 @@ step
     until any.role = candidate as C
     focus $C
     note $C
-      text: term {C.term}
+      text: a {C.role}
   beat
     text: It asks for votes.
     until arrives RequestVote
@@ -125,7 +125,7 @@ fn names_are_resolved_at_the_end_but_coloured_as_now() {
     let before = kinds(&page);
     assert!(matches!(before[..], [SpanKind::Name(_), SpanKind::Plain, SpanKind::Emphasis, SpanKind::Plain]));
     assert_eq!(focus(&page).lit_nodes, [NodeId::server(1)]);
-    assert_eq!(focus(&page).note.unwrap().text.get(Lang::En), "term 1");
+    assert_eq!(focus(&page).note.unwrap().text.get(Lang::En), "a candidate");
     page.settle();
     assert_ne!(kinds(&page)[0], before[0]);
 }

@@ -163,14 +163,21 @@ impl Player {
         let hidden = self.checkpoints.last().filter(|_| step.goal.is_none()).map(|it| it.hidden.clone());
         let bindings = self.bindings().to_vec();
         let mut run = StepRun { step, session: &mut *session, bindings, hidden: hidden.unwrap_or_default() };
-        let beats = run.play()?;
+        let mut beats = run.play()?;
         let mut focus = beats.last().map(|beat| beat.focus.clone()).unwrap_or_default();
         if let Some(question) = &step.question {
             check_placeholders(&question.texts(), step.line, run.session, &run.bindings)?;
             focus = run.light(focus, &question.spotlight)?;
         }
         let StepRun { bindings, hidden, .. } = run;
-        session.set_focus(if step.goal.is_some() { step.focus(session, &bindings) } else { focus });
+        if step.goal.is_some() {
+            focus = step.focus(session, &bindings);
+            // The exercise begins as soon as a task without an event appears.
+            if let Some(task) = beats.last_mut().filter(|last| last.start == last.end) {
+                task.focus = focus.clone();
+            }
+        }
+        session.set_focus(focus);
         self.checkpoints.push(Checkpoint::new(&lesson, session, bindings, beats, hidden));
         Ok(true)
     }

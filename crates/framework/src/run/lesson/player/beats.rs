@@ -5,6 +5,7 @@ use faultscope_core::NodeId;
 use super::{check_placeholders, execute_directive};
 use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::focus::Focus;
+use crate::run::lesson::directive::DirectiveKind;
 use crate::run::lesson::model::{Beat, LessonStep, Spotlight};
 use crate::run::lesson::placeholders::{self, Placeholder};
 use crate::run::lesson::sentence::{MarkedText, reading_us};
@@ -87,13 +88,16 @@ impl StepRun<'_> {
         let (step, start, boot_steps) =
             (self.step, self.session.cursor_position(), self.session.boot_steps());
         let (directives, mut waypoints) = (&step.directives[beat.directives.clone()], Vec::new());
+        // An action before booting would already have happened in the first frame.
+        if step.has_beats && directives.first().is_some_and(|first| first.kind == DirectiveKind::Do) {
+            self.boot();
+        }
         for directive in directives {
             execute_directive(directive, self.session, &mut self.bindings)?;
             waypoints.push(self.session.cursor_position());
         }
         // A node that has not booted is not drawn, and a move has no effect on it.
-        if (step.has_beats || step.goal.is_some()) && self.session.step() < boot_steps {
-            self.session.go_to(CursorPosition { step: boot_steps, now_us: 0 }, MAX_UNTIL_STEPS);
+        if (step.has_beats || step.goal.is_some()) && self.boot() {
             waypoints.push(self.session.cursor_position());
         }
         check_placeholders(&[&beat.text], beat.line, self.session, &self.bindings)?;
@@ -111,6 +115,12 @@ impl StepRun<'_> {
             waypoints,
             has_long_hold: beat.has_long_hold,
         })
+    }
+
+    /// Moves past the boot steps, and returns whether that was still necessary.
+    fn boot(&mut self) -> bool {
+        let booted = CursorPosition { step: self.session.boot_steps(), now_us: 0 };
+        self.session.step() < booted.step && self.session.go_to(booted, MAX_UNTIL_STEPS)
     }
 
     /// Returns `focus` with the lines of a beat or question applied, and reveals what they name.
@@ -173,7 +183,7 @@ mod tests {
     #[test]
     fn events_take_between_one_and_two_and_a_half_seconds() {
         for event in
-            ["do crash.n3", "until time >= 1ms", "until arrives Ball", "until time >= 3s\n    focus logs"]
+            ["do crash.n3", "until time >= 1ms", "until arrives Ball", "until time >= 3s\n    focus n9"]
         {
             let [timing] = timings(&format!("step\n  beat\n    text: Three short words.\n    {event}"))[..]
             else {
