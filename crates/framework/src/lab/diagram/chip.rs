@@ -3,7 +3,7 @@
 use std::hash::Hash;
 use std::ops::Range;
 
-use faultscope_scene::{ColorToken, Icon, MarkRole, Pen, Point, Rect, Style, TextStyle, digest};
+use faultscope_scene::{Anchor, ColorToken, Icon, MarkRole, Pen, Point, Rect, Style, TextStyle, digest};
 
 use super::{Tint, WidgetPainter, font};
 
@@ -152,6 +152,20 @@ impl WidgetPainter<'_> {
     /// key, it only enters and leaves. A chip with neither label nor key is a plain shape.
     pub fn chip(&mut self, rect: Rect, chip: &Chip) {
         self.identified_chip(rect, chip, 0, MarkRole::Chip);
+    }
+
+    /// Draws a [chip](Self::chip) without a key, whose label is as large as fits, up to 24 px.
+    pub fn large_chip(&mut self, rect: Rect, chip: &Chip) {
+        let is_named = self.identity.name != 0;
+        let mut part = self.part(0, chip.digest(), MarkRole::Chip);
+        if !is_named {
+            part.identity.name = 0;
+        }
+        // An unlabelled lost chip would put its cross under the label.
+        let state = if chip.state == ChipState::Lost { ChipState::Emphasized } else { chip.state };
+        Chip { label: String::new(), state, ..chip.clone() }.draw(&mut part.pen(), rect);
+        part.value(rect.inset(1.0, 2.0), &chip.label, 24.0, Anchor::Middle, ColorToken::Ink);
+        self.reserve(rect);
     }
 
     /// Draws a chip as a chat bubble. `text` is below the label given 26 px of height, and otherwise beside it if
