@@ -164,6 +164,9 @@ pub(super) fn draw_switch(
     traitor: NodeId,
     to: NodeId,
 ) {
+    if diagram.is_hidden("switches") {
+        return;
+    }
     let lang = diagram.lang();
     let is_enabled = situation.general(traitor).is_some() && diagram.may_suggest("do");
     let outline = if is_enabled { ColorToken::Ink } else { ColorToken::Rule };

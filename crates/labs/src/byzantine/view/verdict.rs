@@ -126,6 +126,9 @@ pub(super) fn draw_attempts(
         }
         return;
     }
+    if attempts.tried.is_empty() {
+        return;
+    }
     let total = 1_usize << rows;
     let tried = fill!(strings::VIEW_TRIED, lang, count = attempts.tried.len(), total);
     widgets.text(title, &tried, font::CAPTION.bold().end(), ColorToken::Quiet);
