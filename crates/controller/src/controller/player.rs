@@ -245,8 +245,8 @@ impl Controller {
             TickOutcome::RunEnded => {
                 self.announce_summary();
                 // Outside manual mode, running out of events is a normal ending, and a notice would cover the
-                // result.
-                if self.run.read().world().is_manual() {
+                // result. A lesson explains manual mode itself.
+                if self.run.read().world().is_manual() && self.lesson.state.active().is_none() {
                     self.notice = Some(Notice::run_ended(self.environment.lang, &self.run.read()));
                 }
             }
