@@ -158,6 +158,8 @@ pub struct Diagram<'a> {
     pub(crate) occupied: Vec<(Rect, Option<NodeId>)>,
     /// The areas set aside for nodes' captions and data, whether or not they are in use.
     pub(crate) panels: Vec<(Rect, NodeId)>,
+    /// The bounds of the ellipse on which the servers stand, if the lab has drawn one.
+    pub(crate) backdrop: Option<Rect>,
     /// The lab's name for each node that has one, computed on first use.
     names: OnceCell<Vec<(NodeId, String)>>,
 }
@@ -177,6 +179,7 @@ impl<'a> Diagram<'a> {
             unanswered: Vec::new(),
             occupied: Vec::new(),
             panels: Vec::new(),
+            backdrop: None,
             names: OnceCell::new(),
         }
     }

@@ -2,6 +2,7 @@
 //! dragged nodes, adds links and partitions, applies a lesson's focus, adds its note, the messages and the selection,
 //! and scales the result.
 
+mod crack;
 mod dimming;
 mod drag;
 mod enclosure;

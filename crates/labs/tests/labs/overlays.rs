@@ -150,6 +150,18 @@ fn message_is_named_where_its_route_has_no_room() {
 }
 
 #[test]
+fn partition_of_neighbors_cracks_the_disc_and_stops_their_messages_there() {
+    let spec = "raft:basic;r1;s1;clients=1;latency_us=10000-10000;disk_us=0-0;@1000cut.n5;@10000fire.n5.0";
+    let scene = diagram_at(&session_at(spec, 15_500), DESKTOP);
+    let [crack] = scene.layer(Layer::Partitions) else { panic!("there should be one shape") };
+    assert_eq!(crack.style.dash, None);
+    let is_cross = |mark: &&Mark| matches!(mark.shape, Shape::Glyph { .. });
+    let crosses = scene.layer(Layer::Labels).iter().filter(is_cross);
+    let distances: Vec<f64> = crosses.map(|cross| crack.distance(cross.bounds().center())).collect();
+    assert!(distances.len() == 4 && distances.iter().all(|&distance| distance < 8.0), "{distances:?}");
+}
+
+#[test]
 fn message_that_a_partition_catches_does_not_go_back() {
     let spec = "raft:basic;r1;s1;servers=5;clients=0;latency_us=10000-10000;disk_us=0-0;@10000fire.n1.0;@14500cut.n1";
     let scene = diagram_at(&session_at(spec, 15_500), DESKTOP);

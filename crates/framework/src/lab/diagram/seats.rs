@@ -6,12 +6,10 @@ use faultscope_scene::{ColorToken, MarkRole, Point, Rect, Style, TextStyle, dige
 
 use super::{Tint, Vote, VoteState, WidgetPainter, font};
 
-/// The largest angle between the first and the last seat of an arc, in turns.
-const MAX_SWEEP: f64 = 0.4;
 /// The distance between the centres of two seats, in radii of a seat.
-const PITCH: f64 = 2.3;
+const PITCH: f64 = 2.42;
 /// The half-width of a majority's outline, in radii of a seat.
-const OUTLINE_RADIUS: f64 = 1.25;
+const OUTLINE_RADIUS: f64 = 1.22;
 /// The smallest radius at which seats hold names, in pixels.
 const MIN_NAMED_RADIUS: f64 = 8.5;
 
@@ -30,7 +28,9 @@ impl Seats {
     /// Places `count` seats above the disc with this centre and radius. They stay within [`Seats::extent`].
     pub fn above(center: Point, disc_radius: f64, count: usize) -> Self {
         let (orbit, radius) = arc_dimensions(disc_radius);
-        let fitting = MAX_SWEEP * std::f64::consts::TAU * orbit / (PITCH * (count.max(2) - 1) as f64);
+        // The angle from the first seat to the last, in turns. Around a large disc, it suffices for nine names.
+        let max_sweep = if disc_radius < 34.0 { 0.42 } else { 0.5 };
+        let fitting = max_sweep * std::f64::consts::TAU * orbit / (PITCH * (count.max(2) - 1) as f64);
         Self { origin: center, orbit: Some(orbit), radius: radius.min(fitting), count }
     }
 
@@ -88,12 +88,12 @@ impl Seats {
 
 /// Returns the radius of the arc above a disc, and the largest radius of its seats.
 fn arc_dimensions(disc_radius: f64) -> (f64, f64) {
-    let radius = (0.31 * disc_radius).max(if disc_radius < 20.0 { 0.0 } else { MIN_NAMED_RADIUS });
-    (1.2 * disc_radius + radius, radius)
+    let radius = (0.3 * disc_radius).max(if disc_radius < 20.0 { 0.0 } else { MIN_NAMED_RADIUS });
+    (1.22 * disc_radius + radius, radius)
 }
 
 impl WidgetPainter<'_> {
-    /// Draws one seat: dashed while it is empty, and red for [`VoteState::No`]. A seat that `is_in_majority` is light,
+    /// Draws one seat: a thin ring while it is empty, and red for [`VoteState::No`]. A seat that `is_in_majority` is light,
     /// because it lies on a filled [`WidgetPainter::majority`].
     pub fn seat(&mut self, seats: &Seats, index: usize, vote: &Vote, is_in_majority: bool) {
         let (center, radius) = (seats.center(index as f64), seats.radius);
@@ -101,7 +101,8 @@ impl WidgetPainter<'_> {
         let (sheet, ink) = (ColorToken::Sheet, vote.tint.text());
         let (style, color) = match vote.state {
             VoteState::Missing => {
-                (Style::fill(sheet).with_stroke(ColorToken::Control, 1.25).dashed(3.5, 3.0), ink)
+                let ring = Style::fill(sheet).with_stroke(ColorToken::Control, 1.0);
+                (if radius < 7.0 { ring } else { ring.dashed(3.5, 2.5) }, ink)
             }
             VoteState::No => (Style::fill(ColorToken::Danger).with_stroke(sheet, 1.5), sheet),
             VoteState::Yes if is_in_majority => (Style::fill(sheet).with_stroke(ink, 1.0), ink),

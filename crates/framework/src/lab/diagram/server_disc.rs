@@ -57,8 +57,20 @@ impl Diagram<'_> {
         }
     }
 
-    /// Fills an outline faintly, behind everything else, as the ground on which a cluster stands.
-    pub fn backdrop(&mut self, outline: Vec<Segment>) {
+    /// Draws the faint ellipse that passes through the centres of a cluster's servers. Draw it first. A partition
+    /// breaks it along a crack.
+    pub fn backdrop(&mut self, ellipse: Rect) {
+        /// The distance of a control point from the end of a quarter circle of radius 1.
+        const KAPPA: f64 = 0.5523;
+        let at = |unit: Point| ellipse.at(0.5 + unit.x / 2.0, 0.5 + unit.y / 2.0);
+        let mut from = Point::new(0.0, -1.0);
+        let mut outline = vec![Segment::Move(at(from))];
+        for _ in 0..4 {
+            let to = from.perpendicular();
+            outline.push(Segment::Cubic(at(from + to * KAPPA), at(to + from * KAPPA), at(to)));
+            from = to;
+        }
+        self.backdrop = Some(ellipse);
         self.widgets(None).behind().named("backdrop").pen().path(outline, Style::fill(ColorToken::Paper));
     }
 }

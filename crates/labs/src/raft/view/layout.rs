@@ -10,7 +10,7 @@ use faultscope_protocol::raft::{Params, Rule};
 
 use crate::raft::World;
 
-const MAX_RADIUS: f64 = 58.0;
+const MAX_RADIUS: f64 = 52.0;
 /// The width and height of the smallest panel, which holds two entries of a log.
 const MIN_PANEL: (f64, f64) = (66.0, 20.0);
 /// The space between a server and the panel beside it.
@@ -18,13 +18,13 @@ const GAP: f64 = 7.0;
 /// The distance by which seats may extend into the diagram's margin.
 const OVERHANG: f64 = 9.0;
 /// The sizes of a client, from one with two lines of caption to a bare disc.
-const CLIENT_SIZES: [(f64, f64); 4] = [(120.0, 84.0), (88.0, 68.0), (60.0, 50.0), (CLIENT_ROW, CLIENT_ROW)];
-/// The height of the row that the clients get if the servers leave no corner free.
-const CLIENT_ROW: f64 = 30.0;
+const CLIENT_SIZES: [(f64, f64); 4] = [(120.0, 84.0), (88.0, 68.0), (60.0, 50.0), (BARE_CLIENT, BARE_CLIENT)];
+/// The diameter of a client without a caption.
+const BARE_CLIENT: f64 = 28.0;
 /// The places of the clients, in fractions of the free width and height. The second lies well below the first, so
 /// that a partition can pass between them.
-const CLIENT_PLACES: [(f64, f64); 7] =
-    [(0.0, 0.0), (0.0, 0.68), (0.0, 1.0), (1.0, 0.0), (1.0, 0.68), (1.0, 1.0), (0.14, 0.0)];
+const CLIENT_PLACES: [(f64, f64); 8] =
+    [(0.0, 0.0), (0.0, 0.68), (0.0, 0.82), (0.0, 1.0), (1.0, 0.0), (1.0, 0.68), (1.0, 1.0), (0.14, 0.0)];
 
 /// A server's place.
 #[derive(Clone, Copy)]
@@ -76,8 +76,9 @@ impl Layout {
         });
         area.take_bottom(4.0);
         cluster.fit(area, table, 14.0).unwrap_or_else(|| {
-            let mut row = area.take_top(if cluster.clients > 0 { CLIENT_ROW } else { 0.0 });
-            let clients = (0..cluster.clients).map(|_| row.take_left(CLIENT_ROW + GAP)).collect();
+            // The servers leave no corner free, so the clients get a row above them.
+            let mut row = area.take_top(if cluster.clients > 0 { BARE_CLIENT } else { 0.0 });
+            let clients = (0..cluster.clients).map(|_| row.take_left(BARE_CLIENT + GAP)).collect();
             let servers = Cluster { clients: 0, ..cluster };
             let fitted = servers.fit(area, table, 6.0);
             Self { clients, ..fitted.unwrap_or_else(|| servers.arrange(area, table, 6.0)) }
@@ -110,7 +111,8 @@ fn directions(initial: usize, count: usize) -> Vec<Point> {
 impl Cluster {
     /// Returns the layout with the largest servers, of at least `min_radius`, in which everything has room.
     fn fit(&self, area: Rect, table: Option<Rect>, min_radius: f64) -> Option<Layout> {
-        let largest = (area.width / 8.7).min(area.height / 9.8).min(MAX_RADIUS);
+        let largest =
+            (area.width / 8.7).min(area.height / if table.is_some() { 9.8 } else { 10.8 }).min(MAX_RADIUS);
         let radii = std::iter::successors(Some(largest), |radius| Some(0.95 * radius));
         radii.take_while(|&radius| radius >= min_radius).find_map(|radius| {
             let mut layout = self.arrange(area, table, radius);

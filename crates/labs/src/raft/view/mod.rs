@@ -1,7 +1,11 @@
 //! The view, whose diagram shows servers on a disc in the colour of their term, each with its timer, role and log.
 //!
-//! A lesson can name these parts: `timers`, and in them the `refills` by a leader's messages; `roles`; `seats`, and
-//! their `majority`; the leader's `crown`; and `logs`. Lighting `majority` holds the moment at which it is reached.
+//! A lesson can name these parts:
+//!
+//! - `timers`, and on them the `refills` by a leader's messages, which are drawn only while they are lit.
+//! - `roles`, `logs` and the leader's `crown`.
+//! - `seats`, among which are the `votes` that are taken and the `deciding` one while only it is missing.
+//! - The outline of a `majority`, which is also `reached` once it is filled. Lighting `majority` holds that moment.
 
 mod appearance;
 mod fields;
@@ -32,7 +36,7 @@ impl LabView for RaftModel {
     const EPOCH_LABEL: fn(u64) -> String = |epoch| {
         if epoch == 0 { String::new() } else { format!("T{epoch}") }
     };
-    const PARTS: &'static [&'static str] = &["refills", "roles", "seats", "crown"];
+    const PARTS: &'static [&'static str] = &["refills", "roles", "seats", "deciding", "reached", "crown"];
     const ANSWER_PARTS: &'static [&'static str] = &["majority"];
 
     /// Returns a subset of [`state`] that includes `key`. The log is omitted unless requested, because formatting

@@ -89,18 +89,7 @@ impl<'a> Picture<'a> {
 
     /// Draws the disc, with a gap around each server.
     fn draw_disc(&self, diagram: &mut Diagram<'_>) {
-        /// The distance of a control point from the end of a quarter circle of radius 1.
-        const KAPPA: f64 = 0.5523;
-        let ellipse = self.layout.ellipse;
-        let at = |unit: Point| ellipse.at(0.5 + unit.x / 2.0, 0.5 + unit.y / 2.0);
-        let mut from = Point::new(0.0, -1.0);
-        let mut outline = vec![Segment::Move(at(from))];
-        for _ in 0..4 {
-            let to = from.perpendicular();
-            outline.push(Segment::Cubic(at(from + to * KAPPA), at(to + from * KAPPA), at(to)));
-            from = to;
-        }
-        diagram.backdrop(outline);
+        diagram.backdrop(self.layout.ellipse);
         for (node, place) in self.world.servers().zip(&self.layout.servers) {
             let mut widgets = diagram.widgets(node.id).behind().named("gap");
             widgets.pen().circle(place.center, 1.1 * self.layout.radius, Style::fill(ColorToken::Sheet));
@@ -307,7 +296,7 @@ impl<'a> Picture<'a> {
             });
         }
         if has_log {
-            self.logs.draw(diagram, node, panel.take_top(log_height), alignment);
+            self.logs.draw(diagram, node, panel.take_top(log_height).inset(0.0, 0.5), alignment);
         }
         if let Some(count) = replicas.filter(|_| seats_height > 0.0) {
             let mut rect = panel.take_top(seats_height).inset(1.5, 0.0);

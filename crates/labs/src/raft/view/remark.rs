@@ -1,5 +1,6 @@
 //! The one line of text that a node gets when something unusual applies to it.
 
+use faultscope_framework::lab::diagram::parts;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Command, Raft, Reply, Role, Rule, Server, Value, key_name};
 
@@ -66,16 +67,19 @@ impl Remark {
                 left_ms => fill!(strings::LEASE_LEFT, lang, ms = left_ms),
             }
         });
-        let parts: Vec<String> =
+        let facts: Vec<String> =
             lease.into_iter().chain(read.map(|read| format_request(read, lang))).collect();
-        if let Some(first) = parts.first() {
-            return Some(Self { texts: [parts.join(" · "), first.clone()], tint: Tint::Neutral });
+        if let Some(first) = facts.first() {
+            return Some(Self { texts: [facts.join(" · "), first.clone()], tint: Tint::Neutral });
         }
         if is_non_member(world, node.id) {
             return Some(Self::new(strings::NOT_A_MEMBER.get(lang), Tint::Neutral));
         }
         if let Some(tally) = Tally::new(world, history, node.id, server) {
-            return tally.obstacle(lang).map(|texts| Self { texts, tint: Tint::Warn });
+            return tally
+                .obstacle(lang)
+                .filter(|_| !diagram.is_masked(parts::COUNTS))
+                .map(|texts| Self { texts, tint: Tint::Warn });
         }
         let may_forget = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
         (may_forget && server.current_term > 0 && server.leader_id.is_none())

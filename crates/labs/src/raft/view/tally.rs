@@ -124,29 +124,38 @@ impl<'a> Tally<'a> {
             if count == 0 {
                 continue;
             }
-            let mut voters = arrivals.servers.iter().filter(|&&voter| members.contains(voter));
+            let voters: Vec<NodeId> =
+                arrivals.servers.iter().copied().filter(|&voter| members.contains(voter)).collect();
             let name = (self.supported == Subject::Votes, first);
             diagram.part("seats", |diagram| {
                 diagram.part("majority", |diagram| {
-                    diagram.widgets(self.id).named(name).majority(
-                        seats,
-                        first..first + needed,
-                        tint,
-                        is_reached,
-                    );
+                    diagram.part(if is_reached { "reached" } else { "majority" }, |diagram| {
+                        diagram.widgets(self.id).named(name).majority(
+                            seats,
+                            first..first + needed,
+                            tint,
+                            is_reached,
+                        );
+                    });
                 });
                 for index in 0..count {
-                    let vote = voters.next().map_or_else(Vote::default, |&voter| {
-                        let state =
-                            if double_voters.contains(voter) { VoteState::No } else { VoteState::Yes };
-                        Vote { label: voter.to_string(), state, tint }
+                    let (vote, part) = match voters.get(index) {
+                        Some(&voter) => {
+                            let state =
+                                if double_voters.contains(voter) { VoteState::No } else { VoteState::Yes };
+                            (Vote { label: voter.to_string(), state, tint }, "votes")
+                        }
+                        None if index == voters.len() && index + 1 == needed => (Vote::default(), "deciding"),
+                        None => (Vote::default(), "seats"),
+                    };
+                    diagram.part(part, |diagram| {
+                        diagram.widgets(self.id).named(name).seat(
+                            seats,
+                            first + index,
+                            &vote,
+                            is_filled && index < needed,
+                        );
                     });
-                    diagram.widgets(self.id).named(name).seat(
-                        seats,
-                        first + index,
-                        &vote,
-                        is_filled && index < needed,
-                    );
                 }
             });
             first += count;
