@@ -1,10 +1,11 @@
-//! Gives the names in a lesson's sentences the colours that they have in the diagram.
+//! Gives the names in the sentences of lessons and the narrator the colours that they have in the diagram.
 
 use faultscope_scene::{HitTarget, Layer, Mark, Scene, Shape, Style};
 
 use crate::lab::appearance::RenderOptions;
 use crate::lab::i18n::Lang;
 use crate::render::diagram::{self, PREVIEW_LAYOUT_SIZE};
+use crate::run::lesson::narrator::{Commentary, Stage};
 use crate::run::lesson::sentence::{MarkedText, Role, Sentence, Span, SpanKind};
 use crate::run::lesson_progress::LessonProgress;
 use crate::run::session::Session;
@@ -25,34 +26,50 @@ impl LessonProgress {
         Some(self.style(&self.player().marked_question(lang)?, &mut None, session, lang))
     }
 
-    /// Looks up the names of a text in `scene`, which is rendered when it is first needed.
     fn style(&self, text: &MarkedText, scene: &mut Option<Scene>, session: &Session, lang: Lang) -> Sentence {
-        let render = || {
-            let ((width, height), now_us) = (PREVIEW_LAYOUT_SIZE, session.now_us());
-            let (masked_parts, is_dashboard) = (self.masked_parts(), self.is_diagram_hidden());
-            let options = RenderOptions {
-                width,
-                height,
-                lang,
-                now_us,
-                masked_parts,
-                is_dashboard,
-                ..RenderOptions::default()
-            };
-            diagram::render(session, &options)
-        };
-        let mut spans = Vec::new();
-        for (role, text) in &text.0 {
-            let kind = match role {
-                Role::Plain => SpanKind::Plain,
-                Role::Emphasis => SpanKind::Emphasis,
-                Role::Datum | Role::Node(_) => name_style(scene.get_or_insert_with(render), *role, text)
-                    .map_or(SpanKind::Plain, SpanKind::Name),
-            };
-            spans.push(Span { text: text.clone(), kind });
-        }
-        Sentence { spans }
+        let (masked_parts, is_dashboard) = (self.masked_parts(), self.is_diagram_hidden());
+        color_names(
+            text,
+            scene,
+            session,
+            RenderOptions { lang, masked_parts, is_dashboard, ..RenderOptions::default() },
+        )
     }
+}
+
+impl Commentary {
+    /// Returns the narrator's sentence for a stage, with names as in [`LessonProgress::sentences`].
+    pub fn sentence(&self, stage: Stage, session: &Session, lang: Lang) -> Sentence {
+        color_names(
+            &self.text(stage, session, lang),
+            &mut None,
+            session,
+            RenderOptions { lang, ..RenderOptions::default() },
+        )
+    }
+}
+
+/// Looks up the names of a text in `scene`, which is rendered at the cursor when it is first needed.
+fn color_names(
+    text: &MarkedText,
+    scene: &mut Option<Scene>,
+    session: &Session,
+    options: RenderOptions,
+) -> Sentence {
+    let (width, height) = PREVIEW_LAYOUT_SIZE;
+    let options = RenderOptions { width, height, now_us: session.now_us(), ..options };
+    let render = || diagram::render(session, &options);
+    let mut spans = Vec::new();
+    for (role, text) in &text.0 {
+        let kind = match role {
+            Role::Plain => SpanKind::Plain,
+            Role::Emphasis => SpanKind::Emphasis,
+            Role::Datum | Role::Node(_) => name_style(scene.get_or_insert_with(render), *role, text)
+                .map_or(SpanKind::Plain, SpanKind::Name),
+        };
+        spans.push(Span { text: text.clone(), kind });
+    }
+    Sentence { spans }
 }
 
 /// Returns the undimmed style of the node or datum that a span names, or `None` if it is not drawn.

@@ -105,6 +105,7 @@ mod exercise;
 mod goal_parser;
 mod miss;
 mod model;
+pub mod narrator;
 mod numerals;
 mod parser;
 mod placeholders;
