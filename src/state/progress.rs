@@ -1,4 +1,4 @@
-//! Stores the completed lessons, the practice streaks and the preferred view. The data never leaves the device.
+//! Stores the completed lessons and challenges, the practice streaks and the preferred view. The data never leaves the device.
 
 use faultscope_controller::practice::Streaks;
 use faultscope_controller::progress::CompletedLessons;
@@ -7,6 +7,7 @@ use faultscope_framework::lab::Lab;
 use crate::platform::storage;
 
 const LESSONS_KEY: &str = "faultscope.stories";
+const CHALLENGES_KEY: &str = "faultscope.challenges";
 const STREAKS_KEY: &str = "faultscope.streaks";
 const INSPECT_KEY: &str = "faultscope.whole";
 
@@ -26,6 +27,19 @@ pub(crate) fn mark_completed(lab: &Lab, lesson: &str) {
 /// Replaces the lessons that the user has completed.
 pub(crate) fn store_completed(completed: CompletedLessons) {
     storage::set_item(LESSONS_KEY, completed.0);
+}
+
+/// Returns the challenges that the user has met.
+pub(crate) fn met_challenges() -> CompletedLessons {
+    CompletedLessons(storage::get_item(CHALLENGES_KEY).unwrap_or_default())
+}
+
+/// Records challenges as met, and keeps those that another tab has recorded.
+pub(crate) fn add_met_challenges(met: &CompletedLessons) {
+    let mut stored = met_challenges();
+    if stored.merge(met) {
+        storage::set_item(CHALLENGES_KEY, stored.0);
+    }
 }
 
 /// Returns the user's progress in the practice skills.

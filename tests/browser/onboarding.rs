@@ -130,7 +130,7 @@ fn play_keeps_its_tools_behind_a_button() {
         page.wait_for("document.querySelector('.view-play .play-panel')");
         wait_for_step(&mut page, 200);
         assert_eq!(page.eval("document.querySelector('.faults, .timeline, .time-readout')"), Value::Null);
-        page.click(".play-panel .direct-controls .btn:not([aria-disabled])");
+        page.click(".play-panel .direct-controls .btn");
         wait_for_url(&mut page, "@", true);
         page.click(".quick-controls .undo");
         wait_for_url(&mut page, "@", false);

@@ -9,6 +9,7 @@ mod exercises;
 mod gestures;
 mod intents;
 mod lessons;
+mod moves;
 mod opening;
 mod player;
 mod publish;
@@ -26,6 +27,7 @@ use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use lessons::CurrentLesson;
+use moves::UserMoves;
 use player::{AfterLoading, Player};
 use publish::Cause;
 
@@ -50,6 +52,7 @@ pub struct Controller {
     comparison: Option<ComparisonRun>,
     player: Player,
     lesson: CurrentLesson,
+    moves: UserMoves,
     selection: SelectionState,
     layout: Layout,
     /// The part of the run that an embed plays, or `None` on the full page.
@@ -130,6 +133,7 @@ impl Controller {
             comparison: None,
             player: Player::default(),
             lesson: CurrentLesson::default(),
+            moves: UserMoves::default(),
             selection: SelectionState::default(),
             layout: Layout::new(view_mode),
             clip,
@@ -187,6 +191,9 @@ impl Controller {
             Input::LessonLoaded(id, text) => self.on_lesson_loaded(id, text),
             Input::ScriptApiFailed(message) => self.lesson.state = LessonState::Failed(message),
         }
+        if self.update_moves(matches!(cause, Cause::Frame { .. })) {
+            cause = Cause::Request;
+        }
         self.cancel_interrupted_loading();
         self.publish(&before, cause);
     }
@@ -206,6 +213,7 @@ impl Controller {
         (self.comparison, self.opening) = (None, None);
         self.player.stop();
         self.player.playback.reset_end_detection();
+        self.moves.reset();
         self.live_region.reset();
     }
 

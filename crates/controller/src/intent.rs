@@ -75,6 +75,8 @@ pub enum Intent {
     ActAndPlay(Vec<Action>),
     /// Starts another attempt at the exercise with this move.
     RetryWith(Action),
+    /// Presses the button with this index among the lab's controls. If it cannot act yet, playback goes on until it can.
+    Press(usize),
     /// Uses a hotspot of the diagram or a switch.
     Interact {
         /// The effect.

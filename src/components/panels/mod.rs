@@ -57,7 +57,7 @@ pub(crate) use lesson::{LessonPanel, LessonProps};
 pub(crate) use log_table::LogTablePanel;
 pub(crate) use menu::Menu;
 pub(crate) use metrics::MetricsPanel;
-pub(crate) use play::PlayPanel;
+pub(crate) use play::{PlayPanel, PlayProps};
 pub(crate) use recorder::Recorder;
 pub(crate) use rules::Rules;
 pub(crate) use run_until_sheet::RunUntilSheet;

@@ -18,7 +18,7 @@ use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
 use crate::components::diagram::accessible_list;
 use crate::components::icons::icon;
-use crate::components::panels::{DirectControls, LessonProps, PanelProps, fault_bar, move_bar};
+use crate::components::panels::{DirectControls, LessonProps, PanelProps, PlayProps, fault_bar, move_bar};
 use crate::components::playback_controls::{
     PlaybackControlsProps, fast_forward_badge, play_button, playback_bar_row, playback_controls, time_panel,
     tools_button,
@@ -112,7 +112,7 @@ impl LabPage {
     fn view_direct_controls(&self, panel: PanelProps) -> Html {
         match self.controller.lesson_state().active().map(LessonProgress::controls) {
             None if self.controller.shows_tools() && !self.controller.shows_play_panel() => {
-                html! { <DirectControls key="free" {panel} /> }
+                html! { <DirectControls key="free" {panel} queued={self.controller.queued_control()} /> }
             }
             None | Some([]) => Html::default(),
             Some(keys) => html! { <DirectControls key="step" {panel} only={keys.to_vec()} /> },
@@ -257,8 +257,10 @@ impl LabPage {
     /// Renders the side panel, and either the tools or the few controls that stand in for them.
     fn view_compact(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let panel = self.panel_props(lang, on_intent);
-        let (undo, can_undo) =
-            (on_intent.reform(|_: MouseEvent| Intent::Undo), panel.handle.read().can_undo());
+        let (undo, can_undo) = (
+            on_intent.reform(|_: MouseEvent| Intent::Undo),
+            panel.handle.read().can_undo() || self.controller.queued_control().is_some(),
+        );
         html! {
             <>
                 <div class="lesson-pane">{ self.view_lesson(panel) }</div>
@@ -414,7 +416,7 @@ impl LabPage {
 
     fn view_lesson(&self, panel: PanelProps) -> Html {
         let view = if self.controller.shows_play_panel() {
-            LazyView::Play(panel)
+            LazyView::Play(PlayProps { panel, state: self.controller.play_state() })
         } else if self.controller.layout().is_recording
             && *self.controller.lesson_state() == LessonState::About
         {

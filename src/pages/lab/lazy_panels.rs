@@ -11,7 +11,7 @@ use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
     BranchSheet, CompareSheet, ConsolePanel, EventLog, ExperimentSheet, FaultSheet, Inspector, LegendSheet,
-    LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, PlayPanel, Recorder, Rules,
+    LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, PlayPanel, PlayProps, Recorder, Rules,
     RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet,
     Verdicts, cost_table, selection_popover, selection_sheet,
 };
@@ -26,7 +26,7 @@ pub(crate) enum LazyView {
     /// The lesson, or the lab's introduction.
     Lesson(LessonProps),
     /// The side panel of *Play*.
-    Play(PanelProps),
+    Play(PlayProps),
     /// All side panels of the wide layout.
     Sidebar(PanelProps),
     /// The content of a tab on a phone.
@@ -100,7 +100,7 @@ impl LazyView {
             | Self::Share(LessonProps { panel, .. })
             | Self::Recorder(panel)
             | Self::Editor(panel)
-            | Self::Play(panel)
+            | Self::Play(PlayProps { panel, .. })
             | Self::Sidebar(panel)
             | Self::Tab(_, panel)
             | Self::Console(panel)
@@ -183,7 +183,7 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
 fn render_panel(view: LazyView) -> Html {
     match view {
         LazyView::Lesson(props) => html! { <LessonPanel ..props /> },
-        LazyView::Play(panel) => html! { <PlayPanel ..panel /> },
+        LazyView::Play(props) => html! { <PlayPanel ..props /> },
         LazyView::Sidebar(panel) => html! {
             <>
                 <Verdicts ..panel.clone() />

@@ -15,16 +15,18 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
         findings.extend(chinese_literals(file.path, file.non_test_tokens()));
     }
     // The examples show that an author's lesson needs only one language.
-    for (path, text) in
-        tree.files().filter(|(path, _)| path.ends_with(".lesson") && !path.starts_with("examples/"))
-    {
+    for (path, text) in tree.files().filter(|(path, _)| is_script(path) && !path.starts_with("examples/")) {
         findings.extend(check_lesson(path, text));
     }
-    for (path, text) in tree.files().filter(|(path, _)| path.ends_with(".lesson") || path.ends_with(".i18n"))
-    {
+    for (path, text) in tree.files().filter(|(path, _)| is_script(path) || path.ends_with(".i18n")) {
         findings.extend(check_terms(path, text));
     }
     findings
+}
+
+/// Returns whether a file is a lesson or a narrator, which share their syntax.
+fn is_script(path: &str) -> bool {
+    path.ends_with(".lesson") || path.ends_with(".narrator")
 }
 
 /// Finds texts whose English has a term, and whose Chinese has a rejected translation instead of the standard one.

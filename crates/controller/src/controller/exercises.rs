@@ -210,7 +210,7 @@ impl Controller {
     pub(super) fn retry_with(&mut self, action: Action) {
         self.retry_exercise();
         self.sync_lesson();
-        self.apply_actions(&[action]);
+        self.apply_actions(&[action], None);
     }
 
     pub(super) fn show_hint(&mut self) {

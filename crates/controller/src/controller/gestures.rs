@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_sim::{Action, NodePosition};
 
@@ -52,7 +53,7 @@ impl Controller {
             Interaction::Variant(id) => {
                 self.skip_animation();
                 let reopened = reopen::with_variant(&self.run.read(), id);
-                self.reopen_at_same_time(reopened);
+                self.reopen_at_same_time(reopened, VARIANT_KEY);
             }
             Interaction::Select(selection) => self.selection.in_picture = selection,
         }
@@ -68,7 +69,7 @@ impl Controller {
     /// Applies the tool's action and deselects it, since a tool applies only once.
     fn apply_tool(&mut self, action: Action) {
         self.selection.tool = None;
-        self.apply_actions(&[action]);
+        self.apply_actions(&[action], None);
     }
 
     /// Stores a node's position. Consecutive moves of one node by keyboard form one undo step.

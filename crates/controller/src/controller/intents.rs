@@ -66,8 +66,9 @@ impl Controller {
                 (self.player.speed, self.player.is_speed_chosen) = (speed::DEFAULT_SPEED, false);
             }
 
-            Intent::Act(action) => self.apply_actions(&[action]),
-            Intent::ActAndPlay(actions) => self.act_and_play(&actions),
+            Intent::Act(action) => self.apply_actions(&[action], None),
+            Intent::ActAndPlay(actions) => self.act_and_play(&actions, None),
+            Intent::Press(index) => self.press(index),
             Intent::RetryWith(action) => self.retry_with(action),
             Intent::Interact { interaction, keeps_selection } => self.interact(interaction, keeps_selection),
             Intent::PauseAndSelect(selection) => {
@@ -85,6 +86,7 @@ impl Controller {
             Intent::Redo => self.redo(),
             Intent::StartOver => {
                 self.replace_actions(Vec::new());
+                self.moves.reset();
                 self.run.edit(|session| session.seek_step(session.boot_steps()));
                 self.on_cursor_moved(None);
             }
@@ -92,19 +94,19 @@ impl Controller {
 
             Intent::Variant(id) => {
                 let reopened = reopen::with_variant(&self.run.read(), id);
-                self.reopen(reopened);
+                self.reopen(reopened, None);
             }
             Intent::Setting(key, value) => {
                 let reopened = reopen::with_setting(&self.run.read(), key, &value);
-                self.reopen(reopened);
+                self.reopen(reopened, Some(key));
             }
             Intent::Seed(seed) => {
                 let reopened = reopen::with_seed(&self.run.read(), seed);
-                self.reopen(reopened);
+                self.reopen(reopened, None);
             }
             Intent::AdjustSetting(key, value) => {
                 let reopened = reopen::with_setting(&self.run.read(), key, &value);
-                self.reopen_at_same_time(reopened);
+                self.reopen_at_same_time(reopened, key);
             }
             Intent::OpenAndPlay(text) => self.open_and_play(&text),
             Intent::ShowRunAt(text, step) => self.show_spec(&text, step),
@@ -208,7 +210,7 @@ impl Controller {
                 true
             }
             // An action applies at the displayed time, unless that is before the start of an exercise.
-            Intent::Act(_) | Intent::ActAndPlay(_)
+            Intent::Act(_) | Intent::ActAndPlay(_) | Intent::Press(_)
                 if !self.lesson.state.active().is_some_and(LessonProgress::has_open_goal) =>
             {
                 self.stop_animation();

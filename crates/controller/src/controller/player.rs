@@ -173,6 +173,7 @@ impl Controller {
         let real_us = self.player.clock.tick(now_ms);
         let is_moving = self.player.playback.is_playing() && !self.environment.prefers_reduced_motion;
         self.player.motion.tick(real_us, is_moving);
+        self.moves.tick(real_us);
         if self.is_planning() && !self.player.playback.is_moving() {
             self.plan_attempt(real_us);
             return Cause::Frame { is_refresh_due: !self.is_planning() };

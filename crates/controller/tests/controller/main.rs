@@ -15,6 +15,7 @@ mod hotspots;
 mod lesson_end;
 mod lessons;
 mod motion;
+mod narrator;
 mod opening;
 mod pacing;
 #[path = "../../../labs/tests/conformance/pacing_recording.rs"]

@@ -82,9 +82,9 @@ impl LabView for RaftModel {
         let value = logs.map(|server| server.log.last_index()).max().unwrap_or(0) % 99 + 1;
         vec![
             Control::crash(strings::CRASH_LEADER, &world, leader),
+            Control::command(strings::SEND_WRITE, &world, writer, &format!("write.x.{value}")),
             Control::partition(strings::PARTITION_NETWORK, &world, minority(world, leader)),
             Control::heal(&world),
-            Control::command(strings::SEND_WRITE, &world, writer, &format!("write.x.{value}")),
         ]
     }
 
