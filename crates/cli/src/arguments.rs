@@ -46,6 +46,8 @@ pub(crate) enum Command {
     /// Print lessons and check their assertions, also in Markdown files.
     #[command(alias = "story")]
     Lesson(LessonArgs),
+    /// Check a lab's narrator file and its challenges, and print its sentences.
+    Narrator(NarratorArgs),
     /// Generate practice questions as text, a worksheet or Moodle XML.
     Quiz(QuizArgs),
     /// Grade an assignment's hand-ins, or submitted runs or programs.
@@ -435,6 +437,24 @@ pub(crate) enum LessonFormat {
     FilmStrip,
     /// URL fragment that carries the lesson.
     Link,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct NarratorArgs {
+    /// The narrator file, such as crates/labs/src/LAB/LAB.narrator.
+    pub(crate) file: String,
+    /// Check only this variant (may be repeated).
+    #[arg(long, value_name = "ID")]
+    pub(crate) variant: Vec<String>,
+    /// Only narrate these moves, such as "press Heal; until time >= 2s; do crash.n1".
+    #[arg(long, value_name = "MOVES")]
+    pub(crate) moves: Option<String>,
+    /// Only check the file, without printing sentences.
+    #[arg(long, conflicts_with = "moves")]
+    pub(crate) quiet: bool,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
 }
 
 #[derive(Debug, Args)]

@@ -16,6 +16,7 @@ const CODING_LAB_CHECKS: &[&str] = &[
     "layout::",
     "legibility::",
     "lessons_and_traces::",
+    "narrator::",
     "pacing::lessons",
     "transitions::core_lessons",
     "translations::every",

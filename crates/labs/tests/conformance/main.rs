@@ -20,6 +20,7 @@ mod harness;
 mod layout;
 mod legibility;
 mod lessons_and_traces;
+mod narrator;
 mod opening;
 mod pacing;
 mod pacing_recording;
@@ -70,6 +71,7 @@ fn main() -> ExitCode {
         layout::CHECKS,
         legibility::CHECKS,
         lessons_and_traces::CHECKS,
+        narrator::CHECKS,
         pacing::CHECKS,
         opening::CHECKS,
         #[cfg(all_labs)]
