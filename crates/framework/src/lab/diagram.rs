@@ -132,6 +132,7 @@ pub(crate) struct DiagramInputs<'a> {
     pub(crate) parts: &'a [&'static str],
     /// Whether a beat lights anything, so that the rest is dimmed.
     pub(crate) has_focus: bool,
+    pub(crate) lit_nodes: &'a [NodeId],
     pub(crate) lit_parts: &'a [String],
     pub(crate) hidden_parts: &'a [String],
 }

@@ -117,6 +117,7 @@ pub fn render_with_hotspots(
         appearance: &|node| variant.appearance(world, node, lang),
         parts: &variant.parts(),
         has_focus: focus.dims(),
+        lit_nodes: &focus.lit_nodes,
         lit_parts: &focus.lit_parts,
         hidden_parts: &focus.hidden_parts,
     };

@@ -3,6 +3,8 @@
 //! A mark can belong to several parts, and also to a node. A view lists its names in
 //! [`LabView::PARTS`](crate::lab::view::LabView::PARTS) and draws within [`Diagram::part`].
 
+use faultscope_core::NodeId;
+
 use super::{Diagram, WidgetPainter};
 
 /// The parts that every lab has, though it may draw nothing in them. `figure` is whatever belongs neither to a node
@@ -73,6 +75,12 @@ impl Diagram<'_> {
     /// Returns whether the current beat of a lesson names a part. A view may then emphasise it.
     pub fn is_lit(&self, part: &str) -> bool {
         self.source.lit_parts.iter().any(|lit| lit == part)
+    }
+
+    /// Returns whether the current beat of a lesson names a node. A view may then add what that node owns in a shared
+    /// figure to a part.
+    pub fn is_node_lit(&self, id: NodeId) -> bool {
+        self.source.lit_nodes.contains(&id)
     }
 
     /// Returns whether a lesson has not introduced a part yet. The renderer removes its marks, so a view need only

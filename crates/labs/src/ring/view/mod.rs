@@ -10,6 +10,7 @@ mod fields;
 mod hash_ring;
 mod ownership;
 mod panel;
+mod parts;
 mod servers;
 mod summary;
 
@@ -38,6 +39,7 @@ impl LabView for RingModel {
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Ring> = fields::fields;
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("v{epoch}");
+    const PARTS: &'static [&'static str] = parts::PARTS;
 
     fn command_obstacle(&self, world: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
         let view = newest_view(world)?;
