@@ -69,7 +69,7 @@ impl<'a> Logs<'a> {
             ),
             None => {
                 let narrowest = layout.servers.iter().map(|place| place.panel.width).fold(f64::MAX, f64::min);
-                (narrowest, cell_width.max(0.68 * layout.radius))
+                (narrowest, cell_width.max(0.62 * layout.radius))
             }
         };
         // A lesson that points to empty logs gets one empty slot in each.
