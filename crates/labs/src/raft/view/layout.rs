@@ -21,10 +21,14 @@ const OVERHANG: f64 = 9.0;
 const CLIENT_SIZES: [(f64, f64); 4] = [(120.0, 84.0), (88.0, 68.0), (60.0, 50.0), (BARE_CLIENT, BARE_CLIENT)];
 /// The diameter of a client without a caption.
 const BARE_CLIENT: f64 = 28.0;
-/// The places of the clients, in fractions of the free width and height. The second lies well below the first, so
-/// that a partition can pass between them.
-const CLIENT_PLACES: [(f64, f64); 8] =
-    [(0.0, 0.0), (0.0, 0.68), (0.0, 0.82), (0.0, 1.0), (1.0, 0.0), (1.0, 0.68), (1.0, 1.0), (0.14, 0.0)];
+/// The places of the clients, in fractions of the free width and height, grouped by region. The second region lies
+/// well below the first, so that a partition can pass between them.
+const CLIENT_PLACES: [&[(f64, f64)]; 4] = [
+    &[(0.0, 0.0)],
+    &[(0.0, 0.68), (0.0, 0.75), (0.0, 0.82), (0.0, 1.0)],
+    &[(1.0, 0.0), (1.0, 0.68), (1.0, 0.82), (1.0, 1.0)],
+    &[(0.14, 0.0)],
+];
 
 /// A server's place.
 #[derive(Clone, Copy)]
@@ -214,12 +218,16 @@ impl Cluster {
     }
 }
 
-/// Returns the first of the [`CLIENT_PLACES`] in `frame` that is free, in the largest size that fits there.
+/// Returns the largest free place in the first region of [`CLIENT_PLACES`] that has one.
 fn client_place(frame: Rect, taken: &[Rect]) -> Option<Rect> {
-    let sized = |(x, y): (f64, f64)| {
-        CLIENT_SIZES.map(|(width, height)| {
-            Rect::from_center(frame.inset(width / 2.0, height / 2.0).at(x, y), width, height)
-        })
-    };
-    CLIENT_PLACES.into_iter().flat_map(sized).find(|rect| !taken.iter().any(|other| other.intersects(*rect)))
+    for region in CLIENT_PLACES {
+        for (width, height) in CLIENT_SIZES {
+            let centers = region.iter().map(|&(x, y)| frame.inset(width / 2.0, height / 2.0).at(x, y));
+            let mut places = centers.map(|center| Rect::from_center(center, width, height));
+            if let Some(place) = places.find(|place| !taken.iter().any(|other| other.intersects(*place))) {
+                return Some(place);
+            }
+        }
+    }
+    None
 }
