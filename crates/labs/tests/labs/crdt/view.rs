@@ -87,6 +87,17 @@ fn cursor_keeps_its_place_through_local_and_remote_edits() {
 }
 
 #[test]
+fn multi_value_register_names_the_write_that_lww_would_keep() {
+    for (variant, winners) in [("mv-register", 3), ("lww-register", 0)] {
+        let mut page = open(variant, "off");
+        tap(&mut page, "Alice: go offline, Bob: write 2, Alice: write 1, Alice: go online");
+        page.play(400_000);
+        assert_count(&page, "LWW keeps 2", winners);
+        assert_count(&page, if winners > 0 { "|[1, 2]|" } else { "|5|2|" }, 3);
+    }
+}
+
+#[test]
 fn toggle_reconnects_only_its_own_device() {
     let mut page = open("or-set", "off");
     tap(&mut page, "Carol: go offline, Alice: go offline, Carol: go online");
