@@ -30,6 +30,7 @@ impl LabView for SagaModel {
     const FORMATTERS: Formatters<Saga> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Saga> = fields::state;
+    const PARTS: &'static [&'static str] = &["compensations", "ledgers", "total"];
     /// Formats the order ID encoded by [`order_epoch`].
     const EPOCH_LABEL: fn(u64) -> String = |epoch| {
         let client = epoch >> 32;
@@ -131,7 +132,7 @@ impl LabView for SagaModel {
         if is_event_driven {
             draw_event_path(diagram, exit, (ORDER_SERVICE, top.at(0.85, 1.0), 1.0));
         }
-        draw_total(diagram, footer, world);
+        diagram.part("total", |diagram| draw_total(diagram, footer, world));
     }
 
     /// Returns the `price` of a trip, the `total` of all money and the part of it that is `in_transit`, in dollars.
