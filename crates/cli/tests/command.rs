@@ -903,6 +903,20 @@ fn broken_pipe_exits_quietly() {
 }
 
 #[test]
+fn narrator_files_are_checked_and_their_sentences_printed() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../labs/src/raft/raft.narrator");
+    let text = stdout_of(&["narrator", file, "--variant", "basic", "--moves", "press Crash the leader"]);
+    assert!(text.contains("You crashed the leader") && text.contains("meets: replace-leader"), "{text}");
+    let output = invoke(&["narrator", &temp_file("empty.narrator", b"lab raft"), "--quiet"]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(utf8(&output.stderr).contains("basic: there are 0 challenges instead of 3"));
+    assert_rejected(
+        &["narrator", &temp_file("bad.narrator", b"lab raft\nwen made crash")],
+        &["line 2", "when"],
+    );
+}
+
+#[test]
 fn help_and_version_succeed() {
     assert!(stdout_of(&["--help"]).contains("Usage: faultscope"));
     assert!(stdout_of(&["--version"]).starts_with("faultscope "));
