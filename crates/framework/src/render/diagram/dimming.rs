@@ -119,8 +119,10 @@ fn is_secondary(diagram: &Diagram<'_>, mark: &Mark, text: &Text) -> bool {
     let center = text.bounds().center();
     let is_datum =
         matches!(mark.identity.role, MarkRole::Chip | MarkRole::Datum | MarkRole::Cell | MarkRole::Vote);
+    // A bold caption outside a server's body is its role, but a client has no other name.
     let is_title = (mark.layer, text.text_style.weight) == (Layer::Nodes, Weight::Bold)
-        && diagram.placement(id).is_some_and(|placement| placement.bounds.contains(center));
+        && (id.is_client()
+            || diagram.placement(id).is_some_and(|placement| placement.bounds.contains(center)));
     let is_button = diagram.hotspots.iter().any(|placed| placed.bounds.contains(center));
     !(is_datum || is_title || is_button || diagram.is_name_of(id, &text.content))
 }

@@ -27,6 +27,8 @@ use crate::strings;
 const FADE_US: u64 = 20_000;
 /// The opacity of the cross of a lost message that a beat does not light.
 const UNLIT_CROSS_OPACITY: f32 = 0.4;
+/// The number of tails above which they become fainter, because they overlap.
+const MAX_FULL_TAILS: f32 = 6.0;
 /// The in-flight count above which messages are plain dots, batched by style.
 const MAX_STYLED_MESSAGES: usize = 200;
 /// The maximum number of queued messages drawn apart. Further ones overlap the last.
@@ -180,6 +182,7 @@ fn draw_travelers(
 ) {
     let prominent = Vec::from_iter(travelers.iter().filter(|traveler| traveler.is_prominent()));
     let labels = place_labels(diagram, focus, &prominent);
+    let opacity = (MAX_FULL_TAILS / prominent.len() as f32).clamp(0.4, 1.0);
     let label_of = |traveler: &Traveler<'_>| labels.iter().position(|label| label.id == traveler.message.id);
     for traveler in travelers {
         let (message, label) = (traveler.message, label_of(traveler).map(|index| &labels[index]));
@@ -192,9 +195,9 @@ fn draw_travelers(
             traveler.route.draw(
                 &mut pen,
                 progress..1.0,
-                Style::stroke(color, 1.4).dashed(0.5, 5.5).rounded(),
+                Style::stroke(color, 1.4).dashed(0.5, 5.5).rounded().faded(opacity),
             );
-            traveler.route.draw_tail(&mut pen, progress, traveler.look().tail());
+            traveler.route.draw_tail(&mut pen, progress, traveler.look().tail().faded(opacity));
         }
         let bounds = match label {
             Some(label) if !label.flight.has_callout() => label.bounds,

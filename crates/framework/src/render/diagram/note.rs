@@ -1,6 +1,6 @@
 //! Draws a beat's note: a few teal words in a free place, with a thin line to their subject.
 //!
-//! The note is placed before the messages are drawn, so that it stands still while they pass.
+//! The note is placed before the messages are drawn, so that it stands still while they pass under it.
 
 use faultscope_scene::{Anchor, ColorToken, HitTarget, Layer, Mark, Point, Rect, Segment, Shape, Style};
 
@@ -21,6 +21,8 @@ const MAX_CLEAR_DISTANCE: u16 = 150;
 const MAX_DISTANCE: u16 = 400;
 /// The space at both ends of the line, in pixels.
 const LINE_GAP: f64 = 4.0;
+/// The length below which the line would look like a stray stroke, in pixels.
+const MIN_LINE_LENGTH: f64 = 14.0;
 
 /// Draws the note, unless its subject is not in the picture or every place would cover a text.
 pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
@@ -31,7 +33,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
     let Some(bounds) = place(diagram, &subject, (width, LINE_HEIGHT * lines.len() as f64)) else { return };
     let (anchor, start, end) = line_from(bounds, &subject);
     diagram.occupied.push((bounds, None));
-    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::None);
+    let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::None);
     // Beside its subject, the line leaves the text horizontally.
     let bend = if anchor == Anchor::Middle { start } else { Point::new(start.lerp(end, 0.6).x, start.y) };
     let line = vec![Segment::Move(start), Segment::Cubic(bend, bend.lerp(end, 0.5), end)];
@@ -50,7 +52,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
 
 /// Returns the marks that a note is about: a node's body, or one owner's share of a part.
 fn subject_of<'a>(diagram: &'a Diagram<'_>, note: &FocusNote) -> Vec<&'a Mark> {
-    let marks = diagram.scene.marks();
+    let marks = diagram.scene.marks().filter(|mark| mark.style.is_visible());
     let Some(part) = &note.part else {
         let body = note.node.and_then(|id| diagram.placement(id)).map(|placed| placed.bounds.inflated(4.0));
         let is_in_body = |mark: &Mark| body.is_some_and(|body| body.contains_rect(mark.bounds()));
@@ -86,7 +88,8 @@ fn place(diagram: &Diagram<'_>, subject: &[&Mark], size: (f64, f64)) -> Option<R
         }
         let (_, start, end) = line_from(*place, subject);
         let mut points = (0..=16).map(|step| start.lerp(end, f64::from(step) / 16.0));
-        !points.any(|point| texts.iter().any(|text| text.contains(point)))
+        start.distance(end) >= MIN_LINE_LENGTH
+            && !points.any(|point| texts.iter().any(|text| text.contains(point)))
     };
     // Messages fly between the nodes, so the outside is tried first.
     let outwards = diagram.middle_of_nodes().turn_to(extent.center());
