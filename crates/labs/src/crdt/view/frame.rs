@@ -56,6 +56,12 @@ impl<'a> Frame<'a> {
         self.replicas.iter().all(|replica| replica.state.version == version && replica.early.is_empty())
     }
 
+    /// Returns whether two replicas each have an edit that the other lacks.
+    pub(super) fn has_concurrent_edits(&self) -> bool {
+        let [a, b, c] = self.replicas.map(|replica| replica.state.version);
+        [(a, b), (b, c), (a, c)].into_iter().any(|(one, other)| !one.covers(other) && !other.covers(one))
+    }
+
     /// Returns the recent edits that some replica lacks, the oldest first.
     pub(super) fn unsynced_edits(&self) -> Vec<(Tag, Command)> {
         let is_lacking = |tag| self.replicas.iter().any(|replica| !replica.state.version.contains(tag));

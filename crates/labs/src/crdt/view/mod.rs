@@ -81,6 +81,7 @@ impl LabView for CrdtModel {
         let figures = json!({
             "distinct": frame.distinct_values(),
             "synced": frame.has_same_edits(),
+            "conflict": frame.has_concurrent_edits(),
             "automatic": frame.replicas.iter().any(|replica| replica.is_automatic(params)),
             "most_values": sizes.into_iter().max(),
             "overrides_remove": verdict::overrides_remove(&frame),
