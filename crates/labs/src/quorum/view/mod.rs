@@ -28,6 +28,7 @@ impl LabView for QuorumModel {
     const FORMATTERS: Formatters<Quorum> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Quorum> = fields::state;
+    const PARTS: &'static [&'static str] = &["write-quorum", "read-quorum", "overlap"];
     const ANSWER_PARTS: &'static [&'static str] = &["formula"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
 
@@ -206,19 +207,22 @@ fn draw_replicas(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagra
     };
     if let Some(write) = write {
         let labels = labels(write, "W", params.write_quorum, [strings::WRITE_QUORUM, strings::PARTIAL_WRITE]);
-        draw_quorum(diagram, write, &rects, margin, &labels, Tint::Epoch(write.epoch));
+        let tint = Tint::Epoch(write.epoch);
+        diagram.part("write-quorum", |diagram| draw_quorum(diagram, write, &rects, margin, &labels, tint));
     }
     if let Some(read) = read {
         let text = if is_disjoint { strings::NO_OVERLAP } else { strings::READ_QUORUM };
         let labels = labels(read, "R", params.read_quorum, [text, strings::PARTIAL_READ]);
         let tint = if is_disjoint { Tint::Danger } else { Tint::Neutral };
-        draw_quorum(diagram, read, &rects, margin, &labels, tint);
+        diagram.part("read-quorum", |diagram| draw_quorum(diagram, read, &rects, margin, &labels, tint));
     }
     for (node, &(id, rect)) in world.servers().zip(&rects) {
         let mut style = diagram.node_style(id, NodeShape::Cylinder);
         if let Some(write) = write.filter(|_| is_in_both(id)) {
             let fill = Style::fill(Tint::Epoch(write.epoch).fill());
-            diagram.widgets(None).behind().pen().rect(rect.inflated(margin - 1.0), 8.0, fill);
+            diagram.part("overlap", |diagram| {
+                diagram.widgets(None).behind().pen().rect(rect.inflated(margin - 1.0), 8.0, fill);
+            });
             diagram.localize(strings::IN_BOTH).clone_into(&mut style.status);
             style.status_tint = Tint::Ok;
         }
