@@ -18,9 +18,6 @@ pub(super) fn draw_site(
     rect: Rect,
 ) {
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
-    let title = if rect.height >= 140.0 && rect.width >= 200.0 { strings::DATA_CENTRE.get(lang) } else { "" };
-    let mut zone = diagram.widgets(None).zone(rect, title, Tint::Neutral);
-    zone.take_top(if title.is_empty() { 0.0 } else { 4.0 });
     let mut style = NodeStyle { icon: Some(Icon::Cylinder), ..diagram.node_style(node.id, NodeShape::Box) };
     let summary = FailoverModel.appearance(world, node, lang);
     let is_split = query::is_split_brain(world);
@@ -28,10 +25,10 @@ pub(super) fn draw_site(
     if is_split {
         style.tint = Tint::Danger;
     }
-    if zone.width < 190.0 {
+    if rect.width < 190.0 {
         style.icon = None;
     }
-    let mut inside = diagram.node(node.id, zone, &style);
+    let mut inside = diagram.node(node.id, rect, &style);
     let (Some(log), Some(peer)) = (query::log_of(node), world.node(peer_of(node.id))) else { return };
     let peer_log = query::log_of(peer);
     let shows_losses = !diagram.is_masked("losses");
