@@ -26,7 +26,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     };
     let mut screen = diagram.node(node.id, rect, &style);
     let is_large = screen.width >= 150.0 && screen.height >= 205.0;
-    draw_composer(diagram, screen.take_bottom(if is_large { 30.0 } else { 24.0 }), node, chat);
+    let composer = screen.take_bottom(if is_large { 30.0 } else { 24.0 });
+    diagram.part("composers", |diagram| draw_composer(diagram, composer, node, chat));
 
     let slots = (screen.height / if is_large { 43.0 } else { 32.0 }).floor().max(3.0);
     let (pitch, bubbles) = (screen.height / slots, chat.bubbles(node.id));
@@ -45,8 +46,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
         let rect = screen.take_top(pitch - 3.0);
         widgets.bubble(rect, &label::chip(id).with_state(ChipState::Absent), strings::VIEW_MISSED.get(lang));
     } else if shows_verdicts {
-        let is_holding = node.machine().is_some_and(|process| process.queue.held_back().next().is_some());
-        draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, is_holding, lang);
+        draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, lang);
     }
     rows
 }
@@ -68,40 +68,28 @@ fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, i
         let explained =
             fill!(strings::VIEW_BEFORE, lang, message = chip.label, missing = message_name(&missing));
         chip = label::relabeled(chip, &[explained], row.width - 10.0).with_state(ChipState::Lost);
+    } else if let Some(position) = bubble.position {
+        let labels = [format!("seq={position} · {}", chip.label), format!("seq={position} {}", bubble.id)];
+        chip = label::relabeled(chip, &labels, row.width);
     }
     let width = TextStyle::sans(14.0).width_of(text).max(chip.width()) + 16.0;
     let rect = if is_own { row.take_right(width) } else { row.take_left(width) };
     widgets.bubble(rect, &chip, text);
 }
 
-/// Explains the latest message that is out of order, or else why the screen lags, as far as there is room.
-fn draw_verdict(
-    widgets: &mut WidgetPainter<'_>,
-    mut rect: Rect,
-    bubbles: &[Bubble],
-    is_holding: bool,
-    lang: Lang,
-) {
-    let early = bubbles.iter().rev().find_map(|bubble| Some((bubble, bubble.overtaken?)));
-    let (titles, detail, color) = match early {
-        Some((bubble, missing)) => {
-            let (title, detail) = match bubble.content.and_then(Content::question) == Some(missing) {
-                true => (strings::VIEW_EARLY_ANSWER, strings::VIEW_EARLY_ANSWER_DETAIL),
-                false => (strings::VIEW_OUT_OF_ORDER, strings::VIEW_OUT_OF_ORDER_DETAIL),
-            };
-            (
-                [title, strings::VIEW_OUT_OF_ORDER],
-                fill!(detail, lang, message = message_name(&bubble.id), missing = message_name(&missing)),
-                ColorToken::Danger,
-            )
-        }
-        None if is_holding => {
-            let detail = strings::VIEW_IN_ORDER_DETAIL.get(lang).to_owned();
-            ([strings::VIEW_NOTHING_OUT_OF_ORDER, strings::VIEW_IN_ORDER], detail, ColorToken::Ok)
-        }
-        None => return,
+/// Explains the latest message that is out of order, as far as there is room.
+fn draw_verdict(widgets: &mut WidgetPainter<'_>, mut rect: Rect, bubbles: &[Bubble], lang: Lang) {
+    let Some((bubble, missing)) = bubbles.iter().rev().find_map(|bubble| Some((bubble, bubble.overtaken?)))
+    else {
+        return;
     };
-    widgets.first_fitting(rect.take_top(20.0), &titles.map(|title| title.get(lang)), font::TITLE, color);
+    let (title, detail) = match bubble.content.and_then(Content::question) == Some(missing) {
+        true => (strings::VIEW_EARLY_ANSWER, strings::VIEW_EARLY_ANSWER_DETAIL),
+        false => (strings::VIEW_OUT_OF_ORDER, strings::VIEW_OUT_OF_ORDER_DETAIL),
+    };
+    let titles = [title, strings::VIEW_OUT_OF_ORDER].map(|title| title.get(lang));
+    let detail = fill!(detail, lang, message = message_name(&bubble.id), missing = message_name(&missing));
+    widgets.first_fitting(rect.take_top(20.0), &titles, font::TITLE, ColorToken::Danger);
     // Wrapping wastes part of each line.
     if font::BODY.width_of(&detail) <= (rect.width - 26.0) * (rect.height / 16.0).floor() {
         widgets.paragraph(rect, &detail, font::BODY, ColorToken::InkSoft);

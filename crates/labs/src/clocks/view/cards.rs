@@ -74,7 +74,10 @@ pub(super) fn draw_comparison(
     let lang = diagram.lang();
     let Some(Focus { selected: (second, _), compared: Some((first, _)) }) = focus else {
         let prompt = if focus.is_some() { strings::PROMPT_SECOND } else { strings::PROMPT_PAIR };
-        return draw_empty(diagram, rect, strings::COMPARISON, prompt);
+        let [upper, _] =
+            frame(diagram, rect, strings::COMPARISON.get(lang), Style::stroke(ColorToken::Rule, 1.0));
+        diagram.widgets(None).text(upper, prompt.get(lang), font::BODY, ColorToken::InkSoft);
+        return;
     };
     let names = [("first", &*first.name()), ("second", &*second.name())];
     let is_wrong = is_violation(diagram, first, second);
@@ -109,12 +112,6 @@ pub(super) fn draw_comparison(
     row(diagram, lower, strings::VECTOR, &parts);
 }
 
-fn draw_empty(diagram: &mut Diagram<'_>, rect: Rect, title: LocalizedText, text: LocalizedText) {
-    let lang = diagram.lang();
-    let [upper, _] = frame(diagram, rect, title.get(lang), Style::stroke(ColorToken::Rule, 1.0));
-    diagram.widgets(None).text(upper, text.get(lang), font::BODY, ColorToken::InkSoft);
-}
-
 /// Draws how a receipt gets its timestamp under the rules that are enabled.
 pub(super) fn draw_receipt(
     diagram: &mut Diagram<'_>,
@@ -124,7 +121,7 @@ pub(super) fn draw_receipt(
     is_preview: bool,
 ) {
     let Some((entry, sent)) = receipt.and_then(|entry| Some((entry, entry.event.kind.received()?))) else {
-        return draw_empty(diagram, rect, strings::RECEIVE_RULE, strings::NO_RECEIPT);
+        return;
     };
     let (lang, own, result) = (diagram.lang(), entry.previous, entry.event.timestamp);
     let (title, outline) = match is_preview {
