@@ -34,6 +34,7 @@ impl LabView for LockModel {
     const FORMATTERS: Formatters<Lock> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Lock> = fields::state;
+    const PARTS: &'static [&'static str] = &["timeline"];
     const ANSWER_PARTS: &'static [&'static str] = &["warnings"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("c{epoch}");
 
@@ -90,7 +91,9 @@ impl LabView for LockModel {
         if params.variant != Variant::None && (has_height || is_compact) {
             let height =
                 if is_compact { 84.0 } else { (spare - needed).clamp(MIN_TIMELINE_HEIGHT, max_timeline) };
-            timeline::draw(world, history, diagram, area.take_bottom(height));
+            diagram.part("timeline", |diagram| {
+                timeline::draw(world, history, diagram, area.take_bottom(height))
+            });
             area.take_bottom(6.0);
         }
         let mut service = area.take_top(service_height);

@@ -30,6 +30,7 @@ impl LabView for MapReduceModel {
     const FORMATTERS: Formatters<MapReduce> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<MapReduce> = fields::state;
+    const PARTS: &'static [&'static str] = &["inputs", "maps", "shuffle", "reduces", "outputs"];
     const EPOCH_LABEL: fn(u64) -> String = appearance::job_label;
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -80,22 +81,23 @@ impl LabView for MapReduceModel {
         let reduce_cards: Vec<Rect> =
             (0..job.reduces.len()).map(|index| row(reduces, index, job.reduces.len())).collect();
         for ((split, map), &card) in (0..).zip(&job.maps).zip(&map_cards) {
-            cards::draw_map(&job, diagram, card, (split, map), !is_full);
+            diagram.part("maps", |diagram| cards::draw_map(&job, diagram, card, (split, map), !is_full));
             if is_full {
                 let input = row(inputs, usize::from(split), job.maps.len());
-                cards::draw_input(&job, diagram, input, split);
+                diagram.part("inputs", |diagram| cards::draw_input(&job, diagram, input, split));
                 diagram.widgets(None).arrow(input.at(1.01, 0.5), card.at(0.0, 0.5), ColorToken::Control);
             }
         }
         for ((part, reduce), &card) in (0..).zip(&job.reduces).zip(&reduce_cards) {
-            cards::draw_reduce(&job, diagram, card, (part, reduce), !is_full);
+            diagram
+                .part("reduces", |diagram| cards::draw_reduce(&job, diagram, card, (part, reduce), !is_full));
             if is_full {
                 let output = row(outputs, usize::from(part), job.reduces.len());
-                cards::draw_output(&job, diagram, output, (part, reduce));
+                diagram.part("outputs", |diagram| cards::draw_output(&job, diagram, output, (part, reduce)));
                 diagram.widgets(None).arrow(card.at(1.01, 0.5), output.at(0.0, 0.5), ColorToken::Control);
             }
         }
-        shuffle::draw(&job, diagram, &map_cards, &reduce_cards);
+        diagram.part("shuffle", |diagram| shuffle::draw(&job, diagram, &map_cards, &reduce_cards));
     }
 
     /// Labels task assignments, reports and input blocks. Shuffle messages are background traffic, because their
