@@ -38,7 +38,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         diagram.panel(node.id, column);
         diagram.widgets(None).behind().pen().rect(column, 6.0, Style::fill(ColorToken::Sunk).faded(0.6));
         draw_header(diagram, cell(headers, index), node, frame.story);
-        controls::draw_session_buttons(diagram, cell(buttons, index), node, frame);
+        diagram.part("buttons", |diagram| {
+            controls::draw_session_buttons(diagram, cell(buttons, index), node, frame)
+        });
         let (from, to) = if diagram.is_wide() {
             (
                 cell(lane, index).at(0.15, 0.45),

@@ -15,14 +15,16 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_>) {
     let keys = frame.params.scenario.keys();
     for (index, &key) in keys.iter().enumerate() {
         let mut row = rect.row(index, keys.len(), 2.0);
-        let mut widgets = diagram.widgets(DATABASE).named(key);
         let has_names = frame.story.person(1).is_some();
         let name = row.take_left(if has_names { 40.0 } else { 18.0 });
-        widgets.text(name, frame.story.row(key), font::TITLE, ColorToken::Ink);
+        diagram.widgets(DATABASE).named(key).text(name, frame.story.row(key), font::TITLE, ColorToken::Ink);
         let locks = row.take_right(if rect.width >= 290.0 { 98.0 } else { 62.0 });
         if frame.engine.is_some() {
-            draw_locks(&mut widgets, locks, frame, engine, key);
+            diagram.part("locks", |diagram| {
+                draw_locks(&mut diagram.widgets(DATABASE).named(key), locks, frame, engine, key)
+            });
         }
+        let mut widgets = diagram.widgets(DATABASE).named(key);
         // A crash discards uncommitted versions, and those before a reset are no longer of interest.
         let is_shown = |version: &&Version| {
             version.commit_ts.map_or(frame.engine.is_some(), |ts| {
