@@ -232,7 +232,10 @@ impl Screen<'_> {
         if self.frame.params.data_type == DataType::MvRegister {
             self.draw_winner(diagram, rect.take_bottom((rect.height - 14.0).min(16.0)));
         }
-        let value = strings::value_text(&self.state.value(), self.frame.lang);
+        let value = match &self.state.data {
+            Data::Register(writes) if writes.is_empty() => "–".to_owned(),
+            _ => strings::value_text(&self.state.value(), self.frame.lang),
+        };
         diagram.widgets(self.id).value(rect, &value, 44.0, Anchor::Middle, ColorToken::Ink);
     }
 

@@ -17,7 +17,8 @@ struct Axis<'a> {
     states: &'a [TrueState],
     /// Whether the first column stands for all earlier states too.
     is_truncated: bool,
-    is_baseball: bool,
+    /// Whether the states are labelled as scores, instead of by their latest writes.
+    has_scores: bool,
     /// The true states, the versions that were never true, and the reads. All have the same columns.
     line: Rect,
     below: Rect,
@@ -44,13 +45,13 @@ impl Axis<'_> {
     /// Returns the box for a label in the column of `versions`.
     fn place(&self, row: Rect, versions: Versions, height: f64) -> Rect {
         let cell = self.cell(row, self.column_of(versions));
-        cell.centered((cell.width - 6.0).min(if self.is_baseball { 52.0 } else { 72.0 }), height)
+        cell.centered((cell.width - 6.0).min(if self.has_scores { 52.0 } else { 72.0 }), height)
     }
 
     /// Returns a score, or else the latest write of a true state.
     fn label(&self, diagram: &Diagram<'_>, versions: Versions) -> String {
         match self.states.iter().find(|state| state.versions == versions).map(|state| state.key) {
-            _ if self.is_baseball => nodes::versions_text(diagram, versions),
+            _ if self.has_scores => nodes::versions_text(diagram, versions),
             Some(Some(key)) => format!("{} {}", nodes::key_names(diagram, key).1, versions.get(key)),
             Some(None) => diagram.localize(strings::EMPTY).to_owned(),
             None if self.has_gap(versions) => diagram.localize(strings::GAP).to_owned(),
@@ -58,15 +59,14 @@ impl Axis<'_> {
         }
     }
 
-    /// Returns the scores that were never true but that `read` may return, if each has a column to itself.
+    /// Returns the scores that were never true but that a monotonic `read` may return, if each has a column to itself.
     fn allowed_gaps(&self, read: &Read) -> Vec<Versions> {
         let Some(newest) = self.states.last().map(|state| state.versions) else { return Vec::new() };
-        if !self.is_baseball || self.is_truncated || read.guarantee.includes(Guarantee::Prefix) {
+        if !self.has_scores || self.is_truncated || read.guarantee != Guarantee::Monotonic {
             return Vec::new();
         }
         let range = |key| read.floor.get(key)..=newest.get(key);
-        let scores =
-            range(Key::X).flat_map(|x| range(Key::Y).map(move |y| Versions([x, y, newest.get(Key::Z)])));
+        let scores = range(Key::X).flat_map(|x| range(Key::Y).map(move |y| Versions([x, y, 0])));
         let gaps: Vec<Versions> = scores.filter(|&score| self.has_gap(score)).collect();
         let is_alone = |&gap: &Versions| self.sharing_column(&gaps, gap) == 1;
         if gaps.iter().all(is_alone) { gaps } else { Vec::new() }
@@ -79,17 +79,17 @@ impl Axis<'_> {
 
 /// Draws the axis in `area`, which is below the replicas' boxes.
 pub(super) fn draw(diagram: &mut Diagram<'_>, mut area: Rect, world: World<'_>, recent: &Recent) {
-    let (is_baseball, is_short) = (nodes::is_baseball(diagram), diagram.is_short());
-    let mut gutter = area.take_left(if diagram.is_wide() { 128.0 } else { 0.0 });
+    let (has_scores, is_short) = (nodes::is_score(diagram, recent.newest), diagram.is_short());
+    let mut gutter = area.take_left(if diagram.is_wide() { 146.0 } else { 0.0 });
     area.take_right(8.0);
-    area.take_top(if is_short { 24.0 } else { 0.17 * area.height });
+    area.take_top(if is_short { 24.0 } else { 0.2 * area.height });
     let line = area.take_top(if is_short { 24.0 } else { 32.0 });
     let below = area.take_top(if is_short { 22.0 } else { 34.0 });
     let caption = area.take_bottom(if is_short { 0.0 } else { 20.0 });
-    let columns = ((line.width / if is_baseball { 38.0 } else { 76.0 }) as usize).clamp(2, 8);
+    let columns = ((line.width / if has_scores { 38.0 } else { 76.0 }) as usize).clamp(2, 8);
     let states = &recent.states[recent.states.len().saturating_sub(columns)..];
     let is_truncated = states.first().is_some_and(|first| first.key.is_some());
-    let axis = Axis { states, is_truncated, is_baseball, line, below, reads: area, columns };
+    let axis = Axis { states, is_truncated, has_scores, line, below, reads: area, columns };
 
     let latest = recent.reads.last();
     let held =
@@ -101,7 +101,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut area: Rect, world: World<'_>, 
     }
     gutter.take_right(4.0);
     diagram.part("states", |diagram| {
-        let (title, detail) = match is_baseball {
+        let (title, detail) = match has_scores {
             true => (strings::TRUE_SCORE, strings::VISITORS_FIRST),
             false => (strings::TRUE_ORDER, strings::OLDEST_FIRST),
         };
@@ -115,9 +115,12 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut area: Rect, world: World<'_>, 
     let shown = &recent.reads[recent.reads.len().saturating_sub(rows)..];
     for (index, read) in shown.iter().enumerate() {
         let row = area.row(index, rows, 0.0);
-        let part = if index + 1 == shown.len() { "latest" } else { "reads" };
+        let is_latest = index + 1 == shown.len();
+        let part = if is_latest { "latest" } else { "reads" };
+        // Red is never dimmed, so an earlier anomaly would compete with the subject of a beat.
+        let alarm = if is_latest || !diagram.has_focus() { Tint::Danger } else { Tint::Neutral };
         diagram.part("reads", |diagram| {
-            diagram.part(part, |diagram| draw_read(diagram, &axis, row, gutter, read));
+            diagram.part(part, |diagram| draw_read(diagram, &axis, row, gutter, read, alarm));
         });
     }
 }
@@ -166,7 +169,7 @@ fn draw_states(diagram: &mut Diagram<'_>, axis: &Axis<'_>) {
         let mut widgets = diagram.widgets(None).named(("state", number));
         widgets.pen().rect(rect, 5.0, Style::fill(ColorToken::Sheet).with_stroke(color, width));
         let fonts = [TextStyle::serif(19.0), TextStyle::serif(15.0), font::BODY, font::CAPTION];
-        let mut fonts = fonts.into_iter().skip(if axis.is_baseball { 0 } else { 2 });
+        let mut fonts = fonts.into_iter().skip(if axis.has_scores { 0 } else { 2 });
         if let Some(font) = fonts.find(|font| font.width_of(&label) <= rect.width - 2.0) {
             widgets.text(rect, &label, font.middle(), ColorToken::Ink);
         }
@@ -212,7 +215,7 @@ fn draw_markers(diagram: &mut Diagram<'_>, axis: &Axis<'_>, held: [Versions; 3],
             let (from, bend) =
                 (placement.bounds.at(0.5, 1.0), Point::new(at.x, at.y.min(axis.line.y - 10.0)));
             let middle = f64::midpoint(from.y, bend.y - MARKER_RADIUS);
-            let curve = Segment::Cubic(Point::new(from.x, middle), Point::new(at.x, from.y), bend);
+            let curve = Segment::Cubic(Point::new(from.x, middle), Point::new(at.x, middle), bend);
             let path = vec![Segment::Move(from), curve, Segment::Line(at)];
             diagram.widgets(None).behind().pen().path(path, Style::stroke(ColorToken::Control, 1.25));
         }
@@ -224,7 +227,7 @@ fn draw_markers(diagram: &mut Diagram<'_>, axis: &Axis<'_>, held: [Versions; 3],
 }
 
 /// Draws a read below the state that it returned, with an arrow from where it was refused or should have been.
-fn draw_read(diagram: &mut Diagram<'_>, axis: &Axis<'_>, row: Rect, gutter: Rect, read: &Read) {
+fn draw_read(diagram: &mut Diagram<'_>, axis: &Axis<'_>, row: Rect, gutter: Rect, read: &Read, alarm: Tint) {
     let (lang, mut lane) = (diagram.lang(), row.centered(row.width, 48.0));
     let mut above = lane.take_top(if lane.height >= 44.0 { 22.0 } else { 14.0 });
     let name = |id| diagram.node_style(id, NodeShape::Box).name;
@@ -271,7 +274,7 @@ fn draw_read(diagram: &mut Diagram<'_>, axis: &Axis<'_>, row: Rect, gutter: Rect
     diagram.widgets(None).behind().pen().line(top, end.at(0.5, 0.0), dotted);
     let label = axis.label(diagram, versions);
     let (fill, ink) = match is_anomaly {
-        true => (ColorToken::DangerFill, ColorToken::Danger),
+        true => (alarm.fill(), alarm.text()),
         false => (ColorToken::Sheet, ColorToken::Ink),
     };
     let mut widgets = diagram.widgets(None).named(("read", read.number));
@@ -285,8 +288,8 @@ fn draw_read(diagram: &mut Diagram<'_>, axis: &Axis<'_>, row: Rect, gutter: Rect
         let start = anomaly.map_or(end.center(), Rect::center);
         if start.x > end.right() {
             let mut widgets = diagram.widgets(None);
-            widgets.pen().circle(start, 3.5, Style::fill(ColorToken::Danger));
-            widgets.arrow(start, end.at(1.0, 0.5), ColorToken::Danger);
+            widgets.pen().circle(start, 3.5, Style::fill(ink));
+            widgets.arrow(start, end.at(1.0, 0.5), ink);
         }
         if anomaly.is_some() || refusal.is_none() {
             draw_remark(diagram, above, f64::midpoint(start.x, end.center().x), text.get(lang), ink);

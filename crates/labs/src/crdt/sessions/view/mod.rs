@@ -75,6 +75,10 @@ impl LabView for SessionsModel {
                 nodes::draw_lagging_replica(diagram, replicas.column(index, 3, gap), world, id, recent);
                 nodes::draw_session(diagram, clients.column(index, 3, gap), world, CLIENTS[index], 0.0);
             }
+            // The default route between the outer replicas would cross the choice of guarantee.
+            let (from, to) = (replicas.at(0.25, 1.0), replicas.at(0.75, 1.0));
+            let dip = Point::new(0.0, 24.0);
+            diagram.route(REPLICAS[0], REPLICAS[2], [from, from + dip, to + dip, to]);
             area.take_bottom(if is_short { 2.0 } else { 8.0 });
             return axis::draw(diagram, area, world, recent);
         }

@@ -33,13 +33,14 @@ pub(super) fn key_names(diagram: &Diagram<'_>, key: Key) -> (&'static str, &'sta
     (KEY_IDS[index], diagram.localize(names[index]))
 }
 
-pub(super) fn is_baseball(diagram: &Diagram<'_>) -> bool {
-    diagram.settings().read(setting::SCENARIO) == Scenario::Baseball
+/// Returns whether a score describes `versions` completely, which it does in a game without reports.
+pub(super) fn is_score(diagram: &Diagram<'_>, versions: Versions) -> bool {
+    diagram.settings().read(setting::SCENARIO) == Scenario::Baseball && versions.get(Key::Z) == 0
 }
 
 /// Formats versions as a score, or else as a vector.
 pub(super) fn versions_text(diagram: &Diagram<'_>, versions: Versions) -> String {
-    match is_baseball(diagram) {
+    match is_score(diagram, versions) {
         true => format!("{}-{}", versions.get(Key::X), versions.get(Key::Y)),
         false => versions.to_string(),
     }
@@ -115,7 +116,7 @@ pub(super) fn draw_client(
 }
 
 fn draw_result(diagram: &mut Diagram<'_>, rect: Rect, id: NodeId, result: Versions) {
-    if is_baseball(diagram) {
+    if is_score(diagram, result) {
         let score = versions_text(diagram, result);
         diagram.widgets(id).value(rect, &score, 32.0, Anchor::Middle, ColorToken::Ink);
         return;
