@@ -145,7 +145,7 @@ fn draw_tent(diagram: &mut Diagram<'_>, rect: Rect, situation: Situation<'_>, id
 
 fn draw_traitor(diagram: &mut Diagram<'_>, layout: &Layout, situation: Situation<'_>) {
     let (id, lang) = (layout.traitor, diagram.lang());
-    let is_invited = !diagram.has_focus() || diagram.is_lit("switches");
+    let is_invited = diagram.is_lit("switches") || !(diagram.has_focus() || diagram.is_hidden("switches"));
     let (body, may_choose) =
         (layout.body(id), is_invited && diagram.may_suggest("do") && !diagram.is_masked("choices"));
     diagram.node(id, body, &NodeStyle { icon: Some(Icon::Mask), ..NodeStyle::default() });

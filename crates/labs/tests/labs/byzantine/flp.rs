@@ -83,9 +83,9 @@ fn tree_keeps_two_colours_until_the_prepares_arrive() {
             page.shows(BIVALENT) && page.shows(&format!("view {view}, and proposes {name}")),
             "view {view}"
         );
-        page.tap("Deliver the Prepares", 0);
+        page.tap("Deliver Prepares", 0);
         // The next primary would prefer the other client.
-        for label in [TIME_OUT, "Deliver the Prepares", "Deliver the Commits"] {
+        for label in [TIME_OUT, "Deliver Prepares", "Deliver Commits"] {
             assert!(page.shows(&format!("Only {name} can win now.")), "view {view}: {:?}", page.texts());
             page.tap(label, 0);
         }

@@ -30,9 +30,10 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: World<'_>, Path(visits): &P
     area = area.centered(area.width, 360.0);
     let choices = area.take_right(if is_wide { 200.0 } else { 134.0 });
     let (places, radius) = if is_wide { (MAX_VISITS, 20.0) } else { (2, 14.0) };
-    let pitch = (area.width - 2.0 * radius - if is_wide { 44.0 } else { 20.0 }) / (places - 1) as f64;
+    let margin = radius + if is_wide { 24.0 } else { 10.0 };
+    let pitch = (area.width - 2.0 * margin) / (places - 1) as f64;
     let shown = &visits[visits.len().saturating_sub(places)..];
-    let place = |at: usize| area.at(0.0, 0.5) + Point::new(radius + 6.0 + pitch * at as f64, 0.0);
+    let place = |at: usize| area.at(0.0, 0.5) + Point::new(margin + pitch * at as f64, 0.0);
     for (at, visit) in shown.iter().enumerate() {
         if let Some(next) = shown.get(at + 1) {
             let side = if visit.number % 2 == 0 { -1.0 } else { 1.0 };
@@ -154,7 +155,7 @@ fn draw_alternative(diagram: &mut Diagram<'_>, from: Point, reach: Point, visit:
     let radius = (reach.y.abs() / 10.0).max(LETTERED_RADIUS);
     draw_branch(diagram, branch, (from, root), radius, Point::new(0.22 * reach.x, 0.18 * reach.y.abs()));
     let y = root.y + (radius + 9.0).copysign(reach.y);
-    let label = Rect::from_corners(Point::new(from.x - 20.0, y - 8.0), Point::new(root.x + 24.0, y + 8.0));
+    let label = Rect::from_corners(Point::new(from.x - 30.0, y - 8.0), Point::new(root.x + 16.0, y + 8.0));
     let text = diagram.localize(edge_label(visit.milestone, branch.milestone));
     diagram.widgets(None).text(label, text, font::BODY.end(), ColorToken::Ink);
 }
