@@ -76,6 +76,8 @@ pub struct Commentary {
     suggested_button: Option<String>,
     /// The id of each challenge that the moves meet, and the step at which they do.
     successes: Vec<(String, u64)>,
+    /// The script's node names that need an article.
+    nouns: Vec<String>,
 }
 
 impl Commentary {
@@ -118,7 +120,7 @@ impl Commentary {
         let suggested_button = written.as_ref().and_then(|(_, line)| line.button.clone());
         let is_finished = open.is_empty() && script.challenges(session).next().is_some();
         let suggestion = written.map(|(remark, _)| remark).or_else(|| is_finished.then(fallback::go_on));
-        Self { meanwhile, outcome, suggestion, suggested_button, successes }
+        Self { meanwhile, outcome, suggestion, suggested_button, successes, nouns: script.nouns.clone() }
     }
 
     /// Returns the step from which the outcome is true, or `None` if it is as soon as the move has been made.
@@ -141,7 +143,10 @@ impl Commentary {
             |key: &str| if key == "clause" { Some(remark.text.get(lang)) } else { advice }.map(str::to_owned);
         let text = MarkedText::parse(template.get(lang)).unwrap_or_default().fill(&part, &|_| None);
         let node = |key: &str| key.parse::<NodeId>().ok();
-        text.fill(&|key| Some(session.node_name(node(key)?, lang)), &node)
+        let with_article = |name: String| {
+            if self.nouns.contains(&name) { format!("the {}", name.to_lowercase()) } else { name }
+        };
+        text.fill(&|key| Some(with_article(session.node_name(node(key)?, lang))), &node)
     }
 
     /// Returns the index of the lab's control that the suggestion needs, if any.

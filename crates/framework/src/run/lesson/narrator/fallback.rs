@@ -144,7 +144,10 @@ fn effect_of_actions(forecast: &Forecast<'_>, made: &Move) -> Remark {
     let effects: Vec<&Step> = forecast.steps().iter().filter(|step| step.action.is_none()).collect();
     let patience = effects.iter().take(PATIENCE_STEPS).next_back().map_or(0, |step| step.number);
     let lost_message = || {
-        let step = effects.iter().find(|step| step.kind == StepKind::Lost)?;
+        // Messages to other nodes may be lost because of an earlier move.
+        let moved = made.actions().last()?.action.nodes();
+        let is_moved = |step: &Step| step.node.is_some_and(|node| moved.contains(&node));
+        let step = effects.iter().find(|step| step.kind == StepKind::Lost && is_moved(step))?;
         Some(about_node(forecast, strings::NARRATOR_MESSAGE_LOST, step))
     };
     answer(forecast, made, patience)
@@ -187,8 +190,12 @@ fn new_role(forecast: &Forecast<'_>) -> Option<Remark> {
     let servers = session.world().servers().take(MAX_COMPARED_NODES);
     let roles: Vec<(&Node, String)> =
         servers.map(|node| (node, role(session.state(), node, Lang::En))).collect();
-    let changed =
-        roles.iter().filter(|(node, new)| !new.is_empty() && *new != role(forecast.before(), node, Lang::En));
+    // A label with a number, such as a balance, is no role. Nor is it news that a node which was not running has one.
+    let is_role = |label: &str| !label.is_empty() && !label.contains(|ch: char| ch.is_ascii_digit());
+    let changed = roles.iter().filter(|(node, new)| {
+        let old = role(forecast.before(), node, Lang::En);
+        is_role(new) && is_role(&old) && *new != old
+    });
     let (node, new) =
         changed.min_by_key(|(_, new)| roles.iter().filter(|(_, other)| other == new).count())?;
     let step = forecast.step_since(&|state| role(state, node, Lang::En) == *new);

@@ -17,6 +17,8 @@ use crate::run::session::Session;
 pub struct Script {
     /// The lab's id.
     pub lab: String,
+    /// The English node names that are common nouns, and so need an article.
+    pub(super) nouns: Vec<String>,
     /// The blocks, in the order of the file.
     pub(super) sections: Vec<Section>,
 }
@@ -122,17 +124,21 @@ impl Script {
         if text.len() > MAX_LESSON_BYTES {
             return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
         }
-        let (mut lab, mut sections) = (None, Vec::new());
+        let (mut lab, mut nouns, mut sections) = (None, Vec::new(), Vec::new());
         for entry in &parse_entries(text)? {
             let mut section = Section { is_exclusive: true, ..Section::default() };
             match entry.keyword {
                 "lab" => set_once(&mut lab, entry.expect_argument("lab ID")?.to_owned(), entry)?,
+                "nouns" => {
+                    let names = entry.expect_argument("nouns NAME, …")?.split(',');
+                    nouns.extend(names.map(|name| name.trim().to_owned()));
+                }
                 "variants" => section = Section::parse(entry)?,
                 _ => section.add(entry)?,
             }
             sections.push(section);
         }
-        Ok(Self { lab: lab.ok_or(LessonError::new(1, LessonErrorKind::Missing("lab")))?, sections })
+        Ok(Self { lab: lab.ok_or(LessonError::new(1, LessonErrorKind::Missing("lab")))?, nouns, sections })
     }
 
     /// Returns the challenges of the session's variant, in order.

@@ -54,6 +54,13 @@ fn first_line_that_holds_is_the_outcome() {
 }
 
 #[test]
+fn common_noun_gets_an_article() {
+    let script = Script::parse(&format!("{SCRIPT}nouns Ball, n2\n")).unwrap();
+    let report = check::try_moves(&LAB, &script, "again", "do crash.n2", Lang::En).unwrap().pop().unwrap();
+    assert_eq!(report.sentence, "You crashed the n2, and 2 are left; restart the n2.");
+}
+
+#[test]
 fn outcome_waits_for_its_event() {
     let report = last_report("again", "do crash.n2; until time >= 2500ms; do restart.n2");
     assert_eq!(report.interim.unwrap().0, "n2 is back; watch what follows.");
