@@ -2,8 +2,8 @@
 
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::lab::schema::SettingValue;
-use faultscope_framework::run::link_recovery;
 use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
+use faultscope_framework::run::{link_recovery, opening};
 use faultscope_sim::{RunSpec, ScheduledAction};
 
 /// The result of reopening a run.
@@ -20,7 +20,7 @@ fn base_spec(session: &Session) -> RunSpec {
 
 /// Reopens the run with another variant of the same lab.
 pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedRun, OpenError> {
-    let mut spec = RunSpec { variant: variant.to_owned(), ..base_spec(session) };
+    let mut spec = opening::with_variant(session.lab(), base_spec(session), variant);
     // Each variant has its own code, but only the user knows which variants a file suits.
     let settings = session.settings();
     spec.settings.retain(|(key, _)| {
@@ -113,6 +113,14 @@ mod tests {
                 assert_eq!(actions + reopened.omitted.len(), 1, "{:?}", reopened.omitted);
             }
         }
+    }
+
+    #[test]
+    fn opening_settings_do_not_spoil_a_variant() {
+        let session = faultscope_labs::open(faultscope_labs::lab("quorum").unwrap().opening).unwrap();
+        let settings = |id: &str| with_variant(&session, id).unwrap().session.spec_without_cursor().settings;
+        assert_eq!(settings("abd"), session.spec_without_cursor().settings);
+        assert!(settings("weak").is_empty());
     }
 
     #[test]

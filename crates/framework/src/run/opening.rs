@@ -3,6 +3,9 @@
 //! At the start of a run nothing has happened: there is no leader, logs are empty and queues have no load. The page
 //! therefore skips a warm-up. The moment is an ordinary step of the run, so it can be linked to and rewound from.
 
+use faultscope_sim::RunSpec;
+
+use crate::lab::Lab;
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
@@ -45,6 +48,15 @@ pub fn seek_start(session: &mut Session) {
         }
     }
     session.seek_step(best.1);
+}
+
+/// Returns `spec` with another variant. One of [`Lab::opening_exceptions`] does not inherit the opening's settings.
+pub fn with_variant(lab: &Lab, mut spec: RunSpec, variant: &str) -> RunSpec {
+    let inherited = lab.opening.parse::<RunSpec>().map(|opening| opening.settings).unwrap_or_default();
+    if lab.opening_exceptions.contains(&variant) && inherited.iter().all(|it| spec.settings.contains(it)) {
+        spec.settings.retain(|it| !inherited.contains(it));
+    }
+    RunSpec { variant: variant.to_owned(), ..spec }
 }
 
 /// Returns the traffic at the cursor.

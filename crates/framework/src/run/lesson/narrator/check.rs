@@ -70,7 +70,7 @@ impl<'a> Visitor<'a> {
         let spec: RunSpec =
             lab.opening.parse().map_err(|error| OpenError::Syntax(error).message(Lang::En))?;
         let spec = open_leniently(lab, &spec)?.spec_without_cursor();
-        let mut session = open_leniently(lab, &RunSpec { variant: variant.to_owned(), ..spec })?;
+        let mut session = open_leniently(lab, &opening::with_variant(lab, spec, variant))?;
         opening::seek_start(&mut session);
         let log = MoveLog::default();
         let commentary = Commentary::new(script, &log, &session, &|_| false);
@@ -121,7 +121,7 @@ impl<'a> Visitor<'a> {
         let (lab, mut spec) = (self.session.lab(), self.session.spec_without_cursor());
         let (key, mut session) = if key == VARIANT_KEY {
             let variant = lab.variant(value).ok_or_else(|| format!("there is no variant “{value}”"))?;
-            (VARIANT_KEY, open_leniently(lab, &RunSpec { variant: variant.info().id.to_owned(), ..spec })?)
+            (VARIANT_KEY, open_leniently(lab, &opening::with_variant(lab, spec, variant.info().id))?)
         } else {
             let setting = self.session.schema().iter().find(|setting| setting.key == key);
             let key = setting.ok_or_else(|| format!("there is no setting “{key}”"))?.key;
