@@ -5,6 +5,7 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, State, TransactionId, Variant, Vote,
 };
+use faultscope_scene::{Identity, MarkRole, digest};
 
 use super::history::Transfer;
 use crate::commit::Node;
@@ -116,23 +117,21 @@ pub(super) fn draw(
     }
 }
 
-/// Draws the decision as a chip with a heavier label. It is solid once no crash can undo it.
+/// Draws the decision as a chip, which is solid once no crash can undo it.
 fn draw_decision(diagram: &mut Diagram<'_>, owner: NodeId, rect: Rect, decision: &Chip) {
     diagram.part("decision", |diagram| {
-        let mut widgets = diagram.widgets(owner);
-        if rect.height < 20.0 || matches!(decision.state, ChipState::Absent | ChipState::Lost) {
+        let (mut widgets, font) = (diagram.widgets(owner), font::TITLE.middle());
+        let has_room = rect.height >= 20.0 && font.width_of(&decision.label) <= rect.width;
+        if decision.state != ChipState::Emphasized || !has_room {
             return widgets.chip(rect, decision);
         }
-        let color = if decision.state == ChipState::Emphasized {
-            let solid = decision.tint.text();
-            widgets.pen().rect(rect, 3.0, Style::fill(solid).with_stroke(solid, 1.5));
-            widgets.reserve(rect);
-            ColorToken::Sheet
-        } else {
-            widgets.chip(rect, &Chip { label: String::new(), ..decision.clone() });
-            ColorToken::Ink
-        };
-        widgets.text(rect, &decision.label, font::TITLE.middle(), color);
+        let (solid, baseline) = (decision.tint.text(), Point::new(0.0, 0.325 * f64::from(font.size)));
+        widgets.reserve(rect);
+        let mut pen = widgets.pen();
+        // A chip keeps its label while its node is dimmed.
+        pen.identify(Identity { name: 0, datum: digest(&decision.label), role: MarkRole::Chip });
+        pen.rect(rect, 3.0, Style::fill(solid).with_stroke(solid, 1.5));
+        pen.text(rect.center() + baseline, decision.label.clone(), font, Style::fill(ColorToken::Sheet));
     });
 }
 

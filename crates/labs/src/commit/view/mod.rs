@@ -64,7 +64,7 @@ impl Layout {
         let request = Rect { height: 44.0, ..header.take_left(if is_wide { left } else { 0.0 }) };
         Self {
             phases: header.take_left(if is_wide { top.width.max(340.0) } else { width }),
-            request: Rect { width: (request.width - 16.0).max(0.0), ..request }.inset(0.0, 2.0),
+            request: Rect { width: (request.width - 6.0).max(0.0), ..request }.inset(0.0, 2.0),
             clients,
             coordinator: top,
             side,
