@@ -327,7 +327,7 @@ fn challenge_buttons(lessons: &[&'static LessonSource], cx: &RenderContext) -> H
         let class = classes!("btn", (index == 0).then_some("primary"));
         html! { <button type="button" {class} data-lesson={lesson.id} {onclick}>{ lesson.title.get(cx.lang) }</button> }
     };
-    html! { <div class="btn-row challenges">{ for lessons.iter().enumerate().map(button) }</div> }
+    html! { <div class="btn-row">{ for lessons.iter().enumerate().map(button) }</div> }
 }
 
 /// Renders the list of the lab's experiments, if any.
