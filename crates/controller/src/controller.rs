@@ -156,6 +156,7 @@ impl Controller {
         self.reset_for_run();
         self.open_requested_lesson(requested_lesson);
         self.restore_panels();
+        self.leave_play_to_teach();
         self.open_comparison();
         // Dropping the file that a run needs acts like *Run*.
         let needs_file = self.run.read().settings().needs_file();

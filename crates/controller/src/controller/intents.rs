@@ -146,6 +146,7 @@ impl Controller {
                     self.notice = None;
                 }
                 self.layout.overlay = overlay;
+                self.cover_beats(overlay.is_some());
             }
             Intent::Tab(tab) => self.open_tab(tab),
             Intent::TogglePane(pane) => self.effects.push(Effect::TogglePane(pane)),
@@ -190,7 +191,7 @@ impl Controller {
             Intent::Select(_)
             | Intent::SelectWithoutPopover(_)
             | Intent::Tool(_)
-            | Intent::Overlay(None)
+            | Intent::Overlay(_)
             | Intent::Tab(_)
             | Intent::TogglePane(_)
             | Intent::ViewChanged
@@ -198,11 +199,11 @@ impl Controller {
             {
                 false
             }
-            Intent::Pause | Intent::Overlay(Some(_)) if self.are_beats_playing() => {
+            Intent::Pause if self.are_beats_playing() => {
                 if self.player.playback.is_playing() {
                     self.player.playback.toggle_transition();
                 }
-                matches!(intent, Intent::Pause)
+                true
             }
             Intent::TogglePlay
                 if self.lesson.state.active().is_some() && self.player.playback.toggle_transition() =>

@@ -38,6 +38,8 @@ pub(super) struct CurrentLesson {
     /// The id and text of the lesson that is loading, if it needs no fetching.
     pub(super) available_text: Option<(&'static str, String)>,
     pub(super) exercise: Option<CurrentExercise>,
+    /// Whether an overlay has paused the step's beats.
+    is_paused_by_overlay: bool,
 }
 
 impl Controller {
@@ -110,6 +112,18 @@ impl Controller {
     /// Returns whether the step that is playing is written as beats.
     pub(super) fn are_beats_playing(&self) -> bool {
         self.is_step_playing() && self.lesson.state.active().is_some_and(LessonProgress::has_beats)
+    }
+
+    /// Pauses playing beats when an overlay opens, and resumes them when it closes, since *Learn* has no play button.
+    pub(super) fn cover_beats(&mut self, is_covered: bool) {
+        let is_playing = self.player.playback.is_playing();
+        let was_paused = std::mem::take(&mut self.lesson.is_paused_by_overlay);
+        if self.are_beats_playing() && (is_playing || was_paused) {
+            self.lesson.is_paused_by_overlay = is_covered;
+            if is_playing == is_covered {
+                self.player.playback.toggle_transition();
+            }
+        }
     }
 
     /// Skips to the playing step's next event or sentence, or else to its end. Returns whether that shows anything new.
@@ -219,9 +233,7 @@ impl Controller {
     /// Loads a lesson's source, which may be generated, compiled in or fetched from the site.
     fn load_lesson(&mut self, source: &'static LessonSource, step: Option<usize>) {
         (self.lesson.state, self.lesson.user_text) = (LessonState::Loading(source, step), None);
-        if self.layout.view_mode == ViewMode::Play {
-            self.layout.view_mode = ViewMode::Learn;
-        }
+        self.leave_play_to_teach();
         self.reset_tools();
         let session = self.run.read();
         let generated = counterexample_lessons::lesson_text(session.lab(), session.variant(), source);

@@ -25,7 +25,19 @@ impl Controller {
             | Shortcut::Faster
             | Shortcut::TogglePlay => true,
             Shortcut::LessonNext => self.is_step_playing(),
-            Shortcut::LessonBack if self.are_beats_playing() => true,
+            Shortcut::LessonBack
+            | Shortcut::NextNode
+            | Shortcut::PreviousNode
+            | Shortcut::NextMessage
+            | Shortcut::PreviousMessage
+                if self.are_beats_playing() =>
+            {
+                true
+            }
+            Shortcut::Escape if self.are_beats_playing() => {
+                let has_popover = self.selection.shows_popover && self.selection.item != Selection::Nothing;
+                has_popover || self.layout.overlay.is_some()
+            }
             _ => self.is_playing_effects(),
         };
         if (!keeps_animation && self.skip_animation())

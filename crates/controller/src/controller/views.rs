@@ -79,6 +79,14 @@ impl Controller {
         self.lesson.state != LessonState::About || self.layout.is_recording
     }
 
+    /// Switches from *Play*, whose side panel would hide a lesson or the recorder, to *Learn* if either is open.
+    pub(super) fn leave_play_to_teach(&mut self) {
+        if self.layout.view_mode == ViewMode::Play && self.is_teaching() {
+            self.layout.view_mode = ViewMode::Learn;
+            self.reset_tools();
+        }
+    }
+
     pub(super) fn set_view_mode(&mut self, view_mode: ViewMode) {
         if view_mode != ViewMode::Presentation {
             self.effects.push(Effect::StorePrefersInspect(view_mode == ViewMode::Inspect));

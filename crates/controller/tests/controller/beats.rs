@@ -233,6 +233,29 @@ fn pause_selection_and_hidden_tab_lose_no_beat() {
 }
 
 #[test]
+fn taps_and_overlays_lose_no_beat() {
+    for is_phone in [false, true] {
+        let mut page = open_in(LESSON, Environment { is_phone, ..Environment::default() });
+        page.frame();
+        page.input(Input::Tap(Selection::Node(NodeId::server(2))));
+        assert_eq!(page.is_playing(), !is_phone, "only a phone's card should pause the step");
+        page.key("Escape");
+        page.key("?");
+        assert!(!page.is_playing());
+        page.key("Escape");
+        assert!(page.is_playing() && page.lesson().beat_position() == (0, 2));
+    }
+}
+
+#[test]
+fn partition_line_stops_the_beats() {
+    let mut page = open();
+    page.frame();
+    page.input(Input::Cut(Some(Action::parse("cut.n1").unwrap())));
+    assert!(!page.is_playing() && !page.lesson().is_in_transition());
+}
+
+#[test]
 fn sentence_in_another_language_is_read_from_its_start() {
     let mut page = open();
     page.wait_until(|page| page.now_ms >= 1_500.0);
