@@ -35,8 +35,8 @@
     },
   };
   // The attributes that a fenced block may set, with and without steps. `crates/cli/src/markdown.rs` has the same lists.
-  const DISPLAY_ATTRIBUTES = ['caption', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme'];
-  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'loop', 'title', ...DISPLAY_ATTRIBUTES];
+  const DISPLAY_ATTRIBUTES = ['caption', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme', 'clip', 'loop'];
+  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'title', ...DISPLAY_ATTRIBUTES];
   const URL_ATTRIBUTES = ['src', 'single', 'lesson-src', 'poster', 'poster-dark'];
   const SOURCE_CHILD = 'pre, script[type="text/faultscope"]';
   // A slide of reveal.js, which Quarto also uses, or of Marp.
@@ -151,14 +151,14 @@
   };
 
   // Returns the commands that bring a new frame to `state`. A lesson step that was still playing starts again.
-  const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson }) => [
+  const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson, clipUs }) => [
     speed !== null && `speed ${speed}`,
     lesson && `lesson-step ${lesson.step}`,
     ...(lesson?.isAnimating ? [paused && 'pause'] : [
       lesson && 'skip',
       Number.isInteger(lesson?.choice) && `choose ${lesson.choice}`,
       lesson && ended && 'next',
-      `restore ${run} ${step} ${timeUs}`,
+      Number.isInteger(clipUs) ? `clip-time ${clipUs}` : `restore ${run} ${step} ${timeUs}`,
       !paused && 'play',
     ]),
   ].filter(Boolean);
@@ -374,7 +374,7 @@
     // Returns what the element shows, as a key of STRINGS.
     #kind() {
       const { lessonText, lesson, run } = this.#options;
-      if (lessonText || lesson || this.#lessonUrl() || run?.includes('lesson=')) return 'lesson';
+      if (lessonText || lesson || this.#lessonUrl() || run?.includes('lesson=')) return this.#isSet('clip') ? 'run' : 'lesson';
       return run?.includes('practice:') ? 'practice' : 'run';
     }
 
@@ -450,7 +450,7 @@
       const { lessonText, lesson, start, end, single } = this.#options;
       const [, lab, variant] = /^([\w-]+)(:[\w-]+)?$/.exec(this.#fragment()) ?? [];
       // The single-file build may be the only file that is deployed.
-      if (!Object.hasOwn(LAB_TITLES, lab) || lessonText || this.#lessonUrl() || single !== undefined) return undefined;
+      if (!Object.hasOwn(LAB_TITLES, lab) || lessonText || this.#lessonUrl() || this.#isSet('clip') || single !== undefined) return undefined;
       if (lesson ? !/^[\w-]+$/.test(lesson) : variant || start || end) return undefined;
       const isNarrow = lesson || this.#viewport.firstChild.offsetWidth <= MAX_NARROW_WIDTH_PX;
       const name = `${lesson ? `lessons/${lesson}` : 'opening'}.${isNarrow ? 'narrow' : 'wide'}.${this.#language()}`;
@@ -529,6 +529,7 @@
       const params = new URLSearchParams({ managed: '', theme: this.#theme(), lang: this.#language() });
       for (const name of ['start', 'end', 'speed']) if (options[name]) params.set(name, options[name]);
       if (options.lesson) params.set('lesson', options.lesson);
+      if (this.#isSet('clip')) params.set('clip', options.clip);
       if (this.#isSet('loop')) params.set('loop', '');
       const loopsAtOnce = this.#isSet('loop') && !matchMedia('(prefers-reduced-motion: reduce)').matches;
       if (this.#state) for (const command of resumeCommands(this.#state)) params.append('resume', command);

@@ -23,7 +23,7 @@ impl Scrubber {
         on_intent: &Callback<Intent>,
     ) -> Html {
         let oninput = on_intent.reform(move |event: InputEvent| {
-            Intent::SeekTime(
+            Intent::SeekClip(
                 span.time_us(event.target_unchecked_into::<HtmlInputElement>().value_as_number()),
             )
         });

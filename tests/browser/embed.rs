@@ -8,6 +8,7 @@ checks![
     Once(title_card_defers_loading_until_clicked),
     Once(card_has_the_first_frame_of_its_own_run_only),
     Once(clip_has_three_controls_and_its_scrubber_seeks),
+    Once(lesson_plays_as_a_clip),
     Once(embedded_lesson_opens_immediately),
     Once(wheel_over_embed_scrolls_host_page),
     Once(host_keeps_shortcuts_until_embed_is_focused),
@@ -198,6 +199,29 @@ fn card_has_the_first_frame_of_its_own_run_only() {
     assert_ne!(sentence, "");
     click_card(&mut page, "#lesson");
     page.wait_for(&format!("inside('#lesson')?.querySelector('.lesson')?.textContent.includes({sentence})"));
+    page.finish();
+}
+
+fn lesson_plays_as_a_clip() {
+    let fixture = EmbedFixture::new();
+    let html = "<fault-scope lab=raft lesson=first-election clip=2-3></fault-scope>";
+    let mut page = fixture.open_html(html, View::DESKTOP);
+    page.eval(
+        "window.player = document.querySelector('fault-scope'), window.find = it => inside('fault-scope').querySelector(it);
+         player.pause()",
+    );
+    let shows_first_beat = "find('.clip-caption').textContent.includes('times out first')";
+    page.wait_for(shows_first_beat);
+    assert_eq!(page.eval("[!!find('.lesson'), !!find('.scrubber .gap')]"), json!([false, true]));
+    let top = "find('.clip-caption').getBoundingClientRect().top";
+    let first_top = page.eval(top);
+    page.eval("find('.scrubber input').focus(), true");
+    page.wait_for("inside('fault-scope').hasFocus()");
+    page.key("End");
+    page.wait_for(&format!("player.ended && !{shows_first_beat}"));
+    assert_eq!(page.eval(top), first_top);
+    page.eval("player.play()");
+    page.wait_for(&format!("!player.paused && {shows_first_beat}"));
     page.finish();
 }
 

@@ -3,6 +3,7 @@
 //! Handlers, in the submodules, only change the state. Afterwards, [`publish`] compares it with the state
 //! before and decides whether to refresh the panels, update the URL, render and request a frame.
 
+mod beat_clip;
 mod editing;
 mod embed;
 mod exercises;
@@ -20,6 +21,7 @@ mod views;
 
 use std::cell::Ref;
 
+use beat_clip::BeatClip;
 use embed::Clip;
 use faultscope_core::NodeId;
 use faultscope_framework::run::lesson_progress::LessonProgress;
@@ -57,6 +59,8 @@ pub struct Controller {
     layout: Layout,
     /// The part of the run that an embed plays, or `None` on the full page.
     clip: Option<Clip>,
+    /// The beats of a lesson that an embed plays instead, if any.
+    beat_clip: Option<BeatClip>,
     /// The opening scenario, for as long as it plays untouched.
     opening: Option<RunSpec>,
     /// Whether the next run to open replaces one that was playing, with another variant, setting or seed.
@@ -137,6 +141,7 @@ impl Controller {
             selection: SelectionState::default(),
             layout: Layout::new(view_mode),
             clip,
+            beat_clip: None,
             opening: None,
             resumes_playback: false,
             notice: None,
@@ -152,7 +157,7 @@ impl Controller {
     /// `requested_lesson` is the id of a lesson to start if the link has none.
     pub fn open(&mut self, run: SessionHandle, requested_lesson: Option<&str>) -> Vec<Effect> {
         let before = self.snapshot();
-        (self.run.handle, self.lesson) = (run, CurrentLesson::default());
+        (self.run.handle, self.lesson, self.beat_clip) = (run, CurrentLesson::default(), None);
         self.reset_for_run();
         self.open_requested_lesson(requested_lesson);
         self.restore_panels();

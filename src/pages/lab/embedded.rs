@@ -6,6 +6,7 @@ use faultscope_labs::catalogue::ChunkLoadError;
 use gloo::events::EventListener;
 use wasm_split_helpers::wasm_split;
 
+use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
 use crate::components::error_card::LoadFailure;
 use crate::components::icons::icon;
@@ -56,11 +57,17 @@ impl EmbedHost {
 }
 
 impl LabPage {
-    /// Renders the controls of an embed without a lesson.
+    /// Renders the caption and controls of a clip.
     pub(super) fn view_embedded(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let lang = ctx.props().lang;
         let (controls, shows_tools) = (self.playback_props(lang, on_intent), self.controller.shows_tools());
-        html! {
+        // A clip that loops would never stop talking.
+        let live = if self.controller.is_clip_looping() { "off" } else { "polite" };
+        let caption = self.controller.clip_caption().map(|sentence| {
+            let view = LazyView::Caption(self.panel_props(lang, on_intent), sentence);
+            html! { <div class="clip-caption" aria-live={live} aria-atomic="true"><LazyPanel {view} /></div> }
+        });
+        let bar = html! {
             <div class="clip-bar">
                 if shows_tools {
                     <div class="playback-bar">{ self.view_timeline(lang, on_intent) }{ playback_bar_row(&controls) }</div>
@@ -71,20 +78,21 @@ impl LabPage {
                 }
                 { tools_button(shows_tools, lang, on_intent) }
             </div>
-        }
+        };
+        html! { <>{ for caption }{ bar }</> }
     }
 
-    /// Renders the scrubber, on which each of the run's actions starts a beat.
+    /// Renders the scrubber.
     fn view_scrubber(&self, lang: Lang, on_intent: &Callback<Intent>) -> Option<Html> {
-        let (span, session) = (self.controller.clip_span()?, self.controller.session().read());
-        let divisions = span.divisions(session.run().actions().iter().map(|action| action.time.at_us));
-        Some(self.embed.as_ref()?.scrubber.view(span, &divisions, session.now_us(), lang, on_intent))
+        let (span, at_us) = (self.controller.clip_span()?, self.controller.clip_time_us());
+        let divisions = self.controller.clip_divisions(span);
+        Some(self.embed.as_ref()?.scrubber.view(span, &divisions, at_us, lang, on_intent))
     }
 
     /// Moves the scrubber, if there is one, to the cursor.
-    pub(super) fn update_scrubber(&self, session: &Session) {
+    pub(super) fn update_scrubber(&self) {
         if let (Some(embed), Some(span)) = (&self.embed, self.controller.clip_span()) {
-            embed.scrubber.update(span.percent(session.now_us()));
+            embed.scrubber.update(span.percent(self.controller.clip_time_us()));
         }
     }
 

@@ -96,7 +96,7 @@ impl LabPage {
         }
     }
 
-    /// Returns whether the page is an embed without a lesson.
+    /// Returns whether the page is an embed of a run, or of a lesson's beats alone.
     fn is_clip(&self) -> bool {
         host::is_embedded() && *self.controller.lesson_state() == LessonState::About
     }
@@ -404,7 +404,7 @@ impl LabPage {
         }
     }
 
-    fn panel_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PanelProps {
+    pub(super) fn panel_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PanelProps {
         PanelProps {
             handle: self.controller.session().clone(),
             lang,

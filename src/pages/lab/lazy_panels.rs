@@ -3,6 +3,7 @@
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::intent::Tab;
 use faultscope_controller::panes::Pane;
+use faultscope_framework::run::lesson::sentence::Sentence;
 use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_split_helpers::wasm_split;
 
@@ -15,6 +16,7 @@ use crate::components::panels::{
     RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet,
     Verdicts, cost_table, selection_popover, selection_sheet,
 };
+use crate::components::sentence::SentenceView;
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
 use crate::components::split_panes::splitter;
@@ -27,6 +29,8 @@ pub(crate) enum LazyView {
     Lesson(LessonProps),
     /// The side panel of *Play*.
     Play(PlayProps),
+    /// The current sentence of a clip.
+    Caption(PanelProps, Sentence),
     /// All side panels of the wide layout.
     Sidebar(PanelProps),
     /// The content of a tab on a phone.
@@ -101,6 +105,7 @@ impl LazyView {
             | Self::Recorder(panel)
             | Self::Editor(panel)
             | Self::Play(PlayProps { panel, .. })
+            | Self::Caption(panel, _)
             | Self::Sidebar(panel)
             | Self::Tab(_, panel)
             | Self::Console(panel)
@@ -184,6 +189,9 @@ fn render_panel(view: LazyView) -> Html {
     match view {
         LazyView::Lesson(props) => html! { <LessonPanel ..props /> },
         LazyView::Play(props) => html! { <PlayPanel ..props /> },
+        LazyView::Caption(PanelProps { handle, lang, on_intent, .. }, sentence) => {
+            html! { <SentenceView {sentence} {handle} {lang} {on_intent} /> }
+        }
         LazyView::Sidebar(panel) => html! {
             <>
                 <Verdicts ..panel.clone() />

@@ -50,6 +50,9 @@ impl Controller {
     ///
     /// Without an end, it covers all that has been simulated, and doubles whenever playback passes that.
     pub fn clip_span(&self) -> Option<ClipSpan> {
+        if let Some(transition) = self.beat_transition() {
+            return Some(ClipSpan { start_us: 0, end_us: transition.real_us() });
+        }
         let (clip, session) = (self.clip.as_ref()?, self.run.read());
         let start_us = clip.start_us.unwrap_or_else(|| {
             let index = clip.initial_step(&session).min(session.len()).checked_sub(1);
@@ -58,6 +61,27 @@ impl Controller {
         let simulated_us = session.end_us().saturating_sub(start_us).max(MIN_OPEN_SPAN_US);
         let open_end_us = start_us.saturating_add(simulated_us.checked_next_power_of_two()?);
         Some(ClipSpan { start_us, end_us: clip.end_us.unwrap_or(open_end_us) })
+    }
+
+    /// Returns the scrubber's position within the [span](Self::clip_span), in microseconds.
+    pub fn clip_time_us(&self) -> u64 {
+        self.beat_clip.as_ref().map_or_else(|| self.run.read().now_us(), |clip| clip.at_us)
+    }
+
+    /// Returns where the scrubber is divided, in percent of `span`: at a lesson's beats, or else at the run's actions.
+    pub fn clip_divisions(&self, span: ClipSpan) -> Vec<u64> {
+        let Some(transition) = self.beat_transition() else {
+            return span.divisions(self.run.read().run().actions().iter().map(|action| action.time.at_us));
+        };
+        span.divisions(transition.timings().into_iter().scan(0, |end_us, timing| {
+            *end_us += timing.read_us + timing.play_us + timing.hold_us;
+            Some(*end_us)
+        }))
+    }
+
+    /// Returns whether an embed starts again at its end.
+    pub fn is_clip_looping(&self) -> bool {
+        self.clip.as_ref().is_some_and(|clip| clip.is_looping)
     }
 
     /// Returns the end of the clip if playback is approaching it.
@@ -101,6 +125,9 @@ impl Controller {
     pub(super) fn restart_embed(&mut self) {
         if self.lesson.state.lesson().is_some() {
             return self.on_lesson_intent(LessonIntent::GoTo(0));
+        }
+        if self.beat_clip.is_some() {
+            return self.seek_beats(0, false);
         }
         let Some(clip) = &self.clip else { return };
         let notice = match catalogue::open_spec(&clip.initial_run) {

@@ -51,6 +51,8 @@ impl Controller {
                 self.player.playback.set_target(PlaybackTarget::Time(at_us));
                 self.advance_playback(0);
             }
+            Intent::SeekClip(at_us) if self.beat_clip.is_some() => self.seek_beats(at_us, false),
+            Intent::SeekClip(at_us) => self.on_intent(Intent::SeekTime(at_us)),
             Intent::RunTo(stop) => self.run_to(stop),
             Intent::RewindTo(stop) => {
                 let was_found = self.run.edit(|session| session.run_back(stop));
@@ -170,7 +172,7 @@ impl Controller {
     fn interrupt_animation(&mut self, intent: &Intent) -> bool {
         match intent {
             // These lead to other intents, which decide.
-            Intent::Interact { .. } | Intent::PauseAndSelect(_) => false,
+            Intent::Interact { .. } | Intent::PauseAndSelect(_) | Intent::SeekClip(_) => false,
             // These do not affect the run.
             Intent::PanelLoaded
             | Intent::Notify(_)
@@ -185,6 +187,11 @@ impl Controller {
             | Intent::AutomaticSpeed
             | Intent::Lesson(LessonIntent::ShowHint)
             | Intent::Speed(_) => false,
+            Intent::TogglePlay if self.have_beats_ended() => {
+                self.seek_beats(0, true);
+                true
+            }
+            Intent::TogglePlay if self.is_in_beat_clip() => self.player.playback.toggle_transition(),
             _ if self.is_playing_effects() => self.interrupt_effects(intent),
             Intent::Lesson(LessonIntent::Next) if self.is_step_playing() => self.hurry_step(),
             // Looking at something must not cost the reader the rest of the step.

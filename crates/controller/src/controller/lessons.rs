@@ -109,9 +109,10 @@ impl Controller {
         self.lesson.state.active().is_some_and(LessonProgress::is_in_transition)
     }
 
-    /// Returns whether the step that is playing is written as beats.
+    /// Returns whether beats are playing, in a step or in a clip.
     pub(super) fn are_beats_playing(&self) -> bool {
-        self.is_step_playing() && self.lesson.state.active().is_some_and(LessonProgress::has_beats)
+        self.is_in_beat_clip()
+            || (self.is_step_playing() && self.lesson.state.active().is_some_and(LessonProgress::has_beats))
     }
 
     /// Pauses playing beats when an overlay opens, and resumes them when it closes, since *Learn* has no play button.

@@ -132,9 +132,10 @@ impl Controller {
         self.player.stop();
     }
 
-    /// Jumps to the end of the current animation. Returns whether there was one.
+    /// Jumps to the end of the current animation. Returns whether there was one. A clip of beats is left where it
+    /// is instead.
     pub(super) fn skip_animation(&mut self) -> bool {
-        let was_animating = self.player.is_animating();
+        let was_animating = !self.leave_beat_clip() && self.player.is_animating();
         if was_animating {
             self.run.edit(|session| self.player.playback.finish(session));
             self.on_animation_end();
@@ -202,7 +203,8 @@ impl Controller {
             _ => AfterLoading::Stay,
         };
         self.player.playback.set_lang(self.environment.lang);
-        let is_lesson = was_animating && self.lesson.state.active().is_some();
+        let was_in_beat_clip = self.is_in_beat_clip();
+        let is_lesson = was_in_beat_clip || (was_animating && self.lesson.state.active().is_some());
         let follows_speed = is_lesson && is_speed_chosen && !self.player.playback.is_reading();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
         self.player.playback.set_paced(self.player.is_paced());
@@ -225,6 +227,7 @@ impl Controller {
             return TickOutcome::ReachedTarget;
         }
         match outcome {
+            TickOutcome::ReachedTarget if was_in_beat_clip => self.on_beats_end(),
             TickOutcome::NotFound => self.on_search_end(false),
             TickOutcome::ReachedTarget if was_searching => self.on_search_end(true),
             TickOutcome::ReachedTarget if was_animating => self.on_animation_end(),

@@ -55,7 +55,7 @@ impl Controller {
             }
             Input::Intent(Intent::Highlight(item)) if *item == self.selection.highlight => Cause::Invisible,
             Input::Intent(Intent::TogglePane(_)) | Input::RefreshPanels => Cause::Refresh,
-            Input::Intent(Intent::SeekTime(_)) => Cause::Scrub,
+            Input::Intent(Intent::SeekTime(_) | Intent::SeekClip(_)) => Cause::Scrub,
             Input::LessonLoaded(_, Err(_)) | Input::ScriptApiFailed(_) => Cause::Load,
             _ => Cause::Request,
         }
@@ -84,7 +84,7 @@ impl Controller {
         // A link may point anywhere.
         let was_stopped =
             cause != Cause::Load && !before.is_loading_link && self.stop_at_question(before.cursor);
-        let has_new_sentence = self.follow_beats();
+        let has_new_sentence = self.follow_beats() || self.follow_beat_clip();
         let is_edited = std::mem::take(&mut self.run.is_edited) || self.linked_panels() != before.panels;
         // Movements outlast playback only if it ends by itself.
         let is_interrupted = before.is_moving || self.run.read().cursor_position() != before.cursor;

@@ -82,6 +82,8 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             }
             return seek(controller, |session| session.go_to(position, u64::MAX));
         }
+        "clip" => return controller.open_beat_clip(argument),
+        "clip-time" => Intent::SeekClip(number()?),
         "start" => return set_clip(controller, ClipOption::Start, number()?),
         "end" => return set_clip(controller, ClipOption::End, number()?),
         "loop" => return set_clip(controller, ClipOption::Loop, number()?),
@@ -138,7 +140,9 @@ fn set_clip(controller: &mut Controller, option: ClipOption, value: u64) -> Resu
         ClipOption::Loop => {
             clip.is_looping = value != 0;
             // Most runs never end, so loop over the span that opening simulates.
-            clip.end_us.get_or_insert(controller.run.read().end_us());
+            if controller.beat_clip.is_none() {
+                clip.end_us.get_or_insert(controller.run.read().end_us());
+            }
         }
     }
     Ok(())
@@ -150,13 +154,20 @@ pub fn state(controller: &Controller) -> String {
     let (session, lesson) = (controller.run.read(), controller.lesson.state.lesson());
     let is_run_over =
         session.step() == session.len() && !controller.player.playback.is_playing() && session.is_over();
+    let is_in_beat_clip = controller.is_in_beat_clip();
+    let has_clip_ended = if is_in_beat_clip {
+        controller.have_beats_ended()
+    } else {
+        is_run_over || controller.has_clip_ended()
+    };
     let verdicts = session.state().properties.iter().map(|property| verdict(&session, property, lang));
     json!({
         "run": session.spec_without_cursor().to_string(),
         "step": session.step(),
         "timeUs": session.now_us(),
         "paused": !controller.player.playback.is_playing(),
-        "ended": lesson.map_or_else(|| is_run_over || controller.has_clip_ended(), LessonProgress::has_ended),
+        "ended": lesson.map_or(has_clip_ended, LessonProgress::has_ended),
+        "clipUs": is_in_beat_clip.then(|| controller.clip_time_us()),
         "speed": controller.player.is_speed_chosen.then_some(controller.player.speed),
         "verdicts": verdicts.collect::<Value>(),
         "lesson": lesson.map(|lesson| json!({

@@ -24,6 +24,7 @@ impl Controller {
             | Shortcut::Slower
             | Shortcut::Faster
             | Shortcut::TogglePlay => true,
+            _ if self.is_in_beat_clip() => true,
             Shortcut::LessonNext => self.is_step_playing(),
             Shortcut::LessonBack
             | Shortcut::NextNode

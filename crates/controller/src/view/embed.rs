@@ -7,7 +7,7 @@ use crate::intent::{Intent, ThemeChoice};
 /// The length of the shortest beat that the scrubber shows, in percent of the clip.
 const MIN_BEAT_PERCENT: u64 = 3;
 
-/// The virtual time that a clip's scrubber covers.
+/// The time that a clip's scrubber covers: real time for a lesson's beats, and otherwise virtual time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClipSpan {
     /// The time at the left end, in microseconds.

@@ -126,7 +126,7 @@ impl Page {
         self.wait_until(|page| !page.session().is_loading());
     }
 
-    fn perform(&mut self, effects: Vec<Effect>) {
+    pub(crate) fn perform(&mut self, effects: Vec<Effect>) {
         let mut next_run = None;
         for effect in effects {
             match effect {

@@ -5,6 +5,7 @@ use faultscope_scene::{HitTarget, Layer, Mark, Scene, Shape, Style};
 use crate::lab::appearance::RenderOptions;
 use crate::lab::i18n::Lang;
 use crate::render::diagram::{self, PREVIEW_LAYOUT_SIZE};
+use crate::run::lesson::PlayedBeat;
 use crate::run::lesson::narrator::{Commentary, Stage};
 use crate::run::lesson::sentence::{MarkedText, Role, Sentence, Span, SpanKind};
 use crate::run::lesson_progress::LessonProgress;
@@ -33,6 +34,18 @@ impl LessonProgress {
             scene,
             session,
             RenderOptions { lang, masked_parts, is_dashboard, ..RenderOptions::default() },
+        )
+    }
+}
+
+impl PlayedBeat {
+    /// Returns the beat's sentence, with names as in [`LessonProgress::sentences`].
+    pub fn sentence(&self, session: &Session, lang: Lang) -> Sentence {
+        color_names(
+            self.marked_text(lang),
+            &mut None,
+            session,
+            RenderOptions { lang, ..RenderOptions::default() },
         )
     }
 }

@@ -128,7 +128,7 @@ pub(crate) use exercise::{SolutionMove, has_effect};
 pub use miss::Miss;
 pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Offer, Question, Referee};
 pub use numerals::{UncheckedNumeral, unchecked_numerals};
-pub use player::{PlayedBeat, Player};
+pub use player::{LessonClip, PlayedBeat, Player};
 
 /// The maximum size of a lesson file, in bytes.
 pub const MAX_LESSON_BYTES: usize = 128 * 1024;

@@ -104,7 +104,18 @@ impl Playback {
         is_transition
     }
 
-    const fn transition(&self) -> Option<&CursorTransition> {
+    /// Returns the real time for which the current transition has played, in microseconds.
+    pub const fn elapsed_us(&self) -> u64 {
+        self.elapsed_us
+    }
+
+    /// Makes the current transition continue from `elapsed_us` of real time after its start.
+    pub const fn set_elapsed_us(&mut self, elapsed_us: u64) {
+        self.elapsed_us = elapsed_us;
+    }
+
+    /// Returns the transition that is playing or paused, if any.
+    pub const fn transition(&self) -> Option<&CursorTransition> {
         match &self.target {
             PlaybackTarget::Transition(transition) => Some(transition),
             _ => None,

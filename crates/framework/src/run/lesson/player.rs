@@ -1,11 +1,13 @@
 //! Plays a lesson in a session and evaluates its goals.
 
 mod beats;
+mod clip;
 
 use std::sync::Arc;
 
 pub use beats::PlayedBeat;
 use beats::StepRun;
+pub use clip::LessonClip;
 use faultscope_core::NodeId;
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction, SimState};
 
