@@ -124,6 +124,30 @@ mod tests {
     }
 
     #[test]
+    fn opening_settings_do_not_hide_a_flaw() {
+        let session = faultscope_labs::open(faultscope_labs::lab("ring").unwrap().opening).unwrap();
+        for (variant, flaw) in [("next-points", "distinct-replicas"), ("unmixed", "within-bound")] {
+            let mut flawed = with_variant(&session, variant).unwrap().session;
+            flawed.seek_time(100_000);
+            assert!(
+                flawed.state().properties.iter().any(|it| it.id == flaw && it.is_violated()),
+                "{variant}"
+            );
+        }
+    }
+
+    #[test]
+    fn opening_exceptions_name_variants_and_settings_of_the_opening() {
+        for lab in faultscope_labs::all_labs() {
+            let settings = lab.opening.parse::<RunSpec>().unwrap().settings;
+            for (variant, keys) in lab.opening_exceptions {
+                assert!(lab.variant(variant).is_some(), "{variant}");
+                assert!(keys.iter().all(|key| settings.iter().any(|(known, _)| known == key)), "{variant}");
+            }
+        }
+    }
+
+    #[test]
     fn setting_is_applied_or_rejected() {
         for session in sessions() {
             let reopened = with_setting(&session, "loss_ppm", "1000").unwrap();

@@ -157,9 +157,9 @@ pub struct Lab {
     /// without faults or a cursor. Early commands may start its load. Its settings are explicit, so that it can
     /// change without affecting defaults or links that name a run.
     pub opening: &'static str,
-    /// The ids of the variants that the opening's settings would spoil, such as one whose timeouts are shorter than the
-    /// opening's latency. See [`crate::run::opening::with_variant`].
-    pub opening_exceptions: &'static [&'static str],
+    /// The id of each variant that the opening's settings would spoil, with the keys of those settings. For example, its
+    /// timeouts may be shorter than the opening's latency. See [`crate::run::opening::with_variant`].
+    pub opening_exceptions: &'static [(&'static str, &'static [&'static str])],
 }
 
 /// Creates the properties checked in a run: the variant's own, plus request liveness.

@@ -50,10 +50,13 @@ pub fn seek_start(session: &mut Session) {
     session.seek_step(best.1);
 }
 
-/// Returns `spec` with another variant. One of [`Lab::opening_exceptions`] does not inherit the opening's settings.
+/// Returns `spec` with another variant. It does not inherit the settings that [`Lab::opening_exceptions`] lists for it,
+/// unless the user has changed one of them.
 pub fn with_variant(lab: &Lab, mut spec: RunSpec, variant: &str) -> RunSpec {
-    let inherited = lab.opening.parse::<RunSpec>().map(|opening| opening.settings).unwrap_or_default();
-    if lab.opening_exceptions.contains(&variant) && inherited.iter().all(|it| spec.settings.contains(it)) {
+    let mut inherited = lab.opening.parse::<RunSpec>().map(|opening| opening.settings).unwrap_or_default();
+    let spoiling = lab.opening_exceptions.iter().find(|(id, _)| *id == variant);
+    inherited.retain(|(key, _)| spoiling.is_some_and(|(_, keys)| keys.contains(&key.as_str())));
+    if inherited.iter().all(|it| spec.settings.contains(it)) {
         spec.settings.retain(|it| !inherited.contains(it));
     }
     RunSpec { variant: variant.to_owned(), ..spec }
