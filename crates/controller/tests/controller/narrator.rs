@@ -200,3 +200,13 @@ fn only_flawed_variants_offer_their_failure() {
     play.page.settle();
     assert!(play.page.session().state().properties.iter().any(Property::is_violated));
 }
+
+#[test]
+fn common_nouns_get_an_article_in_english_only() {
+    let script = "lab queue\nnouns Broker\nopening\n  en: {n1} is {n1}\n  zh: {n1} 在运行\n";
+    let (page, met) = (Page::open("queue:work-queue"), CompletedLessons::default());
+    let mut narrator = Narrator::new(Some(script), met);
+    let [en, zh] = [Lang::En, Lang::Zh]
+        .map(|lang| narrator.view(&page.session(), &page.controller.play_state(), lang).sentence.text());
+    assert!(en.starts_with("The broker is the broker") && zh.starts_with("Broker"), "{en} {zh}");
+}

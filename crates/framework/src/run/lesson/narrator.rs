@@ -144,9 +144,18 @@ impl Commentary {
         let text = MarkedText::parse(template.get(lang)).unwrap_or_default().fill(&part, &|_| None);
         let node = |key: &str| key.parse::<NodeId>().ok();
         let with_article = |name: String| {
-            if self.nouns.contains(&name) { format!("the {}", name.to_lowercase()) } else { name }
+            if lang == Lang::En && self.nouns.contains(&name) {
+                format!("the {}", name.to_lowercase())
+            } else {
+                name
+            }
         };
-        text.fill(&|key| Some(with_article(session.node_name(node(key)?, lang))), &node)
+        let mut text = text.fill(&|key| Some(with_article(session.node_name(node(key)?, lang))), &node);
+        let first = text.0.iter_mut().map(|(_, span)| span).find(|span| !span.is_empty());
+        if let Some(span) = first.filter(|span| span.starts_with("the ")) {
+            span.replace_range(..1, "T");
+        }
+        text
     }
 
     /// Returns the index of the lab's control that the suggestion needs, if any.
