@@ -159,6 +159,7 @@ impl Controller {
         let before = self.snapshot();
         (self.run.handle, self.lesson, self.beat_clip) = (run, CurrentLesson::default(), None);
         self.reset_for_run();
+        self.open_drawer_for_link();
         self.open_requested_lesson(requested_lesson);
         self.restore_panels();
         self.leave_play_to_teach();

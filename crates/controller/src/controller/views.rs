@@ -17,10 +17,11 @@ use crate::view_mode::ViewMode;
 /// lesson. Otherwise a lesson or an unmodified lab opens in *Learn*, and any other run in *Play*.
 pub(super) fn initial_mode(session: &Session, requests_lesson: bool, environment: &Environment) -> ViewMode {
     let panels = session.panels();
-    let lesson_token = lesson_progress::find_link_token(panels);
-    let is_lesson = requests_lesson || lesson_token.is_some() || session.user_lesson().is_some();
-    let names_panels = panels.iter().any(|panel| Some(panel) != lesson_token && panel != RECORDER_PARAM);
-    if names_panels || session.comparison().is_some() || (environment.prefers_inspect && !is_lesson) {
+    let is_lesson = requests_lesson
+        || lesson_progress::find_link_token(panels).is_some()
+        || session.user_lesson().is_some();
+    if names_panels(session) || session.comparison().is_some() || (environment.prefers_inspect && !is_lesson)
+    {
         return ViewMode::Inspect;
     }
     let default_run = RunSpec::new(session.lab().id, session.lab().variants[0].info().id);
@@ -34,7 +35,20 @@ pub(super) fn initial_mode(session: &Session, requests_lesson: bool, environment
     }
 }
 
+/// Returns whether a run's link names a panel other than the lesson and the recorder.
+fn names_panels(session: &Session) -> bool {
+    let lesson_token = lesson_progress::find_link_token(session.panels());
+    session.panels().iter().any(|panel| Some(panel) != lesson_token && panel != RECORDER_PARAM)
+}
+
 impl Controller {
+    /// Opens the drawer if the displayed run's link names panels, except in the projector view.
+    pub(super) fn open_drawer_for_link(&mut self) {
+        if names_panels(&self.run.read()) && self.layout.view_mode != ViewMode::Presentation {
+            self.layout.view_mode = ViewMode::Inspect;
+        }
+    }
+
     /// Returns the effective view mode. An embed has no drawer, and an on-call exercise closes it, since its panels
     /// would reveal the fault.
     pub fn visible_mode(&self) -> ViewMode {

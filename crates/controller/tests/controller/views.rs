@@ -70,3 +70,16 @@ fn recorder_opens_the_tools() {
     page.send(Intent::Record(true));
     assert!(mode(&page) == Learn && page.controller.shows_tools());
 }
+
+#[test]
+fn drawer_opens_for_a_link_that_is_followed_within_the_page() {
+    for (link, expected) in [
+        ("raft:basic;r1;s7;t40", Play),
+        ("raft:basic;r1;s7;t40;plog", Inspect),
+        ("raft:basic;r1;s7&vs=forget-vote", Inspect),
+    ] {
+        let mut page = Page::open("raft:forget-vote");
+        page.navigate(link);
+        assert_eq!(mode(&page), expected, "{link}");
+    }
+}
