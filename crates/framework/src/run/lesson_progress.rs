@@ -41,8 +41,8 @@ pub struct LessonProgress {
     /// The questions not yet answered and the goals not yet solved, from the step at which the lesson opened.
     open_tasks: Vec<LessonTask>,
     predictions: Vec<Prediction>,
-    /// The index of each step whose question has been answered, and of the chosen option.
-    choices: Vec<(usize, usize)>,
+    /// The index of each step whose answer has been revealed, and of the chosen option, if any.
+    choices: Vec<(usize, Option<usize>)>,
 }
 
 /// A question whose answer the reader has seen, with its texts as they were shown.
@@ -92,14 +92,15 @@ impl LessonProgress {
         }
     }
 
-    /// Clears the state that belongs to a single step. A question that has been answered stays so, since it would
-    /// otherwise block the way again.
+    /// Clears the state that belongs to a single step. An answer that has been revealed stays so, since its
+    /// question would otherwise block the way again.
     fn reset_step(&mut self) {
         let chosen = self.choices.iter().rfind(|(step, _)| *step == self.position());
-        let choice = chosen.map(|&(_, choice)| choice);
+        let choice = chosen.and_then(|&(_, choice)| choice);
+        let is_revealed = chosen.is_some();
         *self = Self {
             choice,
-            is_revealed: choice.is_some(),
+            is_revealed,
             choices: std::mem::take(&mut self.choices),
             open_tasks: std::mem::take(&mut self.open_tasks),
             predictions: std::mem::take(&mut self.predictions),
@@ -345,18 +346,22 @@ impl LessonProgress {
         Some(goal.allowed.iter().filter(|(_, count)| *count > 0).map(|(verb, _)| verb.clone()).collect())
     }
 
-    /// Selects an answer by index and reveals whether it is correct.
+    /// Selects an answer by index and reveals whether it is correct. It does not count towards [`Self::is_solved`] if the
+    /// reader has had the answer shown before.
     pub fn choose(&mut self, choice: usize) {
         self.choice = Some(choice);
-        self.choices.push((self.position(), choice));
         self.reveal();
-        self.complete_task(LessonTask::Question(self.position()));
+        let step = self.position();
+        if self.predictions.iter().any(|first| first.step == step && first.choice.is_some()) {
+            self.complete_task(LessonTask::Question(step));
+        }
     }
 
     /// Reveals the correct answer. The first time for a question, also records the reader's prediction.
     pub fn reveal(&mut self) {
         self.is_revealed = true;
         let step = self.position();
+        self.choices.push((step, self.choice));
         if self.predictions.iter().all(|prediction| prediction.step != step) {
             let earlier = self.predictions.iter().filter(|prediction| prediction.step < step).count();
             if let Some(prediction) = self.prediction() {
@@ -627,6 +632,18 @@ mod tests {
             assert!(!progress.has_open_goal());
             assert_eq!(progress.is_solved(), answers && !watches_solution);
         }
+    }
+
+    #[test]
+    fn shown_answer_stays_shown_and_cannot_be_claimed() {
+        let (mut session, mut progress) = at_first_step();
+        progress.reveal();
+        progress.next(&mut session).unwrap();
+        progress.back(&mut session).unwrap();
+        assert!(!progress.is_question_open() && progress.choice().is_none());
+        progress.go_to_step(0, &mut session).unwrap();
+        progress.choose(0);
+        assert!(progress.open_tasks.contains(&LessonTask::Question(0)));
     }
 
     #[test]
