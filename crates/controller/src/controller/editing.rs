@@ -190,7 +190,7 @@ impl Controller {
     }
 
     /// Displays a reopened run, which plays if the displayed one did, or a notice if reopening failed. `key` names the
-    /// setting that has changed, if any.
+    /// setting that has changed, if any, or the variant.
     pub(super) fn reopen(&mut self, reopened: Result<ReopenedRun, OpenError>, key: Option<&'static str>) {
         if let Some(session) = self.adopt_reopened(reopened) {
             self.moves.carry_over(key.map(|key| MoveKind::change(key, &self.run.read())), &session);

@@ -1,6 +1,7 @@
 //! Dispatches intents, and handles those that move the cursor or change the view.
 
 use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::Session;
 
@@ -96,7 +97,7 @@ impl Controller {
 
             Intent::Variant(id) => {
                 let reopened = reopen::with_variant(&self.run.read(), id);
-                self.reopen(reopened, None);
+                self.reopen(reopened, Some(VARIANT_KEY));
             }
             Intent::Setting(key, value) => {
                 let reopened = reopen::with_setting(&self.run.read(), key, &value);

@@ -210,3 +210,10 @@ fn common_nouns_get_an_article_in_english_only() {
         .map(|lang| narrator.view(&page.session(), &page.controller.play_state(), lang).sentence.text());
     assert!(en.starts_with("The broker is the broker") && zh.starts_with("Broker"), "{en} {zh}");
 }
+
+#[test]
+fn switch_of_variant_is_narrated() {
+    let mut play = Play::open("broadcast");
+    play.page.send(Intent::Variant("fifo"));
+    assert!(play.text().starts_with("In FIFO order"), "{}", play.text());
+}
