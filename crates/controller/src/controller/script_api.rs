@@ -23,6 +23,7 @@ use crate::strings;
 pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String>, Vec<Effect>) {
     let before = controller.snapshot();
     let result = run(controller, command);
+    controller.update_moves(false);
     controller.publish(&before, Cause::Request);
     (result, controller.take_effects())
 }
@@ -39,6 +40,9 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
         "next" if step_count.is_some() => {
             // A script moves by whole steps.
             controller.skip_animation();
+            if controller.lesson.state.active().is_some_and(LessonProgress::is_question_open) {
+                return Err(strings::ANSWER_FIRST.get(lang).to_owned());
+            }
             Intent::Lesson(LessonIntent::Next)
         }
         "previous" if step_count.is_some() => Intent::Lesson(LessonIntent::Back),

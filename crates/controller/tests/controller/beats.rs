@@ -317,7 +317,7 @@ fn only_one_input_reveals_an_answer() {
         assert_open(&mut page, "an intent");
     }
     for (command, is_ok) in
-        [("play", true), ("next", true), ("skip", true), ("time 900000", false), ("step 99", false)]
+        [("play", true), ("next", false), ("skip", true), ("time 900000", false), ("step 99", false)]
     {
         assert_eq!(script_api::execute(&mut page.controller, command).0.is_ok(), is_ok, "{command}");
         assert_open(&mut page, command);

@@ -3,6 +3,7 @@
 use faultscope_controller::narrator::{Narrator, NarratorView};
 use faultscope_controller::progress::CompletedLessons;
 use faultscope_controller::view_mode::ViewMode;
+use faultscope_controller::{Effect, script_api};
 use faultscope_framework::lab::Correctness;
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::lesson::sentence::SpanKind;
@@ -216,4 +217,26 @@ fn switch_of_variant_is_narrated() {
     let mut play = Play::open("broadcast");
     play.page.send(Intent::Variant("fifo"));
     assert!(play.text().starts_with("In FIFO order"), "{}", play.text());
+}
+
+#[test]
+fn scripted_seek_withdraws_a_waiting_press() {
+    let mut play = Play::open("commit");
+    play.page.send(Intent::Press(TRANSFER));
+    assert_eq!(play.page.controller.queued_control(), Some(TRANSFER));
+    script_api::execute(&mut play.page.controller, "step 10").0.unwrap();
+    assert_eq!(play.page.controller.queued_control(), None);
+}
+
+/// A sentence with names renders a diagram of its own, whenever its panel is rendered.
+#[test]
+fn most_frames_do_not_render_the_sentence() {
+    for lesson in [None, Some("first-election")] {
+        let mut page = Page::open_in("raft", lesson, Environment::default());
+        assert!(page.is_playing());
+        let effects =
+            (0..120).flat_map(|frame| page.controller.handle(Input::Frame(1e6 + 16.0 * f64::from(frame))));
+        let renders = effects.filter(|effect| matches!(effect, Effect::Render)).count();
+        assert!(renders <= 30, "{lesson:?}: {renders}");
+    }
 }
