@@ -2,6 +2,7 @@
 
 use faultscope_controller::intent::Tab;
 use faultscope_controller::view_mode::ViewMode::{self, Inspect, Learn, Play, Presentation};
+use faultscope_framework::render::diagram::legend;
 
 use crate::prelude::*;
 
@@ -81,5 +82,14 @@ fn drawer_opens_for_a_link_that_is_followed_within_the_page() {
         let mut page = Page::open("raft:forget-vote");
         page.navigate(link);
         assert_eq!(mode(&page), expected, "{link}");
+    }
+}
+
+#[test]
+fn legend_shows_a_jagged_partition_only_where_one_is_drawn() {
+    for (lab, lines) in [("raft", 2), ("commit", 1)] {
+        let entries = legend(faultscope_labs::lab(lab).unwrap(), Lang::En);
+        let samples = entries.iter().filter(|entry| entry.description.starts_with("A network partition"));
+        assert_eq!(samples.map(|entry| entry.scene.marks().count()).collect::<Vec<_>>(), [lines], "{lab}");
     }
 }

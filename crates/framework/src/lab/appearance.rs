@@ -95,6 +95,8 @@ pub enum LegendSymbol {
     Thick,
     /// A solid disc with a crown.
     Crown,
+    /// A partition as a jagged line, beside the dashed one. It replaces the common entry for partitions.
+    Crack,
     /// Seats that fill up to an outlined majority.
     Seats,
     /// A dashed outline.

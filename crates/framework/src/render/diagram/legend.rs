@@ -52,7 +52,11 @@ enum CommonSymbol {
 /// Builds a lab's legend.
 pub fn legend(lab: &Lab, lang: Lang) -> Vec<LegendEntry> {
     let lab_symbols = lab.legend.iter().map(|(symbol, text)| (draw_lab_symbol(*symbol), text));
-    let common = COMMON_SYMBOLS.iter().map(|(common, text)| (draw_common_symbol(*common), text));
+    let has_crack = lab.legend.iter().any(|(symbol, _)| matches!(symbol, LegendSymbol::Crack));
+    let common = COMMON_SYMBOLS
+        .iter()
+        .filter(|(common, _)| !(has_crack && matches!(common, CommonSymbol::Partition)))
+        .map(|(common, text)| (draw_common_symbol(*common), text));
     lab_symbols
         .chain(common)
         .map(|(scene, text)| LegendEntry { scene, description: text.get(lang) })
@@ -112,6 +116,11 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
         LegendSymbol::Crown => {
             widgets.pen().circle(area.at(0.5, 0.65), 12.0, solid(tint));
             widgets.crown(area.at(0.5, 0.65), 13.0, tint);
+        }
+        LegendSymbol::Crack => {
+            let corners = [(0.3, 0.0), (0.38, 0.25), (0.22, 0.5), (0.38, 0.75), (0.3, 1.0)];
+            widgets.pen().polyline(&corners.map(|(x, y)| area.at(x, y)), false, partitions::crack_stroke());
+            widgets.pen().line(area.at(0.7, 0.0), area.at(0.7, 1.0), partitions::stroke());
         }
         LegendSymbol::Seats => {
             let seats = Seats::in_row(area, 3, 0.5);

@@ -64,6 +64,10 @@ impl PartitionShape {
     }
 }
 
+pub(super) fn crack_stroke() -> Style {
+    Style::stroke(ColorToken::Danger, 2.25).rounded()
+}
+
 pub(super) fn stroke() -> Style {
     Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0)
 }
@@ -208,7 +212,7 @@ fn draw_crack(diagram: &mut Diagram<'_>, partition: &NetworkPartition, crack: &C
     pen.polyline(&crack.fragment, true, Style::fill(ColorToken::DangerWash));
     pen.polyline(&crack.line, false, Style::stroke(ColorToken::Sheet, 9.0).rounded());
     let mut pen = diagram.scene.pen(Layer::Partitions, HitTarget::Partition(partition.id));
-    pen.polyline(&crack.line, false, Style::stroke(ColorToken::Danger, 2.25).rounded());
+    pen.polyline(&crack.line, false, crack_stroke());
     let middle = crack.line[crack.line.len() / 2];
     if partition.one_way {
         draw_blocked_arrow(
