@@ -156,7 +156,7 @@
     lesson && `lesson-step ${lesson.step}`,
     ...(lesson?.isAnimating ? [paused && 'pause'] : [
       lesson && 'skip',
-      Number.isInteger(lesson?.choice) && `choose ${lesson.choice}`,
+      Number.isInteger(lesson?.choice) ? `choose ${lesson.choice}` : lesson && ended && 'reveal',
       lesson && ended && 'next',
       Number.isInteger(clipUs) ? `clip-time ${clipUs}` : `restore ${run} ${step} ${timeUs}`,
       !paused && 'play',

@@ -51,6 +51,7 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
         "reset" => Intent::Restart,
         "speed" => Intent::Speed(argument.parse().map_err(|_| invalid())?),
         "choose" => Intent::Lesson(LessonIntent::Choose(number()? as usize)),
+        "reveal" => Intent::Lesson(LessonIntent::RevealAnswers),
         "lesson-step" if (1..=step_count.unwrap_or(0)).contains(&number()?) => {
             Intent::Lesson(LessonIntent::GoTo(number()? as usize - 1))
         }
