@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::text::is_ideographic;
+use crate::script::is_ideographic;
 
 /// The length of the longest formula that is kept on one line, in characters. It fits on a phone in a lesson's type.
 const MAX_FORMULA_CHARS: usize = 26;

@@ -36,6 +36,7 @@ mod mark;
 mod measure;
 mod rect_layout;
 mod scene;
+mod script;
 mod svg;
 mod text;
 pub mod theme;

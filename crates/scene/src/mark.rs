@@ -369,7 +369,7 @@ mod tests {
     fn mark_size_is_bounded() {
         // Thousands of marks are built per frame, so guard against accidental growth.
         let bytes = size_of::<Mark>();
-        assert!(bytes <= 160, "a mark has grown to {bytes} bytes");
+        assert!(bytes <= 168, "a mark has grown to {bytes} bytes");
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::collision::text_collision_box;
-use crate::text::is_ideographic;
+use crate::script::is_ideographic;
 use crate::{
     ColorToken, HitTarget, Icon, Identity, Layer, Mark, Point, Rect, Segment, Shape, Style, Text, TextStyle,
 };

@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 
+use crate::script::is_ideographic;
 use crate::{Point, Rect, formulas};
 
 /// A font stack. `static/tokens.css` defines the same three.
@@ -201,11 +202,6 @@ impl TextStyle {
     pub fn bounds_of(self, at: Point, content: &str) -> Rect {
         text_bounds(at, content, self)
     }
-}
-
-/// Returns whether a character is in the Unicode blocks of Chinese and its punctuation, or beyond them.
-pub(crate) const fn is_ideographic(character: char) -> bool {
-    character >= '\u{2E80}'
 }
 
 /// A positioned line of text.
