@@ -80,26 +80,28 @@ fn placeholder_keys(block: &Entry<'_>) -> Vec<String> {
     super::placeholders::keys(&block.text()).map(str::to_owned).collect()
 }
 
+/// The keywords of a step's lines.
+const STEP_KEYWORDS: &[&str] = &[
+    "beat",
+    "until",
+    "do",
+    "assert",
+    "watch",
+    "ignore",
+    "highlight",
+    "mask",
+    "pace",
+    "hide-diagram",
+    "control",
+    "constant",
+    "text:",
+    "en:",
+    "zh:",
+    "ask",
+    "goal",
+];
+
 fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, LessonError> {
-    const KEYWORDS: &[&str] = &[
-        "beat",
-        "until",
-        "do",
-        "assert",
-        "watch",
-        "ignore",
-        "highlight",
-        "mask",
-        "pace",
-        "hide-diagram",
-        "control",
-        "constant",
-        "text:",
-        "en:",
-        "zh:",
-        "ask",
-        "goal",
-    ];
     block.expect_no_argument()?;
     let mut step = LessonStep { line: block.line, ..LessonStep::default() };
     let others = parse_events(block, &mut step, bindings)?;
@@ -130,7 +132,7 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
             "constant" => _ = entry.expect_argument("constant NUMBER")?,
             "ask" => set_once(&mut step.question, parse_question(entry, step.has_beats, bindings)?, entry)?,
             "goal" => set_once(&mut step.goal, parse_goal(entry, bindings)?, entry)?,
-            _ => return Err(entry.unknown_keyword(KEYWORDS)),
+            _ => return Err(entry.unknown_keyword(STEP_KEYWORDS)),
         }
     }
     if step.hides_diagram && step.goal.is_none() {
@@ -161,6 +163,10 @@ fn parse_events<'block, 'text>(
             "until" | "do" | "assert" => !step.beats.is_empty(),
             "text:" | "en:" | "zh:" | "highlight" | "pace" => step.has_beats,
             "focus" | "note" | "hold" => true,
+            // A misspelt `until` would otherwise be reported later, where the name that it binds is missing.
+            other if !STEP_KEYWORDS.contains(&other) && !other.contains(':') => {
+                return Err(entry.unknown_keyword(STEP_KEYWORDS));
+            }
             _ => false,
         };
         if is_misplaced {
