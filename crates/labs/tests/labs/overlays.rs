@@ -42,6 +42,14 @@ fn broadcast_has_one_label_that_stays_with_its_message() {
 }
 
 #[test]
+fn duplicate_is_drawn_apart_from_its_original_and_shares_its_label() {
+    let duplicates = ["n2", "n3", "n4", "n5"].map(|to| format!(";@11000duplicate.n1-{to}.1")).concat();
+    let scene = diagram_at(&session_at(&format!("{ELECTION}{duplicates}"), 13_000), DESKTOP);
+    let dots = message_marks(&scene).filter(|mark| matches!(mark.shape, Shape::Circle { .. })).count();
+    assert_eq!((labeled(&scene, "RequestVote").len(), dots, scene.hidden_texts), (1, 7, 0));
+}
+
+#[test]
 fn beat_labels_only_its_type() {
     let mut session = session_at(ELECTION, 13_000);
     for (name, labels, tails) in [("RequestVote", 1, 4), ("AppendEntries", 0, 0)] {

@@ -19,6 +19,8 @@ pub(super) const MAX_UNCROWDED: usize = 24;
 /// A travelling message in the foreground.
 #[derive(Clone, Copy)]
 pub(super) struct Candidate {
+    /// Its position among the messages in flight. The id is not unique, because a duplicate has that of its original.
+    pub(super) index: usize,
     pub(super) id: u64,
     pub(super) from: NodeId,
     pub(super) to: NodeId,
@@ -43,7 +45,8 @@ pub(super) struct Candidate {
 /// The choice of one candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Label {
-    pub(super) id: u64,
+    /// The [`Candidate::index`] of the message.
+    pub(super) index: usize,
     /// Whether only the payload is shown, because a sibling has the label.
     pub(super) is_payload_only: bool,
     /// Whether it stands beside its route if there is no room on it.
@@ -52,7 +55,7 @@ pub(super) struct Label {
 
 impl Candidate {
     fn outranks(&self, other: &Self) -> bool {
-        let rank = |it: &Self| (Reverse(it.sent_us), it.has_room, it.ends_us, it.id);
+        let rank = |it: &Self| (Reverse(it.sent_us), it.has_room, it.ends_us, it.index);
         rank(self) > rank(other)
     }
 
@@ -123,7 +126,7 @@ fn thin_out(chosen: &[(&Candidate, bool)], limit: usize) -> Vec<Label> {
         let is_required = chosen.len() <= limit
             || !chosen.iter().any(|other| other.0.kind == one.kind && rank(other) > rank(entry));
         let list = if is_required { &mut labels } else { &mut others };
-        list.push(Label { id: one.id, is_payload_only, is_required });
+        list.push(Label { index: one.index, is_payload_only, is_required });
     }
     others.truncate(limit.saturating_sub(labels.len()));
     labels.append(&mut others);
@@ -136,6 +139,7 @@ mod tests {
 
     fn request(id: u64, from: u16, to: u16, ends_us: u64) -> Candidate {
         Candidate {
+            index: id as usize,
             id,
             from: NodeId::server(from),
             to: NodeId::server(to),
@@ -155,8 +159,8 @@ mod tests {
         [request(1, 1, 2, 10), request(2, 1, 3, 30), request(3, 1, 4, 20)]
     }
 
-    fn labeled(candidates: &[Candidate], is_beat: bool) -> Vec<u64> {
-        choose(candidates, is_beat).iter().map(|label| label.id).collect()
+    fn labeled(candidates: &[Candidate], is_beat: bool) -> Vec<usize> {
+        choose(candidates, is_beat).iter().map(|label| label.index).collect()
     }
 
     #[test]
@@ -184,7 +188,7 @@ mod tests {
     fn every_distinct_payload_is_shown_once() {
         let mut candidates = broadcast().map(|it| Candidate { payload: Some(7), ..it });
         candidates[0].payload = Some(8);
-        let shown = choose(&candidates, false).into_iter().map(|label| (label.id, label.is_payload_only));
+        let shown = choose(&candidates, false).into_iter().map(|label| (label.index, label.is_payload_only));
         assert_eq!(Vec::from_iter(shown), [(1, true), (2, false)]);
     }
 

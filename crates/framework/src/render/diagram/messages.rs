@@ -36,6 +36,8 @@ const MAX_VISIBLE_QUEUE: usize = 6;
 
 /// A message in flight, and how it is drawn.
 struct Traveler<'a> {
+    /// Its position among the messages in flight, which tells a duplicate from its original.
+    index: usize,
     message: &'a InFlightMessage,
     style: MessageStyle,
     route: Route,
@@ -47,7 +49,8 @@ struct Traveler<'a> {
 
 /// The label of a message in one frame.
 struct PlacedLabel {
-    id: u64,
+    /// The [`Traveler::index`] of the message.
+    index: usize,
     /// The style, without any text that is not to be shown.
     style: MessageStyle,
     flight: Flight,
@@ -70,6 +73,7 @@ impl Traveler<'_> {
         let InFlightMessage { id, from, to, ordinal, sent_us, arrives_us, .. } = *self.message;
         let is_lost = self.message.outcome != DeliveryOutcome::Arrive;
         Candidate {
+            index: self.index,
             id,
             from,
             to,
@@ -169,7 +173,7 @@ fn travelers<'a>(
         }
         let style = style_of(message);
         let is_faint = is_unlit(focus, message) || (focus.dims() && style.is_background);
-        travelers.push(Traveler { message, style, route, progress, is_faint });
+        travelers.push(Traveler { index, message, style, route, progress, is_faint });
     }
     travelers
 }
@@ -183,7 +187,7 @@ fn draw_travelers(
     let prominent = Vec::from_iter(travelers.iter().filter(|traveler| traveler.is_prominent()));
     let labels = place_labels(diagram, focus, &prominent);
     let opacity = (MAX_FULL_TAILS / prominent.len() as f32).clamp(0.4, 1.0);
-    let label_of = |traveler: &Traveler<'_>| labels.iter().position(|label| label.id == traveler.message.id);
+    let label_of = |traveler: &Traveler<'_>| labels.iter().position(|label| label.index == traveler.index);
     for traveler in travelers {
         let (message, label) = (traveler.message, label_of(traveler).map(|index| &labels[index]));
         let progress = label.map_or(traveler.progress, |label| label.progress);
@@ -227,7 +231,7 @@ fn draw_travelers(
         // A payload continues into its recipient from the dot, not from the callout.
         let role = if label.flight.has_callout() { MarkRole::Exact } else { role_of(traveler.message) };
         if let Some(pill) = label.flight.pill(&label.style) {
-            let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(label.id));
+            let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(traveler.message.id));
             pill.paint(&mut pen, label.bounds, traveler.look(), role);
         }
     }
@@ -244,8 +248,8 @@ fn place_labels(diagram: &mut Diagram<'_>, focus: &Focus, prominent: &[&Traveler
     };
     let candidates = Vec::from_iter(prominent.iter().map(|traveler| traveler.candidate(has_room(traveler))));
     let mut placed = Vec::new();
-    for Label { id, is_payload_only, is_required } in labels::choose(&candidates, focus.dims()) {
-        let Some(traveler) = prominent.iter().find(|traveler| traveler.message.id == id) else { continue };
+    for Label { index, is_payload_only, is_required } in labels::choose(&candidates, focus.dims()) {
+        let Some(traveler) = prominent.iter().find(|traveler| traveler.index == index) else { continue };
         let (message, route, mut style) = (traveler.message, traveler.route, traveler.style.clone());
         if is_payload_only {
             style.label.clear();
@@ -261,7 +265,7 @@ fn place_labels(diagram: &mut Diagram<'_>, focus: &Focus, prominent: &[&Traveler
         let progress = flight.progress(traveler.progress, message.outcome == DeliveryOutcome::Partitioned);
         if let Some(bounds) = flight.place(diagram, &style, progress) {
             diagram.occupied.push((bounds, None));
-            placed.push(PlacedLabel { id, style, flight, progress, bounds });
+            placed.push(PlacedLabel { index, style, flight, progress, bounds });
         }
     }
     placed
