@@ -15,8 +15,8 @@ const MAX_RADIUS: f64 = 52.0;
 const MIN_PANEL: (f64, f64) = (66.0, 20.0);
 /// The space between a server and the panel beside it.
 const GAP: f64 = 7.0;
-/// The distance by which seats may extend into the diagram's margin.
-const OVERHANG: f64 = 9.0;
+/// The distance by which seats and halos may extend into the diagram's margin.
+pub(super) const OVERHANG: f64 = 9.0;
 /// The sizes of a client, from one with two lines of caption to a bare disc.
 const CLIENT_SIZES: [(f64, f64); 4] = [(120.0, 84.0), (88.0, 68.0), (60.0, 50.0), (BARE_CLIENT, BARE_CLIENT)];
 /// The diameter of a client without a caption.

@@ -5,7 +5,7 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{MemberSet, Raft, Role, Server};
 
 use super::history::{Arrivals, ElectionTimer, RaftHistory, Subject};
-use super::layout::{Layout, Place};
+use super::layout::{Layout, OVERHANG, Place};
 use super::log::Logs;
 use super::remark::{Remark, rival};
 use super::tally::Tally;
@@ -177,13 +177,14 @@ impl<'a> Picture<'a> {
     fn draw_crown(&self, diagram: &mut Diagram<'_>, id: NodeId, center: Point, tint: Tint) {
         diagram.widgets(id).crown(center, self.layout.radius, tint);
         if diagram.is_lit("crown") {
+            // The halo of a server at the edge is narrower, so that it stays in view.
+            let (view, radius) = (diagram.area().inflated(OVERHANG), self.layout.radius);
+            let room_x = (center.x - view.x).min(view.right() - center.x);
+            let room_y = (center.y - view.y).min(view.bottom() - center.y);
+            let width = (room_x.min(room_y) - radius).min(0.45 * radius);
             let mut widgets = diagram.widgets(id).behind().named("halo");
-            for (radii, opacity) in [(1.45, 0.45), (1.2, 0.9)] {
-                widgets.pen().circle(
-                    center,
-                    radii * self.layout.radius,
-                    Style::fill(tint.fill()).faded(opacity),
-                );
+            for (share, opacity) in [(1.0, 0.45), (0.45, 0.9)] {
+                widgets.pen().circle(center, radius + share * width, Style::fill(tint.fill()).faded(opacity));
             }
         }
     }
