@@ -30,7 +30,9 @@ impl Layout {
 
     pub(super) fn phone(&self, index: usize) -> Rect {
         let column = Rect { y: self.phones.y, height: self.phones.height, ..self.queue(index) };
-        column.centered(212.0, column.height)
+        // The caption of a swap needs a wide gap between the phones, which is left if their screens stay large.
+        let narrowed = column.width - 46.0;
+        column.centered(if narrowed >= 174.0 { narrowed.min(212.0) } else { 212.0 }, column.height)
     }
 
     /// Returns the Bézier curve between two queues. A longer link passes below the shorter ones.
