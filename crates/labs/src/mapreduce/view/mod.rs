@@ -73,8 +73,10 @@ impl LabView for MapReduceModel {
         let is_full = inputs.width > 0.0;
         inputs.take_right(ARROW_WIDTH);
         outputs.take_left(ARROW_WIDTH);
+        // A narrow card needs the height for a second row of words.
+        let gap = if is_short || !is_full { 4.0 } else { 10.0 };
         let row = |column: Rect, index: usize, count: usize| {
-            column.row(index, count, if is_short { 4.0 } else { 10.0 }).centered(column.width, 170.0)
+            column.row(index, count, gap).centered(column.width, 170.0)
         };
         let map_cards: Vec<Rect> =
             (0..job.maps.len()).map(|index| row(maps, index, job.maps.len())).collect();
