@@ -87,7 +87,7 @@ pub(super) fn draw(
         let figures_width = match rect.width {
             _ if !has_figures => 0.0,
             330.0.. => 120.0,
-            _ => 80.0,
+            _ => 92.0,
         };
         let mut style = NodeStyle { icon: Some(Icon::Server), ..diagram.node_style(id, NodeShape::Box) };
         if style.status_tint == Tint::Neutral
