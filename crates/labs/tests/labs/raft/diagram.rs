@@ -72,7 +72,9 @@ fn violations_are_marked_on_the_responsible_node() {
         (counterexample(&LAB, "no-log-check"), 200_000, NodeId::server(3), "lost committed x=1"),
         (counterexample(&LAB, "local-read"), 300_000, NodeId::client(1), "stale: got x=none"),
     ] {
-        assert_shows(&session_at(spec, at_us), node, label);
+        // A remark that does not fit beside its node is in the middle, after the node's id.
+        let (labels, named) = (node_labels(&session_at(spec, at_us), node), format!("{node}: {label}"));
+        assert!(labels.iter().any(|shown| shown == label || *shown == named), "{named} in {labels:?}");
     }
 }
 

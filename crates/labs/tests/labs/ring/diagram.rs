@@ -352,10 +352,11 @@ fn beat_lights_one_servers_keys_or_those_that_move() {
         [(&[1][..], "share", ["ape", "eagle", "frog"]), (&[], "moving", ["dog", "fawn", "fox"])]
     {
         let scene = lit_scene(&mut session, numbers, part);
-        // The chips on the ring come before those in the table.
+        // The chips on the ring are to the left of those in the table.
         let is_lit = |key: &&str| {
-            let label =
-                scene.marks().find(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == *key));
+            let labels =
+                scene.marks().filter(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == *key));
+            let label = labels.min_by(|one, other| one.bounds().x.total_cmp(&other.bounds().x));
             label.is_some_and(|mark| mark.style.fill == Some(ColorToken::Ink))
         };
         let mut lit: Vec<&str> = KEY_NAMES.into_iter().filter(is_lit).collect();
