@@ -130,8 +130,9 @@ fn title_card_defers_loading_until_clicked() {
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
     page.wait_for("cardOf('#lesson').dataset.picture === 'lesson'");
     let mut requests = page.requests();
-    requests.retain(|url| url.contains("/faultscope/") && !url.contains("/first-election.narrow.en.svg"));
-    assert_eq!(requests, [format!("{}faultscope/fault-scope.js", fixture.site.url())]);
+    let app_url = format!("{}faultscope/", fixture.site.url());
+    requests.retain(|url| url.starts_with(&app_url) && !url.contains("/first-election.narrow.en.svg"));
+    assert_eq!(requests, [format!("{app_url}fault-scope.js")]);
     let cards = page.eval("['#first', '#own'].map(it => cardOf(it).querySelector('b').textContent)");
     assert_eq!(cards, json!(["Five servers elect a leader", "Our outage"]));
     let name = page.eval(
