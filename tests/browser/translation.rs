@@ -10,6 +10,10 @@ const TRANSLATORS_JS: &str = include_str!("translators.js");
 const CONTINUE_JS: &str = "(document.querySelector('.prompt .option:enabled')
     ?? document.querySelector('.lesson-nav .primary'))?.click()";
 
+/// Presses the space bar for the page, since a focused button would take the real key.
+const TOGGLE_PLAY_JS: &str =
+    "document.body.dispatchEvent(new KeyboardEvent('keydown', { key: ' ', bubbles: true }))";
+
 /// A page that a translator, if any, processes after every change.
 struct Visit {
     page: Page,
@@ -34,9 +38,16 @@ impl Visit {
         self.record();
     }
 
+    /// Records during a pause, because the panels lag behind a playing run by a varying number of frames.
     fn play(&mut self, duration_ms: u32) {
         self.page.advance(duration_ms);
+        if app_data(&mut self.page, "playing") == "false" {
+            return self.record();
+        }
+        self.page.eval(TOGGLE_PLAY_JS);
+        self.page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
         self.record();
+        self.page.eval(TOGGLE_PLAY_JS);
     }
 }
 
