@@ -108,7 +108,7 @@ pub(super) fn draw(
     // A beat's sentence takes the place of the commentary.
     if !diagram.is_masked("outcome") && !diagram.has_focus() {
         diagram.part("attempts", |diagram| {
-            verdict::draw_attempts(diagram, top.take_right(230.0), situation, attempts)
+            verdict::draw_attempts(diagram, top.take_right(230.0), situation, attempts);
         });
         let (rect, size) = match layout.has_center {
             true => (Rect::from_center(area.at(0.5, 0.845), 0.46 * area.width, 18.0), 14.0),

@@ -87,7 +87,7 @@ impl LabView for LogicalModel {
         let prefers_comparison = focus.is_some() && preview.is_none() && !diagram.is_lit("rule");
         if is_wide || prefers_comparison {
             diagram.part("pair", |diagram| {
-                cards::draw_comparison(diagram, card(0), focus, self.infers_causality)
+                cards::draw_comparison(diagram, card(0), focus, self.infers_causality);
             });
         }
         if is_wide || !prefers_comparison {
@@ -96,7 +96,7 @@ impl LabView for LogicalModel {
             let receipt =
                 history.entries.iter().chain(chosen).rfind(|entry| entry.event.kind.received().is_some());
             diagram.part("rule", |diagram| {
-                cards::draw_receipt(diagram, card(1), params, receipt, preview.is_some())
+                cards::draw_receipt(diagram, card(1), params, receipt, preview.is_some());
             });
         }
         if is_wide {

@@ -220,7 +220,7 @@ impl Screen<'_> {
         if self.is_inline && (is_beside || rect.height >= 48.0) {
             let table = if is_beside { beside.inset(6.0, 0.0) } else { rect.take_bottom(0.55 * rect.height) };
             diagram.part("stored", |diagram| {
-                stored::draw(&mut diagram.widgets(self.id), table, self.frame, self.state)
+                stored::draw(&mut diagram.widgets(self.id), table, self.frame, self.state);
             });
         }
         rect

@@ -59,7 +59,7 @@ impl LabView for CrdtModel {
         }
         if !layout.is_stacked {
             diagram.part("key", |diagram| {
-                stored::draw_key(&mut diagram.widgets(None).exact(), layout.key, &frame)
+                stored::draw_key(&mut diagram.widgets(None).exact(), layout.key, &frame);
             });
         }
         // Lessons and stored runs have no automatic edits to take over from.
@@ -107,7 +107,7 @@ fn draw_verdicts(diagram: &mut Diagram<'_>, layout: &Layout, frame: &Frame<'_>) 
     }
     if layout.preview.height > 0.0 && !frame.has_same_edits() {
         diagram.part("preview", |diagram| {
-            verdict::draw_preview(&mut diagram.widgets(None).exact(), layout.preview, frame)
+            verdict::draw_preview(&mut diagram.widgets(None).exact(), layout.preview, frame);
         });
     }
     if diagram.options.dragged.is_empty() {

@@ -39,7 +39,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         diagram.widgets(None).behind().pen().rect(column, 6.0, Style::fill(ColorToken::Sunk).faded(0.6));
         draw_header(diagram, cell(headers, index), node, frame.story);
         diagram.part("buttons", |diagram| {
-            controls::draw_session_buttons(diagram, cell(buttons, index), node, frame)
+            controls::draw_session_buttons(diagram, cell(buttons, index), node, frame);
         });
         let (from, to) = if diagram.is_wide() {
             (

@@ -21,7 +21,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_>) {
         let locks = row.take_right(if rect.width >= 290.0 { 98.0 } else { 62.0 });
         if frame.engine.is_some() {
             diagram.part("locks", |diagram| {
-                draw_locks(&mut diagram.widgets(DATABASE).named(key), locks, frame, engine, key)
+                draw_locks(&mut diagram.widgets(DATABASE).named(key), locks, frame, engine, key);
             });
         }
         let mut widgets = diagram.widgets(DATABASE).named(key);

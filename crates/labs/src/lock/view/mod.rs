@@ -92,7 +92,7 @@ impl LabView for LockModel {
             let height =
                 if is_compact { 84.0 } else { (spare - needed).clamp(MIN_TIMELINE_HEIGHT, max_timeline) };
             diagram.part("timeline", |diagram| {
-                timeline::draw(world, history, diagram, area.take_bottom(height))
+                timeline::draw(world, history, diagram, area.take_bottom(height));
             });
             area.take_bottom(6.0);
         }

@@ -194,7 +194,7 @@ impl LogRow<'_> {
         let mut figures = rect.take_right(figures_width);
         figures.take_left(4.0);
         diagram.part("position", |diagram| {
-            self.draw_figures(&mut self.widgets(diagram), figures, log, position.as_ref())
+            self.draw_figures(&mut self.widgets(diagram), figures, log, position.as_ref());
         });
         let mut widgets = self.widgets(diagram);
         let position = position.filter(|_| figures_width == 0.0);
@@ -248,7 +248,7 @@ impl LogRow<'_> {
         }
         let x = window.edge_x(strip, high_watermark);
         diagram.part("watermark", |diagram| {
-            self.draw_watermark(&mut self.widgets(diagram), strip, watermark_row, x)
+            self.draw_watermark(&mut self.widgets(diagram), strip, watermark_row, x);
         });
         if let Some(Position { reader, offset, lag }) = position.filter(|_| has_cursor) {
             let x = window.cell(strip, offset).map_or(window.edge_x(strip, offset), |cell| cell.center().x);
@@ -260,7 +260,7 @@ impl LogRow<'_> {
                 false => strings::READER_LAG.fill(self.lang, &values),
             };
             diagram.part("position", |diagram| {
-                self.widgets(diagram).cursor(cursor_row, x, &label, lag_tint(lag), false)
+                self.widgets(diagram).cursor(cursor_row, x, &label, lag_tint(lag), false);
             });
         }
     }

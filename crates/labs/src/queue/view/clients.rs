@@ -110,7 +110,7 @@ pub(super) fn draw_consumer(
     });
     let batch = batch.filter(|batch| saving.is_some() || !batch.records.is_empty());
     diagram.part("assignments", |diagram| {
-        owned.iter().for_each(|&partition| link_to_leader(world, diagram, id, partition))
+        owned.iter().for_each(|&partition| link_to_leader(world, diagram, id, partition));
     });
     let mut widgets = diagram.widgets(id);
     if let Some(batch) = batch {

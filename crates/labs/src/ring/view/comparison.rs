@@ -59,7 +59,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
         draw_modulo(cluster, diagram, circle, modulo);
     });
     diagram.part("headline", |diagram| {
-        draw_header(cluster, diagram, ring_header, strings::RING_TITLE, cluster.table)
+        draw_header(cluster, diagram, ring_header, strings::RING_TITLE, cluster.table);
     });
     hash_ring::draw(cluster, diagram, area);
     if !has_phases {

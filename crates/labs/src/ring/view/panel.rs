@@ -82,7 +82,7 @@ fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loa
         };
         let chip = Chip::new(if has_delta { full } else { count }, tint(load.server)).with_state(state);
         owned_by(diagram, load.server, load.changes(), &mut |diagram| {
-            diagram.widgets(None).chip(cell, &chip)
+            diagram.widgets(None).chip(cell, &chip);
         });
     }
 }

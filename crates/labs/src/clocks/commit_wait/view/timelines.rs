@@ -82,7 +82,7 @@ pub(super) fn draw(
             match shown {
                 Some(transaction) => timelines.draw_transaction(diagram, lane, transaction),
                 None if node.machine().is_some() => {
-                    timelines.draw_interval(diagram, lane, FIRST_ROW, current, false)
+                    timelines.draw_interval(diagram, lane, FIRST_ROW, current, false);
                 }
                 None => {}
             }
