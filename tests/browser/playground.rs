@@ -3,6 +3,7 @@
 use faultscope_framework::lab::code_setting;
 
 use super::lab_page::final_hash;
+use super::onboarding::FIRST_VISIT_JS;
 use super::single_file::open_single_file;
 use crate::prelude::*;
 
@@ -211,7 +212,8 @@ fn search_continues_and_keeps_its_result_in_another_view() {
 }
 
 fn history_is_drawn_beside_a_failure() {
-    let mut page = open("lin-kv");
+    let mut page = Page::open_with_script(&format!("#{LAB}:lin-kv"), View::DESKTOP, FIRST_VISIT_JS);
+    wait_for_editor(&mut page);
     assert!(find_bug(&mut page).contains("Not linearizable"));
     // In the panel, the report would shrink the editor.
     page.wait_for("document.querySelector('.diagram .bug-search')?.checkVisibility()");
