@@ -281,6 +281,15 @@ fn after_a_miss_another_choice_starts_the_next_attempt() {
 }
 
 #[test]
+fn tool_says_that_the_attempt_is_over_once_the_solution_is_shown() {
+    let mut page = user_exercise("reach n2.status = down; allow crash 1; allow cut 1; solve do crash.n2");
+    assert_eq!(play(&mut page, Intent::Lesson(LessonIntent::Solve)), AttemptState::SolutionShown);
+    let mut buttons = view(&page).groups.into_iter().flat_map(|group| group.buttons);
+    let tool = buttons.find(|button| matches!(button.intent, Intent::Tool(_))).unwrap();
+    assert_eq!(tool.refusal.as_deref(), Some("This attempt is over. Select “Try again” to start another."));
+}
+
+#[test]
 fn budget_and_time_are_shown_only_when_they_matter() {
     let mut page = user_exercise(
         "reach n2.status = down and n3.status = down; within 1s; allow crash 2; solve do crash.n2; solve do crash.n3",

@@ -92,12 +92,7 @@ fn recovery_time_grows_until_a_client_is_served() {
     assert!(matches!(recovery_at("witness", "z1", 800_000), Some((phases, false)) if phases.len() == 1));
     let (phases, is_complete) = recovery_at("witness", "z1", 3_000_000).expect("there should be an outage");
     // The timeout runs from the last message, which may arrive shortly before the crash.
-    assert!(
-        is_complete
-            && ["Detect 0.4", "Detect 0.5"].iter().any(|start| phases[0].starts_with(start))
-            && phases[2] == "Start up 0.3 s",
-        "{phases:?}"
-    );
+    assert!(is_complete && phases[0] == "Detect 0.46 s" && phases[2] == "Start up 0.3 s", "{phases:?}");
     assert_eq!(recovery_at("active-passive-async", "z2", 3_000_000), None, "no client had to wait");
 }
 
@@ -108,4 +103,8 @@ fn recovery_time_stays_when_the_former_active_site_rejoins() {
     let durations = |at_us| phases_of(&node_labels(&session_at(spec, at_us), None)).cloned();
     assert_eq!(durations(1_159_000).map(|line| line.split(" · ").count()), Some(4));
     assert_eq!(durations(2_000_000), durations(1_159_000));
+    for at_us in [1_159_000, 2_000_000] {
+        let labels = node_labels(&session_at(spec, at_us), None);
+        assert!(labels.iter().any(|label| label == "0.81 s of outage"), "{at_us} µs: {labels:?}");
+    }
 }

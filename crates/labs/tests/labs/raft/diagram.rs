@@ -13,8 +13,8 @@ use faultscope_scene::{ColorToken, HitTarget, Mark, Scene, Shape, out_of_view};
 use faultscope_sim::TypedWorld;
 
 use crate::testing::{
-    DESKTOP, any_contains, assert_shows, counterexample, diagram_at, marks_of, node_labels, render_options,
-    session_at, state_of, texts_at, texts_of, visit_forwards_and_backwards,
+    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, node_labels, render_options, session_at,
+    state_of, texts_at, texts_of, visit_forwards_and_backwards,
 };
 
 const N1: NodeId = NodeId::server(1);
@@ -43,6 +43,12 @@ fn terms_votes_and_logs_match_state() {
     let spec = "raft:basic;r1;s1;clients=1;@500000crash.n1;@1000000restart.n1;@1200000cut.n2_n3;@1800000heal";
     visit_forwards_and_backwards(spec, 2_200_000, |session| {
         let world: TypedWorld<'_, Raft> = session.world().into();
+        // The log of a crashed server is drawn from its disk.
+        let last_indexes = world.servers().filter_map(|node| match node.machine() {
+            Some(raft) => raft.as_server().map(|server| server.log.last_index()),
+            None => node.durable().map(|stable| stable.log.last_index()),
+        });
+        let newest_index = last_indexes.max().unwrap_or(0);
         for node in world.servers() {
             let Some(server) = node.machine().and_then(|raft| raft.as_server()) else { continue };
             assert_shows(session, node.id, &format!("term {}", server.current_term));
@@ -54,7 +60,11 @@ fn terms_votes_and_logs_match_state() {
                     LogOperation::Config { .. } => panic!("the membership should not change"),
                 };
                 let labels = node_labels(session, node.id);
-                assert!(labels.contains(&label) || any_contains(&labels, " behind"), "{label}: {labels:?}");
+                let behind = format!("{} behind", newest_index - server.log.last_index());
+                assert!(
+                    labels.contains(&label) || labels.contains(&behind),
+                    "{label} or {behind}: {labels:?}"
+                );
             }
             for voter in server.votes_granted.iter().filter(|_| server.role == Role::Candidate) {
                 assert_shows(session, node.id, &voter.to_string());
@@ -264,11 +274,14 @@ fn replica_on_a_crashed_server_keeps_its_seat_when_the_write_commits() {
                 latency_us=10000-14000;@10000fire.n1.0;@100000crash.n3;@100000crash.n4;@100000crash.n5;\
                 @110000do.c1.write.y.8;@200000crash.n2;@200000restart.n3";
     let mut session = session_at(spec, 500_000);
-    let is_committed = (0..session.len()).any(|step| {
+    let is_shown_as_committed = (0..session.len()).any(|step| {
         session.seek_step(step);
-        state_of(&session, N1)["commit"] == 1
+        let scene = diagram_at(&session, DESKTOP);
+        marks_in(&session, &scene, N1, "logs").first().is_some_and(|cell| cell.style.dash.is_none())
     });
-    assert!(is_committed);
+    assert!(is_shown_as_committed);
+    assert_shows(&session, N1, "y=8");
+    assert_eq!(state_of(&session, N1)["commit"], 1);
     assert_eq!(seats(&session), ["n1", "n2", "n3"]);
 }
 
