@@ -113,3 +113,22 @@ fn second_prepared_replica_settles_the_ticket() {
         assert_eq!((page.shows(BIVALENT), page.shows("Only Ann can win now.")), (is_bivalent, !is_bivalent));
     }
 }
+
+/// A duplicate has the id of its original, which is all that a delivery names.
+#[test]
+fn tree_is_drawn_with_a_duplicate_for_a_paused_replica() {
+    for second_request in ["", "@1do.c2.buy;"] {
+        let run = format!(
+            "byzantine:pbft;r1;s1;traitors=0;automatic=off;manual;@1do.c1.buy;{second_request}\
+             @1duplicate.c1-n1.1;@1pause.n1"
+        );
+        assert!(Page::open(&run, 1, LAPTOP_SCREEN).shows(TIME_OUT), "{run}");
+    }
+}
+
+#[test]
+fn tree_names_no_winner_until_both_clients_have_asked() {
+    let run = "byzantine:pbft;r1;s1;traitors=0;automatic=off;manual;@1do.c1.buy";
+    let page = Page::open(run, 1, LAPTOP_SCREEN);
+    assert!(page.shows(TIME_OUT) && !page.shows("Only Ann can win now."), "{:?}", page.texts());
+}

@@ -14,6 +14,8 @@ use crate::byzantine::strings::timer_name;
 
 /// The number of configurations that a [`Path`] keeps.
 pub(super) const MAX_VISITS: usize = 3;
+/// The most rounds of deliveries in one move. A request or a view change takes fewer than ten.
+const MAX_ROUNDS: usize = 64;
 
 /// Returns whether the run is the setting of the FLP theorem: the user schedules a correct protocol with two inputs.
 pub(super) fn is_explored(world: World<'_>) -> bool {
@@ -30,6 +32,10 @@ fn replicas(world: World<'_>) -> impl Iterator<Item = &Replica> {
     world.servers().filter_map(|node| query::state(node)?.replica())
 }
 
+fn has_asked(node: Node<'_>) -> bool {
+    query::state(node).and_then(PbftNode::client).is_some_and(|client| client.timestamp > 0)
+}
+
 /// Returns a replica's slot for the first sequence number, if it belongs to `view`.
 pub(super) fn first_slot(node: Node<'_>, view: u64) -> Option<Slot> {
     query::state(node)?.replica()?.slots.get(&1).copied().filter(|slot| slot.proposal.view == view)
@@ -38,7 +44,7 @@ pub(super) fn first_slot(node: Node<'_>, view: u64) -> Option<Slot> {
 /// The clients that can get the first ticket.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Valence {
-    /// No request has been made, or too few replicas are running.
+    /// A client has yet to make its request, or too few replicas are running.
     Nobody,
     Only(NodeId),
     Both,
@@ -101,22 +107,36 @@ impl Configuration {
     fn apply(&mut self, action: Action) {
         self.world.apply(&action);
         self.actions.push(action);
-        let writer = self.world.nodes().find(|node| node.pending_writes().len() > 0).map(|node| node.id);
-        if let Some(node) = writer {
+        let writer =
+            self.world.nodes().find(|node| node.status == Status::Up && node.pending_writes().len() > 0);
+        if let Some(node) = writer.map(|node| node.id) {
             self.apply(Action::FinishWrite(node));
         }
     }
 
     /// Delivers the messages in flight that `is_due` selects, in the order of sending. Returns whether there were any.
+    /// Messages for a node that is not running stay in flight.
     fn deliver_where(&mut self, is_due: &dyn Fn(NodeId, &Message) -> bool) -> bool {
-        let due =
-            self.world().messages_in_flight().filter(|sent| !sent.waiting && is_due(sent.from, sent.body));
+        let is_running = |id: NodeId| self.world.node(id).is_some_and(|node| node.status == Status::Up);
+        let due = self
+            .world()
+            .messages_in_flight()
+            .filter(|sent| !sent.waiting && is_running(sent.to) && is_due(sent.from, sent.body));
         let mut due = Vec::from_iter(due.map(|sent| (sent.id, sent.message_id())));
         sort_by_key(&mut due, |&(id, _)| id);
         for &(_, message) in &due {
             self.apply(Action::Deliver(message));
         }
         !due.is_empty()
+    }
+
+    /// Repeats [`Self::deliver_where`] until no message is due, for at most [`MAX_ROUNDS`].
+    fn deliver_repeatedly(&mut self, is_due: &dyn Fn(NodeId, &Message) -> bool) {
+        for _ in 0..MAX_ROUNDS {
+            if !self.deliver_where(is_due) {
+                break;
+            }
+        }
     }
 
     /// Returns the result of delivering every message that is now in flight.
@@ -129,7 +149,11 @@ impl Configuration {
     /// Returns the result of delivering messages until the ticket is sold, or none is left.
     fn finished(&self) -> Self {
         let mut next = Self::new(self.world());
-        while Milestone::of(next.world()).winner().is_none() && next.deliver_where(&|_, _| true) {}
+        for _ in 0..MAX_ROUNDS {
+            if Milestone::of(next.world()).winner().is_some() || !next.deliver_where(&|_, _| true) {
+                break;
+            }
+        }
         next
     }
 
@@ -149,14 +173,18 @@ impl Configuration {
             Message::Prepare(vote) | Message::Commit(vote) => vote.view == view,
             _ => false,
         };
-        while next.deliver_where(&|from, message| Some(from) != slow && !is_vote(message)) {}
-        while next.deliver_where(&|_, message| !is_vote(message)) {}
+        next.deliver_repeatedly(&|from, message| Some(from) != slow && !is_vote(message));
+        next.deliver_repeatedly(&|_, message| !is_vote(message));
         next
     }
 
     fn valence(&self) -> Valence {
         if let Some(client) = Milestone::of(self.world()).winner() {
             return Valence::Only(client);
+        }
+        // The search makes no requests, so it would overlook a client that can still ask and win.
+        if !self.world().clients().all(has_asked) {
+            return Valence::Nobody;
         }
         let mut valence = Valence::Nobody;
         for slow in self.world.servers() {
