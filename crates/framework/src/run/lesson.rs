@@ -191,6 +191,8 @@ pub enum LessonErrorKind {
     OutsideBeat(String),
     /// An emphasis or a datum in a beat's sentence is not closed.
     Markup,
+    /// The text of a `note` exceeds this limit, in characters.
+    NoteTooLong(usize),
     /// A predicate uses the former name of a state key or value.
     RenamedField(RenamedField),
     /// A placeholder names a field that has no value at the end of its step or beat.
@@ -272,6 +274,7 @@ impl LessonErrorKind {
                 unknown_name_message(strings::LESSON_UNKNOWN_FOCUS, word, known, lang)
             }
             Self::OutsideBeat(word) => fill!(strings::LESSON_OUTSIDE_BEAT, lang, word),
+            Self::NoteTooLong(limit) => fill!(strings::LESSON_NOTE_TOO_LONG, lang, limit),
             Self::Markup => strings::LESSON_MARKUP.get(lang).to_owned(),
             Self::RenamedField(field) => field.message(lang),
             Self::ControlInExercise => strings::LESSON_CONTROL_IN_EXERCISE.get(lang).to_owned(),

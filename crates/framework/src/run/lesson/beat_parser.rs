@@ -11,6 +11,8 @@ use crate::lab::i18n::LocalizedString;
 
 const KEYWORDS: &[&str] = &["text:", "en:", "zh:", "until", "do", "assert", "focus", "note", "hold"];
 pub(super) const NOTE_SYNTAX: &str = "note NODE | note PART | note NODE PART";
+/// The length limit of a note in each language, in characters. A note is wrapped again on every frame.
+const MAX_NOTE_CHARS: usize = 80;
 
 /// Parses a beat, appending its directives to the step's and its sentence to the step's `narration`.
 pub(super) fn parse_beat(
@@ -53,6 +55,9 @@ impl Spotlight {
             "note" if entry.rest.is_empty() => return Err(entry.error(LessonErrorKind::Syntax(NOTE_SYNTAX))),
             "note" => {
                 let note = (split_words(entry, bindings)?, parse_translations(entry, "")?);
+                if [&note.1.en, &note.1.zh].iter().any(|text| text.chars().count() > MAX_NOTE_CHARS) {
+                    return Err(entry.error(LessonErrorKind::NoteTooLong(MAX_NOTE_CHARS)));
+                }
                 set_once(&mut self.note, note, entry)?;
             }
             _ => return Ok(false),

@@ -451,6 +451,14 @@ step
     }
 
     #[test]
+    fn note_is_limited_in_characters() {
+        let with_note = |length: usize| BEATS.replacen("its own vote", &"票".repeat(length), 1);
+        Lesson::parse(&with_note(80)).expect("the longest note should parse");
+        let (line, message) = error(&with_note(81));
+        assert!(line == 11 && message.contains("longer than 80 characters"), "{message}");
+    }
+
+    #[test]
     fn truncated_lesson_never_panics() {
         for text in [VALID_LESSON, BEATS] {
             for (end, _) in text.char_indices() {
