@@ -54,7 +54,7 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
     }
     picture.draw_zones(diagram);
     picture.draw_unplaced(diagram, &unplaced);
-    if let Some(victory) = victory {
+    if let Some(victory) = victory.filter(|count| !count.tally.is_joint()) {
         picture.draw_figure(diagram, victory);
     }
 }
@@ -164,7 +164,7 @@ impl<'a> Picture<'a> {
         if let Some(count) = count.filter(|_| !has_row) {
             let seats = Seats::above(place.center, radius, count.tally.seat_count());
             count.tally.draw(diagram, &seats, count.arrivals, count.double_voters);
-            if count.is_victory {
+            if count.is_victory && !count.tally.is_joint() {
                 let needed = count.tally.seat_count() / 2 + 1;
                 diagram.part("majority", |diagram| diagram.widgets(node.id).rays(&seats, needed, style.tint));
             }

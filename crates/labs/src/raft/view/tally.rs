@@ -95,6 +95,11 @@ impl<'a> Tally<'a> {
         )
     }
 
+    /// Returns whether two configurations must agree, so that no single count is a majority.
+    pub(super) fn is_joint(&self) -> bool {
+        !self.server.config.outgoing.is_empty()
+    }
+
     /// Returns the number of seats, which is one for each member of each configuration that must agree.
     pub(super) fn seat_count(&self) -> usize {
         (self.server.config.outgoing.len() + self.server.config.members.len()) as usize
