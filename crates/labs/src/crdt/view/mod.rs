@@ -25,7 +25,7 @@ impl LabView for CrdtModel {
     const FORMATTERS: Formatters<Replica> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Replica> = fields::state;
-    const PARTS: &'static [&'static str] = &["stored", "winner", "key", "outcome", "preview", "buttons"];
+    const PARTS: &'static [&'static str] = &["stored", "preview", "buttons"];
     const ANSWER_PARTS: &'static [&'static str] = &["key", "winner", "outcome"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {

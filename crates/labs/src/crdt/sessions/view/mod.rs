@@ -25,8 +25,7 @@ impl LabView for SessionsModel {
     const FORMATTERS: Formatters<Sessions> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Sessions> = fields::state;
-    const PARTS: &'static [&'static str] =
-        &["states", "markers", "reads", "latest", "allowed", "outcome", "buttons"];
+    const PARTS: &'static [&'static str] = &["states", "markers", "reads", "latest", "allowed", "buttons"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
