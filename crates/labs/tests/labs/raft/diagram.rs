@@ -305,8 +305,8 @@ fn phone_shows_what_the_lessons_refer_to() {
 fn only_a_single_configuration_has_one_count() {
     let spec = "raft:membership-joint;r1;s1;servers=3;clients=0;latency_us=10000-10000;disk_us=0-0;\
                 election_timeout_us=200000-400000;change_every=0;@10000fire.n1.0;@100000do.n1.remove.n1;\
-                @115000crash.n1;@130000fire.n2.0";
-    for (at_us, is_single) in [(55_000, true), (175_000, false)] {
+                @115000crash.n1;@320000fire.n2.0";
+    for (at_us, is_single) in [(55_000, true), (365_000, false)] {
         let texts = texts_at(&session_at(spec, at_us), DESKTOP);
         let shows = |text: &str| texts.iter().any(|shown| shown == text);
         assert_eq!((shows("Leader"), shows("a majority")), (true, is_single), "{texts:?}");
