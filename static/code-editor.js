@@ -2,7 +2,6 @@
 
 globalThis.faultscopeEditor = (parent, onInput) => {
   const run = () => onInput(undefined);
-  parent.translate = false;
   const editor = CodeMirror(parent, {
     mode: 'javascript',
     theme: 'faultscope',

@@ -191,9 +191,7 @@ impl Painter {
                 }
                 self.fill_and_stroke(&mark.style)?;
             } else {
-                for style in mark.style.passes() {
-                    self.paint_mark(mark, &style)?;
-                }
+                self.paint_mark(mark)?;
             }
         }
         Ok(())
@@ -203,17 +201,17 @@ impl Painter {
         if self.has_forced_colors { forced_color(token) } else { hex(token, self.theme) }
     }
 
-    fn paint_mark(&mut self, mark: &Mark, style: &Style) -> Result<(), JsValue> {
+    fn paint_mark(&mut self, mark: &Mark) -> Result<(), JsValue> {
         match &mark.shape {
-            Shape::Text(text) => self.paint_text(text, style),
-            Shape::Glyph { icon, at, size } => self.paint_glyph(*icon, *at, *size, style),
+            Shape::Text(text) => self.paint_text(text, &mark.style),
+            Shape::Glyph { icon, at, size } => self.paint_glyph(*icon, *at, *size, &mark.style),
             shape => {
                 self.context.begin_path();
                 self.trace(shape)?;
-                if style.hatch {
-                    self.paint_hatched(style, mark.bounds())
+                if mark.style.hatch {
+                    self.paint_hatched(&mark.style, mark.bounds())
                 } else {
-                    self.fill_and_stroke(style)
+                    self.fill_and_stroke(&mark.style)
                 }
             }
         }

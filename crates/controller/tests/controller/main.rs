@@ -1,10 +1,8 @@
 //! Tests of the lab page's behaviour, which drive its controller on a virtual clock, without a browser.
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
-mod beats;
 mod binaries;
 mod branches;
-mod clips;
 mod driver;
 mod effects;
 mod every_lab;
@@ -15,7 +13,6 @@ mod hotspots;
 mod lesson_end;
 mod lessons;
 mod motion;
-mod narrator;
 mod opening;
 mod pacing;
 #[path = "../../../labs/tests/conformance/pacing_recording.rs"]
@@ -24,7 +21,6 @@ mod practice;
 mod prelude;
 mod undo;
 mod user_lessons;
-mod views;
 
 /// Simulations run 10 to 20% faster with this allocator than with glibc's.
 #[global_allocator]

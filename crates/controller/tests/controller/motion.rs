@@ -9,7 +9,10 @@ fn play_step() -> Page {
     let mut page = Page::open(&lesson_link(&lessons_of(LABS[0]).next().unwrap(), 0));
     page.settle();
     while !page.is_playing() {
-        page.leave_step();
+        if page.lesson().is_question_open() {
+            page.send_lesson(LessonIntent::Choose(0));
+        }
+        page.send_lesson(LessonIntent::Next);
     }
     page.wait_until(|page| !page.is_playing());
     page

@@ -3,7 +3,6 @@
 //! This layer does no rendering and no catalogue lookup. The caller supplies the lab.
 
 pub mod attempt;
-pub mod buttons;
 pub mod comparison;
 pub mod focus;
 pub mod import;
@@ -12,7 +11,6 @@ pub mod lesson_link;
 pub mod lesson_progress;
 pub mod link;
 pub mod link_recovery;
-pub mod move_log;
 pub mod opening;
 pub mod pacing;
 pub mod playback;

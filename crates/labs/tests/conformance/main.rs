@@ -12,7 +12,6 @@ mod explain;
 mod exports;
 mod faults;
 mod first_write;
-mod focus;
 mod fuzz;
 mod goals;
 mod golden;
@@ -20,7 +19,6 @@ mod harness;
 mod layout;
 mod legibility;
 mod lessons_and_traces;
-mod narrator;
 mod opening;
 mod pacing;
 mod pacing_recording;
@@ -38,7 +36,6 @@ mod stability;
 mod statistics;
 mod time_travel;
 mod timers;
-mod transitions;
 mod translations;
 
 use std::process::ExitCode;
@@ -71,7 +68,6 @@ fn main() -> ExitCode {
         layout::CHECKS,
         legibility::CHECKS,
         lessons_and_traces::CHECKS,
-        narrator::CHECKS,
         pacing::CHECKS,
         opening::CHECKS,
         #[cfg(all_labs)]
@@ -87,8 +83,6 @@ fn main() -> ExitCode {
         statistics::CHECKS,
         time_travel::CHECKS,
         timers::CHECKS,
-        transitions::CHECKS,
-        focus::CHECKS,
         translations::CHECKS,
     ])
 }

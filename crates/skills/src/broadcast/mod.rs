@@ -1,10 +1,9 @@
-//! Skills for best-effort and ordered broadcast.
+//! Skills for ordered broadcast.
 
 mod arrivals;
-mod best_effort;
 mod delivery;
 mod strings;
 
 use faultscope_practice::Skill;
 
-pub(crate) const SKILLS: &[Skill] = &[best_effort::SKILL, delivery::FIFO, delivery::CAUSAL];
+pub(crate) const SKILLS: &[Skill] = &[delivery::FIFO, delivery::CAUSAL];

@@ -25,9 +25,7 @@ impl<'a> Diagram<'a> {
 
     /// Makes `rect` interactive without drawing anything. It should be at least 24 px wide and high.
     pub fn hotspot(&mut self, owner: impl Into<Option<NodeId>>, rect: Rect, hotspot: Hotspot) {
-        if self.scene.groups & self.concealed_parts() == 0 {
-            self.hotspots.push(PlacedHotspot { bounds: rect, owner: owner.into(), hotspot });
-        }
+        self.hotspots.push(PlacedHotspot { bounds: rect, owner: owner.into(), hotspot });
     }
 
     /// Draws a button, which is filled if it `is_primary`, and disabled without a hotspot.

@@ -37,7 +37,6 @@ impl LabView for IncidentModel {
     const FORMATTERS: Formatters<IncidentNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<IncidentNode> = fields::state;
-    const PARTS: &'static [&'static str] = &["purchases", "replicas", "machines", "streams", "stages"];
 
     /// Returns the console's contents, or `None` if remediation is automatic.
     fn console(&self, world: World<'_>, lang: Lang) -> Option<OnCallConsole> {
@@ -116,15 +115,12 @@ impl LabView for IncidentModel {
         draw_balancer(world, diagram, layout.balancer);
         hosts::draw_machines(world, params, history, diagram, &layout);
         panels::draw_monitor(world, params, diagram, layout.monitor);
-        diagram.part("replicas", |diagram| panels::draw_replicas(world, params, diagram, layout.replicas));
-        // While every request succeeds at once, the chart says nothing that the streams do not.
-        let has_trouble = history.requests.values().any(|counts| counts[1] > 0 || counts[2] > 0);
-        if layout.chart.height > 0.0 && has_trouble {
+        panels::draw_replicas(world, params, diagram, layout.replicas);
+        if layout.chart.height > 0.0 {
             panels::draw_requests(history, diagram, layout.chart);
         }
         layout.route(diagram);
-        let max_width = if layout.is_landscape { 26.0 } else { 16.0 };
-        diagram.part("streams", |diagram| draw_streams(params, history, diagram, max_width));
+        draw_streams(params, history, diagram, if layout.is_landscape { 26.0 } else { 16.0 });
     }
 
     fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
