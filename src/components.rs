@@ -3,7 +3,6 @@
 pub(crate) mod binary_card;
 pub(crate) mod binary_picker;
 pub(crate) mod diagram;
-pub(crate) mod direct_controls;
 pub(crate) mod error_card;
 pub(crate) mod header_controls;
 pub(crate) mod history_dialog;
@@ -18,6 +17,8 @@ pub(crate) mod playback_controls;
 pub(crate) mod playhead;
 pub(crate) mod question;
 pub(crate) mod quiz_export;
+pub(crate) mod scrubber;
+pub(crate) mod sentence;
 pub(crate) mod spacetime;
 pub(crate) mod split_panes;
 pub(crate) mod timeline;

@@ -2,6 +2,7 @@
 
 globalThis.faultscopeEditor = (parent, onInput) => {
   const run = () => onInput(undefined);
+  parent.translate = false;
   const editor = CodeMirror(parent, {
     mode: 'javascript',
     theme: 'faultscope',

@@ -10,6 +10,7 @@ if (document.documentElement.dataset.embed !== undefined) {
   const post = (faultscope, fields) => parent !== window && parent.postMessage({ faultscope, ...fields }, '*');
   let state;
   let isReady = false;
+  root.toggleAttribute('data-clip', options.has('clip'));
 
   // The app runs commands in order, and reports each one's outcome.
   const pending = [];
@@ -26,7 +27,9 @@ if (document.documentElement.dataset.embed !== undefined) {
   };
 
   const applyOptions = async () => {
+    if (options.has('clip')) await run(`clip ${options.get('clip')}`);
     const [start, end] = ['start', 'end'].map((name) => (options.has(name) ? microseconds(options.get(name)) : undefined));
+    if (options.has('clip') && (start ?? end) !== undefined) throw new Error('“start” and “end” do not apply to a lesson; name its steps in “clip”');
     if (end <= (start ?? state.timeUs)) throw new Error('the clip’s end must be after its start');
     if (options.has('speed')) {
       const speed = Number(options.get('speed'));

@@ -1,8 +1,9 @@
 // Defines <fault-scope>, which embeds a run or lesson in any page, and turns fenced `faultscope` blocks into such
 // elements. docs/authors.md describes the attributes, methods and events.
 //
-// The element shows a title card, which a click replaces with an iframe of the same size, so the layout does not
-// shift. `static/embed-frame.js` is the other end of its messages. A frame that is out of view stops at once, and is
+// The element shows a card, which a click replaces with an iframe of the same size, so the layout does not shift. The
+// card of a built-in lesson or opening run has its first frame; see `crates/cli/src/first_frames/embed.rs`.
+// `static/embed-frame.js` is the other end of the iframe's messages. An iframe that is out of view stops at once, and is
 // unloaded after a while to free its memory; it resumes where it was.
 
 (() => {
@@ -16,6 +17,7 @@
   const STRINGS = {
     en: {
       play: 'Play', run: 'Interactive simulation', lesson: 'Interactive lesson', practice: 'Practice questions', retry: 'Try again',
+      start: 'Start the lesson', steps: (count) => `A lesson in ${count} ${count === 1 ? 'step' : 'steps'}`,
       missing: (url) => `Cannot load ${url}. Check that the file is deployed, and that the host allows its scripts.`,
       empty: 'This embed names no run or lesson. Set “run”, “lab” or “lesson-src”.',
       attribute: (line, name) => `line ${line}: unknown attribute “${name}”. If this is a lesson, it lacks a “step” line.`,
@@ -24,6 +26,7 @@
     },
     'zh-CN': {
       play: '播放', run: '交互式模拟', lesson: '交互式课程', practice: '练习题', retry: '重试',
+      start: '开始学习', steps: (count) => `本课共 ${count} 步`,
       missing: (url) => `无法加载 ${url}。请确认文件已部署，且站点允许运行其中的脚本。`,
       empty: '未指定运行或课程。请设置“run”“lab”或“lesson-src”。',
       attribute: (line, name) => `第 ${line} 行：未知属性“${name}”。如果这是课程，则缺少“step”行。`,
@@ -32,8 +35,8 @@
     },
   };
   // The attributes that a fenced block may set, with and without steps. `crates/cli/src/markdown.rs` has the same lists.
-  const DISPLAY_ATTRIBUTES = ['caption', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme'];
-  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'loop', 'title', ...DISPLAY_ATTRIBUTES];
+  const DISPLAY_ATTRIBUTES = ['caption', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme', 'clip', 'loop'];
+  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'title', ...DISPLAY_ATTRIBUTES];
   const URL_ATTRIBUTES = ['src', 'single', 'lesson-src', 'poster', 'poster-dark'];
   const SOURCE_CHILD = 'pre, script[type="text/faultscope"]';
   // A slide of reveal.js, which Quarto also uses, or of Marp.
@@ -41,6 +44,8 @@
   const MIN_HEIGHT_ON_SLIDE_PX = 160;
   // On a slide, the player is laid out at a height in this range, and scaled to the space that it has.
   const [MIN_LAYOUT_HEIGHT_PX, MAX_LAYOUT_HEIGHT_PX] = [400, 640];
+  // The greatest width at which the player has the layout of a phone.
+  const MAX_NARROW_WIDTH_PX = 560;
   const UNLOAD_DELAY_MS = 3000;
   // The time that a loaded frame has to announce itself. Its message may arrive after the load event.
   const HELLO_TIMEOUT_MS = 1500;
@@ -60,16 +65,41 @@
     /* The transition reports any change of text colour. */
     .viewport > * { box-sizing: border-box; position: absolute; inset: 0; width: 100%; height: 100%; transition: color 1ms;
       border: 1px solid color-mix(in srgb, currentColor 24%, transparent); border-radius: 4px; }
-    .card { display: flex; flex-direction: column; align-items: center; justify-content: center; gap: 12px; overflow: hidden;
-      text-align: center; overflow-wrap: anywhere; background: color-mix(in srgb, currentColor 3%, transparent); }
-    .card > :is(b, span) { padding: 0 24px; }
+    .card, .text { display: flex; flex-direction: column; align-items: center; justify-content: center; gap: 12px; }
+    .card { overflow: hidden; container-type: size; text-align: center; overflow-wrap: anywhere; background: color-mix(in srgb, currentColor 3%, transparent); }
+    .card > :is(.text, span) { padding: 0 24px; }
     b { font-size: 1.5em; line-height: 1.25; }
     button:focus-visible { outline: 3px solid currentColor; outline-offset: 2px; }
     .card button { padding: 8px 16px; border: 1px solid; border-radius: 4px; }
     img { position: absolute; inset: 0; width: 100%; height: 100%; object-fit: contain; }
-    .card:has(img) > :is(b, span) { display: none; }
+    img[hidden], .sentence, .start, .brand, [data-picture=poster] :is(b, span) { display: none; }
     svg { position: relative; width: 64px; height: 64px; margin: 8px; border-radius: 50%; background: #1b1d20; fill: #fffefb; box-shadow: 0 0 0 2px #fffefb; }
     button:hover svg { background: #000; }
+    /* A first frame has the layout and the colours of the player; see static/tokens.css. */
+    .card:is([data-picture=run], [data-picture=lesson]) { --paper: #f7f5f0; --sheet: #fffefb; --ink: #1b1d20; --quiet: #63676c; --accent: #0b6473;
+      background: var(--sheet); font: 14px/20px "Helvetica Neue", "Segoe UI", Helvetica, Arial, sans-serif; text-align: start; print-color-adjust: exact; }
+    .card[data-picture][data-theme=dark] { --paper: #15171b; --sheet: #0f1114; --ink: #ece9e2; --quiet: #95969a; --accent: #6cc7d3; }
+    :is([data-picture=run], [data-picture=lesson]) .text { position: absolute; box-sizing: border-box; justify-content: start; background: var(--paper); color: var(--quiet); }
+    :is([data-picture=run], [data-picture=lesson]) b { font-size: 16px; color: var(--ink); }
+    [data-picture=run] img { height: calc(100% - 56px); }
+    [data-picture=run] .text { inset: auto 0 0; height: 56px; flex-direction: row; padding: 0 12px; white-space: nowrap; }
+    [data-picture=run] :is(b, span) { overflow: hidden; text-overflow: ellipsis; }
+    [data-picture=run] span { flex: 1; }
+    .card[data-picture=run] svg { order: -1; flex: none; width: 44px; height: 44px; margin: 0; background: var(--accent); fill: var(--sheet); box-shadow: none; }
+    [data-picture=lesson] img { height: calc(100% - 240px); }
+    [data-picture=lesson] .text { inset: auto 0 0; height: 240px; align-items: start; gap: 2px; padding: 16px; }
+    [data-picture=lesson] svg { display: none; }
+    [data-picture=lesson] .sentence { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 4; overflow: hidden; margin: 10px 0 auto;
+      color: var(--ink); font: 18px/25px "Iowan Old Style", "Palatino Linotype", Palatino, Charter, Georgia, serif; }
+    [data-picture=lesson] .sentence:lang(zh) { font-family: inherit; }
+    [data-picture=lesson] .start { display: block; padding: 12px 24px; border: 1px solid transparent; border-radius: 6px; background: var(--ink); color: var(--sheet); font-size: 15px; font-weight: 600; }
+    [data-picture=lesson]:hover .start { background: var(--accent); }
+    @container (width > ${MAX_NARROW_WIDTH_PX}px) and (aspect-ratio >= 1) {
+      [data-picture=lesson] img { left: clamp(264px, 38%, 400px); width: calc(100% - clamp(264px, 38%, 400px)); height: 100%; }
+      [data-picture=lesson] .text { inset: 0 auto 0 0; width: clamp(264px, 38%, 400px); height: auto; padding: 24px 22px 18px; }
+      [data-picture=lesson] .sentence { -webkit-line-clamp: 10; margin: auto 0 22px; font-size: 22px; line-height: 30px; }
+      [data-picture=lesson] .brand { display: block; margin-top: auto; padding-top: 12px; }
+    }
     .caption { display: block; margin-top: 8px; font-size: .9em; text-align: center; }
     @media print { .card { color: #000; background: none; } svg { display: none; } }`;
 
@@ -77,6 +107,11 @@
     const element = Object.assign(document.createElement(name), properties);
     element.append(...children);
     return element;
+  };
+
+  // Sets an element's text if it is new, which leaves a browser's translation of it in place.
+  const setText = (element, text) => {
+    if (element.dataset.text !== text) element.textContent = element.dataset.text = text;
   };
 
   // Resolves a URL, or returns nothing if it is malformed or has another scheme, which could run code in this page.
@@ -116,14 +151,14 @@
   };
 
   // Returns the commands that bring a new frame to `state`. A lesson step that was still playing starts again.
-  const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson }) => [
+  const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson, clipUs }) => [
     speed !== null && `speed ${speed}`,
     lesson && `lesson-step ${lesson.step}`,
     ...(lesson?.isAnimating ? [paused && 'pause'] : [
       lesson && 'skip',
-      Number.isInteger(lesson?.choice) && `choose ${lesson.choice}`,
+      Number.isInteger(lesson?.choice) ? `choose ${lesson.choice}` : lesson && ended && 'reveal',
       lesson && ended && 'next',
-      `restore ${run} ${step} ${timeUs}`,
+      Number.isInteger(clipUs) ? `clip-time ${clipUs}` : `restore ${run} ${step} ${timeUs}`,
       !paused && 'play',
     ]),
   ].filter(Boolean);
@@ -194,6 +229,10 @@
     #state = null;
     // A picture of the unloaded frame, for printing.
     #snapshotUrl = null;
+    // The card's picture: its URL, its image and, once it has loaded, its layout and the texts of its lesson.
+    #picture = {};
+    // Whether the element has been laid out. Until then, its width is unknown, and a module may still set `baseUrl`.
+    #isLaidOut = false;
     #isIntersecting = false;
     #unloadTimer;
     #nextCommandId = 0;
@@ -240,7 +279,8 @@
       this.#connection = new AbortController();
       const { signal } = this.#connection;
       const intersections = new IntersectionObserver((entries) => {
-        this.#isIntersecting = entries.at(-1).isIntersecting;
+        [this.#isLaidOut, this.#isIntersecting] = [true, entries.at(-1).isIntersecting];
+        this.#updateCard();
         this.#syncVisibility();
       });
       intersections.observe(this);
@@ -249,6 +289,7 @@
       children.observe(this, { childList: true, characterData: true, subtree: true });
       signal.addEventListener('abort', () => [intersections, children].forEach((observer) => observer.disconnect()));
       addEventListener('message', (event) => this.#onMessage(event), { signal });
+      addEventListener('resize', () => this.#updateCard(), { signal });
       this.#watchPage(signal);
       this.#configure();
       this.#watchSlide(signal);
@@ -270,6 +311,8 @@
       const before = this.#options;
       const options = this.#options = this.#readOptions();
       const badUrl = URL_ATTRIBUTES.find((name) => options[name] && !allowedUrl(options[name]));
+      // A lesson's link names it in the query.
+      options.lesson ??= /^[^#]*[?&](?:lesson|story)=([\w-]+)/.exec(options.run ?? '')?.[1];
       if (badUrl) options.invalid ??= ['url', badUrl, options[badUrl].slice(0, 100)];
       const height = Number.parseInt(options.height, 10);
       this.#viewport.style.setProperty('--height', `${height}px`);
@@ -331,7 +374,7 @@
     // Returns what the element shows, as a key of STRINGS.
     #kind() {
       const { lessonText, lesson, run } = this.#options;
-      if (lessonText || lesson || this.#lessonUrl() || run?.includes('lesson=')) return 'lesson';
+      if (lessonText || lesson || this.#lessonUrl() || run?.includes('lesson=')) return this.#isSet('clip') ? 'run' : 'lesson';
       return run?.includes('practice:') ? 'practice' : 'run';
     }
 
@@ -367,7 +410,11 @@
       const icon = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
       icon.setAttribute('viewBox', '0 0 64 64');
       icon.appendChild(document.createElementNS(icon.namespaceURI, 'path')).setAttribute('d', 'M25 19l22 13-22 13z');
-      const card = create('button', { type: 'button', className: 'card' }, create('b'), create('span'), icon);
+      const [sentence, start] = ['sentence', 'start'].map((name) => create('span', { id: name, className: name }));
+      const text = create('div', { className: 'text' }, create('b'), create('span'), sentence, start, icon, create('span', { className: 'brand' }, 'Faultscope'));
+      const card = create('button', { type: 'button', className: 'card' }, text);
+      card.setAttribute('aria-describedby', sentence.id);
+      this.#picture = {};
       card.addEventListener('click', () => this.#load({ isClicked: true }));
       this.#replace(card, reason);
       this.#updateCard();
@@ -378,20 +425,54 @@
       if (alert && alert.textContent !== this.#mistake()) alert.textContent = this.#mistake();
       const card = this.#viewport.querySelector('button.card');
       if (!card) return;
-      const [strings, theme, title, lab] = [this.#strings(), this.#theme(), this.#title(), this.#labTitle()];
-      card.dataset.theme = theme;
-      card.setAttribute('aria-label', `${strings.play}: ${title}`);
-      card.querySelector('b').textContent = title;
-      card.querySelector('span').textContent = [title !== lab && lab, strings[this.#kind()]].filter(Boolean).join(' · ');
+      const [strings, theme] = [this.#strings(), this.#theme()];
       const poster = this.#snapshotUrl || (theme === 'dark' && this.#options['poster-dark']) || this.#options.poster;
-      if (card.dataset.poster === (poster ?? '')) return;
-      card.dataset.poster = poster ?? '';
+      const url = poster || (this.#isLaidOut ? this.#firstFrameUrl() : undefined);
+      if (url !== this.#picture.url) this.#loadPicture(card, url, poster ? 'poster' : this.#kind());
+      const { image, layout = '', lesson } = this.#picture;
+      const source = !poster && theme === 'dark' ? `${url}#dark` : url;
+      if (image && image.getAttribute('src') !== source) image.src = source;
+      if (image) image.hidden = !layout;
+
+      const [title, lab] = [this.#title(), this.#labTitle()];
+      const [heading, subheading, sentence, start] = card.querySelectorAll('b, span');
+      Object.assign(card.dataset, { theme, picture: layout });
+      card.lang = this.#language();
+      card.setAttribute('aria-label', `${layout === 'lesson' ? strings.start : strings.play}: ${title}`);
+      setText(heading, title);
+      setText(subheading, lesson ? strings.steps(lesson.stepCount) : [title !== lab && lab, strings[this.#kind()]].filter(Boolean).join(' · '));
+      setText(sentence, lesson?.sentence ?? '');
+      setText(start, strings.start);
+    }
+
+    // Returns the URL of the first frame, if the site has one of exactly what the element will show.
+    #firstFrameUrl() {
+      const { lessonText, lesson, start, end, single } = this.#options;
+      const [, lab, variant] = /^([\w-]+)(:[\w-]+)?$/.exec(this.#fragment()) ?? [];
+      // The single-file build may be the only file that is deployed.
+      if (!Object.hasOwn(LAB_TITLES, lab) || lessonText || this.#lessonUrl() || this.#isSet('clip') || single !== undefined) return undefined;
+      if (lesson ? !/^[\w-]+$/.test(lesson) : variant || start || end) return undefined;
+      const isNarrow = lesson || this.#viewport.firstChild.offsetWidth <= MAX_NARROW_WIDTH_PX;
+      const name = `${lesson ? `lessons/${lesson}` : 'opening'}.${isNarrow ? 'narrow' : 'wide'}.${this.#language()}`;
+      return allowedUrl(`frames/embeds/${lab}/${name}.svg`, this.#siteUrl() ?? 'about:blank')?.href;
+    }
+
+    // Replaces the card's picture, if any. The card shows only its title until the new one has loaded, or if that fails.
+    #loadPicture(card, url, layout) {
       card.querySelector('img')?.remove();
-      if (!poster) return;
-      const image = create('img', { alt: '', src: poster });
-      // Without the picture, the title shows.
-      image.addEventListener('error', () => image.remove());
-      card.prepend(image);
+      const picture = this.#picture = { url, image: url && create('img', { alt: '' }) };
+      if (!url) return;
+      card.prepend(picture.image);
+      picture.image.addEventListener('load', async () => {
+        // A local page cannot read the texts, nor can another origin without CORS headers. It still shows the picture.
+        if (layout === 'lesson' && !url.startsWith('file:')) {
+          picture.lesson = await fetch(url, { cache: 'force-cache' }).then((response) => response.text())
+            .then((markup) => JSON.parse(/<metadata>(.*)<\/metadata>/.exec(markup)[1]))
+            .catch((reason) => console.debug('fault-scope: cannot read the texts of the lesson:', reason));
+        }
+        picture.layout = layout;
+        this.#updateCard();
+      }, { once: true });
     }
 
     #showError(message) {
@@ -423,11 +504,16 @@
 
     // Returns the frame's URL fragment.
     async #link() {
-      const { lessonText, run, lab } = this.#options;
+      const { lessonText } = this.#options;
       if (lessonText) return lessonLink(lessonText);
       if (this.#lessonUrl()) return lessonLink(await this.#fetchText(this.#lessonUrl(), (text) => !/^\s*</.test(text)));
-      const link = (run || lab || '').trim();
-      if (!link) throw new Error(this.#strings().empty);
+      if (!this.#fragment()) throw new Error(this.#strings().empty);
+      return this.#fragment();
+    }
+
+    // Returns the run spec or lab that the attributes name.
+    #fragment() {
+      const link = (this.#options.run || this.#options.lab || '').trim();
       return link.slice(link.indexOf('#') + 1);
     }
 
@@ -443,6 +529,7 @@
       const params = new URLSearchParams({ managed: '', theme: this.#theme(), lang: this.#language() });
       for (const name of ['start', 'end', 'speed']) if (options[name]) params.set(name, options[name]);
       if (options.lesson) params.set('lesson', options.lesson);
+      if (this.#isSet('clip')) params.set('clip', options.clip);
       if (this.#isSet('loop')) params.set('loop', '');
       const loopsAtOnce = this.#isSet('loop') && !matchMedia('(prefers-reduced-motion: reduce)').matches;
       if (this.#state) for (const command of resumeCommands(this.#state)) params.append('resume', command);
@@ -476,16 +563,21 @@
       if (takesFocus) frame.focus();
     }
 
+    // Returns the URL of the site's directory or of a page in it, unless that is invalid.
+    #siteUrl() {
+      const url = allowedUrl(this.#options.src || FaultScope.baseUrl);
+      if (url && !/(\/|\.html)$/.test(url.pathname)) url.pathname += '/';
+      return url;
+    }
+
     // Returns the URL to load. A frame with an opaque origin cannot load modules without CORS headers.
     #pageUrl() {
       const { src, sandbox, single } = this.#options;
       if (single?.startsWith('blob:')) return single;
-      const base = src || FaultScope.baseUrl;
       const fail = () => {
-        throw new Error(this.#strings().url(src ? 'src' : 'baseUrl', base));
+        throw new Error(this.#strings().url(src ? 'src' : 'baseUrl', src || FaultScope.baseUrl));
       };
-      const baseUrl = allowedUrl(base) ?? fail();
-      if (!/(\/|\.html)$/.test(baseUrl.pathname)) baseUrl.pathname += '/';
+      const baseUrl = this.#siteUrl() ?? fail();
       const hasOrigin = self.origin !== 'null' && (sandbox === undefined || /\ballow-same-origin\b/.test(sandbox));
       const isSingleFile = !hasOrigin || baseUrl.protocol === 'file:' || single !== undefined;
       return (allowedUrl(isSingleFile ? single || 'faultscope.html' : 'embed.html', baseUrl) ?? fail()).href;
@@ -683,8 +775,7 @@
     }
 
     #labTitle() {
-      const { lessonText, run, lab } = this.#options;
-      const spec = lessonText?.match(/^run\s+(\S+)/m)?.[1] ?? (run || lab || '');
+      const spec = this.#options.lessonText?.match(/^run\s+(\S+)/m)?.[1] ?? this.#fragment();
       const id = spec.slice(spec.indexOf('#') + 1).replace('practice:', '').split(/[:/]/)[0].trim();
       return Object.hasOwn(LAB_TITLES, id) ? LAB_TITLES[id][this.#language() === 'en' ? 0 : 1] : undefined;
     }
@@ -693,7 +784,7 @@
       const [, inline, block = ''] = this.#options.lessonText?.match(/^title\b(.*)((?:\r?\n .*)*)/m) ?? [];
       const text = (key) => block.match(new RegExp(`^ +${key}: *(.*)`, 'm'))?.[1];
       const lessonTitle = text(this.#language().slice(0, 2)) || inline?.trim() || text('text') || text('(?:en|zh)');
-      return this.getAttribute('aria-label') || this.#options.title || lessonTitle || this.#labTitle() || 'Faultscope';
+      return this.getAttribute('aria-label') || this.#options.title || lessonTitle || this.#picture.lesson?.title || this.#labTitle() || 'Faultscope';
     }
   }
 

@@ -15,7 +15,8 @@
     const main = document.querySelector('.shell main');
     const text = main.querySelectorAll('.linked-lab, .search-box');
     const isSmall = matchMedia('(max-width: 760px), (max-height: 640px)').matches;
-    main.className = `layout${dataset.inspect === undefined ? ' view-learn compact' : ''}${isSmall ? ' small' : ''}`;
+    const isCompact = dataset.inspect === undefined || dataset.lesson !== undefined;
+    main.className = `layout${isCompact ? ' view-learn compact' : ''}${isSmall ? ' small' : ''}`;
     main.innerHTML = '<div class="lesson-pane"></div><div class="diagram"></div><div class="time-pane"></div>';
     main.firstChild.append(...text);
     main.parentNode.classList.remove('home-page');

@@ -79,7 +79,7 @@ export interface FaultScopePlayer {
   readonly currentStep: number;
   /** The run spec, including the actions applied so far. */
   readonly currentRun: string | null;
-  /** The one-based lesson step, or `null` without a lesson. */
+  /** The one-based lesson step, or `null` without a lesson and in a clip. */
   readonly lessonStep: number | null;
   readonly verdicts: readonly Verdict[];
 
@@ -98,6 +98,10 @@ export interface FaultScopePlayer {
 
 /**
  * The `<fault-scope>` element.
+ *
+ * With the attribute `clip`, which is empty or names steps such as `2-4`, a lesson plays as a clip without questions or
+ * exercises. The methods and events are then those of a run. Seeking, stepping or acting leaves the clip's beats, and
+ * `reset` returns to the first.
  *
  * An interface cannot extend `HTMLElement` here, because that gives `error` a different event type.
  */

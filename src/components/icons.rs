@@ -113,6 +113,10 @@ fn shapes(icon: Icon) -> &'static [Shape] {
         Icon::Keyboard => {
             &[Line("M1.5 4h13v8h-13z"), Line("M4 6.6h.1M6.7 6.6h.1M9.3 6.6h.1M12 6.6h.1M5 9.5h6")]
         }
+        Icon::Help => &[Line(CIRCLE_WIDE), Line("M6 6.3a2 2 0 1 1 3 1.7c-.6.4-1 .7-1 1.4M8 11.6v.1")],
+        Icon::Language => {
+            &[Line(CIRCLE_WIDE), Line("M1.5 8h13M8 1.2c-3.6 4-3.6 9.6 0 13.6c3.6-4 3.6-9.6 0-13.6")]
+        }
         Icon::Seed => &[
             Line("M3 3h10v10H3z"),
             Solid(

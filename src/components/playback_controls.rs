@@ -34,7 +34,7 @@ pub(crate) fn playback_controls(props: &PlaybackControlsProps) -> Html {
     }
 }
 
-/// Renders the controls that are always visible on a phone.
+/// Renders the most used controls in one row, for phones.
 pub(crate) fn playback_bar_row(props: &PlaybackControlsProps) -> Html {
     // Automatic pacing takes the place of the default speed in the cycle.
     let next_speed = next_preset(props.speed);
@@ -59,16 +59,31 @@ pub(crate) fn time_panel(props: &PlaybackControlsProps) -> Html {
     html! { <div class="time-panel">{ speed_slider(props) }{ run_to_buttons(props) }</div> }
 }
 
-fn step_buttons(props: &PlaybackControlsProps, has_start: bool) -> Html {
+/// Renders the button that opens and closes *Tools*.
+pub(crate) fn tools_button(is_open: bool, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    let onclick = on_intent.reform(move |_: MouseEvent| Intent::ShowTools(!is_open));
+    html! {
+        <button type="button" class="btn tools-btn" aria-expanded={is_open.to_string()} title={strings::TOOLS_HELP.get(lang)} {onclick}>
+            { icon(Icon::Settings) }<span>{ strings::TOOLS.get(lang) }</span>
+        </button>
+    }
+}
+
+/// Renders the button that starts or pauses playback.
+pub(crate) fn play_button(props: &PlaybackControlsProps) -> Html {
     let (label, icon_path) =
         if props.is_playing { (strings::PAUSE, PAUSE_ICON) } else { (strings::PLAY, PLAY_ICON) };
+    icon_button(props, label, "play", Intent::TogglePlay, icon_path, "Space")
+}
+
+fn step_buttons(props: &PlaybackControlsProps, has_start: bool) -> Html {
     html! {
         <div class="playback-buttons">
             if has_start {
                 { icon_button(props, strings::TO_START, "start", Intent::SeekStep(0), START_ICON, "Home") }
             }
             { icon_button(props, strings::STEP_BACK, "back", Intent::StepBack, BACK_ICON, "ArrowLeft") }
-            { icon_button(props, label, "play", Intent::TogglePlay, icon_path, "Space") }
+            { play_button(props) }
             { icon_button(props, strings::STEP_FORWARD, "forward", Intent::StepForward, FORWARD_ICON, "ArrowRight") }
         </div>
     }

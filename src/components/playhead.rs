@@ -3,7 +3,6 @@
 
 use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_framework::lab::units::format_time_parts;
-use web_sys::Node;
 use yew::NodeRef;
 
 use crate::prelude::*;
@@ -104,11 +103,15 @@ impl Playhead {
 }
 
 fn set_text(target: &NodeRef, text: String, cached: &mut String) {
-    if let Some(node) = target.cast::<Node>().filter(|_| *cached != text) {
+    if let Some(element) = target.cast::<Element>().filter(|_| *cached != text) {
         // Replacing the text node would make the browser re-evaluate every `:has()` selector on its ancestors.
-        match node.first_child() {
+        match element.first_child() {
             Some(child) => child.set_node_value(Some(&text)),
-            None => node.set_text_content(Some(&text)),
+            None => {
+                // A browser's translation would replace the text node. Setting a valid attribute cannot fail.
+                let _ = element.set_attribute("translate", "no");
+                element.set_text_content(Some(&text));
+            }
         }
         *cached = text;
     }

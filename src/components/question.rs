@@ -133,7 +133,7 @@ impl Component for QuestionView {
                     <div class="question-header">{ props.header.clone() }</div>
                     <h2 id="question-prompt" tabindex="-1">{ question.prompt.get(lang) }</h2>
                     <p class="question-assumptions">{ question.assumptions.get(lang) }</p>
-                    if feedback.is_none() { { self.view_instruction(props) } }
+                    if feedback.is_none() { <p class="question-instruction">{ question.answer.instruction().get(lang) }</p> }
                     { self.view_figure(ctx, &states) }
                     <div class="question-form">{ self.view_form(ctx, &states) }</div>
                     if let Some(feedback) = &feedback { { feedback::feedback_card(feedback, lang) } }
@@ -155,15 +155,6 @@ impl Component for QuestionView {
 }
 
 impl QuestionView {
-    fn view_instruction(&self, props: &QuestionProps) -> Html {
-        let instruction = props.question.answer.instruction();
-        let instruction = match self.has_choices_in_figure {
-            true => faultscope_practice::text!(strings::QUESTION_ANSWER_IN_FIGURE, instruction),
-            false => instruction,
-        };
-        html! { <p class="question-instruction">{ instruction.get(props.lang) }</p> }
-    }
-
     fn view_figure(&self, ctx: &Context<Self>, states: &[ChoiceState]) -> Html {
         let props = ctx.props();
         let (question, lang, is_checked) = (props.question.clone(), props.lang, props.response.is_some());
@@ -182,7 +173,7 @@ impl QuestionView {
         }
     }
 
-    /// Renders the number field, or the choices that are not in the figure.
+    /// Renders the number field, or the choices. Those in the figure can be selected there too.
     fn view_form(&self, ctx: &Context<Self>, states: &[ChoiceState]) -> Html {
         let props = ctx.props();
         let (answer, lang, is_checked) = (&props.question.answer, props.lang, props.response.is_some());
@@ -198,10 +189,10 @@ impl QuestionView {
                 </button>
             }
         };
-        let listed = answer.choices().iter().zip(states).enumerate().filter(|_| !self.has_choices_in_figure);
+        let listed = answer.choices().iter().zip(states).enumerate();
         let is_many = matches!(answer, Answer::Many(_));
         html! {
-            <div class={classes!("question-options", is_many.then_some("many"))} role="group" aria-label={strings::QUESTION_YOUR_ANSWER.get(lang)}>
+            <div class={classes!("question-options", is_many.then_some("many"), self.has_choices_in_figure.then_some("in-figure"))} role="group" aria-label={strings::QUESTION_YOUR_ANSWER.get(lang)}>
                 { for listed.map(|(index, (choice, state))| option(Some(index), choice.label.get(lang), *state)) }
                 if is_many && !is_checked { { option(None, strings::QUESTION_NONE.get(lang), self.draft.state(None)) } }
             </div>
@@ -243,8 +234,8 @@ impl QuestionView {
             <div class="question-actions">
                 <p id="question-error" class="bad" role="alert">{ for self.error.map(|error| error.get(lang)) }</p>
                 if props.response.is_some() {
-                    <button type="button" class="btn primary question-watch" onclick={watch}>{ icon(glyph) }{ label.get(lang) }</button>
-                    <button type="button" class="btn question-next" onclick={next}>{ props.next_label.get(lang) }</button>
+                    <button type="button" class="btn question-watch" onclick={watch}>{ icon(glyph) }{ label.get(lang) }</button>
+                    <button type="button" class="btn primary question-next" onclick={next}>{ props.next_label.get(lang) }</button>
                 } else {
                     <button type="button" class="btn primary question-check" onclick={ctx.link().callback(|_| Msg::Check)}>
                         { strings::QUESTION_CHECK.get(lang) }

@@ -2,13 +2,13 @@
 
 use faultscope_controller::view_mode::ViewMode;
 
+use crate::components::icons::icon;
 use crate::prelude::*;
 
-const VIEWS: [(Option<ViewMode>, &str, LocalizedText); 4] = [
+const VIEWS: [(Option<ViewMode>, &str, LocalizedText); 3] = [
     (Some(ViewMode::Learn), "learn", strings::VIEW_LEARN),
     (None, "practice", strings::VIEW_PRACTICE),
     (Some(ViewMode::Play), "play", strings::VIEW_PLAY),
-    (Some(ViewMode::Inspect), "inspect", strings::VIEW_INSPECT),
 ];
 
 /// Renders a button for each view. `None` stands for *Practice*, which is not a mode of the lab page.
@@ -26,19 +26,24 @@ pub(crate) fn view_switch(
     html! { <div class="view-switch" role="group" aria-label={strings::VIEW_SWITCH.get(lang)}>{ for views.map(button) }</div> }
 }
 
-/// Renders an exit button for when the view switch is not visible. In presentation mode it returns to
-/// `previous`. In *Learn* it opens *Inspect*, for phones, which keep the switch in a menu.
-pub(crate) fn exit_button(
-    current: ViewMode,
-    previous: ViewMode,
+/// Renders the handle of the *Inspect* drawer. `closed` is the mode to which closing the drawer returns.
+pub(crate) fn inspect_handle(
+    is_open: bool,
+    closed: ViewMode,
     lang: Lang,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let (title, target) = match current {
-        ViewMode::Learn => (strings::SHOW_ALL_PANELS, ViewMode::Inspect),
-        ViewMode::Presentation => (strings::EXIT_PRESENTATION, previous),
-        ViewMode::Play | ViewMode::Inspect => return html! {},
-    };
+    let target = if is_open { closed } else { ViewMode::Inspect };
     let onclick = on_intent.reform(move |_: MouseEvent| Intent::SetViewMode(target));
-    html! { <button type="button" class="show-all" {onclick}>{ title.get(lang) }</button> }
+    html! {
+        <button type="button" class="inspect-handle" aria-expanded={is_open.to_string()} {onclick}>
+            { icon(Icon::ChevronDown) }<span>{ strings::INSPECT.get(lang) }</span>
+        </button>
+    }
+}
+
+/// Renders the button that returns from the projector view, which has no header, to the `previous` mode.
+pub(crate) fn exit_button(previous: ViewMode, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    let onclick = on_intent.reform(move |_: MouseEvent| Intent::SetViewMode(previous));
+    html! { <button type="button" class="exit-presentation" {onclick}>{ strings::EXIT_PRESENTATION.get(lang) }</button> }
 }

@@ -13,7 +13,7 @@ use faultscope_controller::site_content::lab_summary;
 use faultscope_controller::view::home::search::{SearchResults, card_index};
 use faultscope_controller::view::lab_link::Destination;
 use faultscope_labs::LAB_SUMMARIES;
-use featured::featured_runs;
+use featured::{featured_runs, start_link};
 use open_run::OpenRun;
 use search::{destination, fetch_index};
 
@@ -84,7 +84,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
             <header class="top-bar home-page">
                 { home_link(lang) }
                 <div class="toolbar">
-                    <div class="toolbar-wide">{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }</div>
+                    { language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
                 </div>
             </header>
             { props.error_card.clone() }
@@ -95,6 +95,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                         <p>{ strings::TAGLINE.get(lang) }</p>
                     </div>
                     <nav class="site-links">
+                        { for start_link(lang) }
                         { if has_static_pages() { site_links(lang) } else { coding_link(lang) } }
                         { assignments_link(lang) }
                     </nav>
@@ -138,7 +139,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
 fn site_links(lang: Lang) -> Html {
     html! {
         <>
-            <a class="btn primary" href="./course.html">{ strings::COURSE.get(lang) }</a>
+            <a class="btn" href="./course.html">{ strings::COURSE.get(lang) }</a>
             { coding_link(lang) }
             <a class="btn" href="./glossary.html">{ strings::GLOSSARY.get(lang) }</a>
             <a class="btn" href="./tutorials.html">{ strings::COMMON_MISTAKES.get(lang) }</a>

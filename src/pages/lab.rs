@@ -227,6 +227,7 @@ impl LabPage {
         let session = self.controller.session().read();
         self.timeline.playhead.update(&session);
         self.timeline.spacetime.update_cursor(&session);
+        self.update_scrubber();
     }
 
     /// Refits the canvases. Returns whether the layout changed.

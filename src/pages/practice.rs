@@ -8,7 +8,6 @@ use faultscope_controller::url::Route;
 use faultscope_labs::{LabSummary, catalogue};
 use faultscope_practice::{PracticeLink, Response, Text};
 use gloo::events::EventListener;
-use header::QuestionLink;
 
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::question::{QuestionView, adopt_styles};
@@ -173,10 +172,8 @@ fn heading(round: &Round, lang: Lang) -> String {
 fn view_question(ctx: &Context<PracticePage>, lab: &'static LabSummary, round: &Round) -> Html {
     let PageProps { lang, resolved_theme, .. } = *ctx.props();
     let (on_open, next) = (ctx.link().callback(Msg::Open), round.link_to(round.skill));
-    let link = round.link().to_string();
-    let header = html! {
-        <><span class="label">{ heading(round, lang) }</span><QuestionLink key={link.clone()} link={link.clone()} {lang} /></>
-    };
+    let header =
+        html! { <><span class="label">{ heading(round, lang) }</span>{ skill_list::streak(round, lang) }</> };
     html! {
         <QuestionView lab={round.lab} question={round.question.clone()} {lang} {resolved_theme} response={round.response.clone()}
             on_check={ctx.link().callback(Msg::Check)} on_next={on_open.reform(move |()| next.to_string())}

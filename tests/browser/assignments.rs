@@ -149,7 +149,7 @@ fn lab_page_reports_to_the_assignment() {
     press(page, 2, "ok");
     wait_for_text(page, ".assignment-bar", "Score: 0.5 / 1");
     page.click(".lesson-nav .primary");
-    assert!(!is_visible(page, ".lesson-list"), "a lesson from the list would not have the student's seed");
+    assert!(!is_visible(page, ".lesson-end"), "another lesson would not have the student's seed");
     page.advance(1_000);
     assert_eq!(page.eval("location.hash.slice(1)"), Place::student(&set, &[0]));
     page.click(".assignment-back");

@@ -8,6 +8,7 @@ use std::sync::OnceLock;
 
 use super::harness::{Theme, built_site};
 use super::lab_page::{leave_step, load_previews, skip_transition, step_to_clickable_message};
+use super::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
 
 checks![
@@ -19,6 +20,7 @@ checks![
     Once(sheets_have_no_violations),
     Once(phone_tabs_have_no_violations),
     Once(lessons_have_no_violations),
+    Once(learn_and_play_have_no_violations),
     Once(audit_detects_injected_violations)
 ];
 
@@ -217,7 +219,7 @@ fn sheets_have_no_violations() {
             audit.page.key("Escape");
             audit.page.wait_for("!document.querySelector('.sheet')");
         }
-        for (buttons, sheet) in click_sequences(view) {
+        for (buttons, sheet) in CLICK_SEQUENCES {
             for button in buttons {
                 audit.page.click(button);
             }
@@ -232,19 +234,13 @@ fn sheets_have_no_violations() {
     assert_no_violations(&violations);
 }
 
-/// Returns the click sequence and name of each sheet or menu that has no keyboard shortcut.
-fn click_sequences(view: View) -> Vec<(&'static [&'static str], &'static str)> {
-    match view.width {
-        0..=760 => vec![
-            (&[".share"], "share"),
-            (&[".variant-chip"], "variants"),
-            (&[".toolbar-menu .menu-trigger"], "menu"),
-            (&[".toolbar-menu .menu-trigger", ".toolbar-menu .list .toolbar-btn"], "settings"),
-        ],
-        761..=1180 => vec![(&[".share"], "share"), (&[".variant-chip"], "variants")],
-        _ => vec![(&[".share"], "share"), (&[".toolbar-wide .toolbar-btn:not(.small)"], "settings")],
-    }
-}
+/// The click sequence and name of each sheet or menu that has no keyboard shortcut.
+const CLICK_SEQUENCES: [(&[&str], &str); 4] = [
+    (&[".toolbar-menu .menu-trigger", ".share"], "share"),
+    (&[".variant-chip"], "variants"),
+    (&[".toolbar-menu .menu-trigger"], "menu"),
+    (&[".toolbar-menu .menu-trigger", ".settings-btn"], "settings"),
+];
 
 /// Audits the action sheets of a node and a message, and the error card for an invalid link.
 fn audit_actions_and_error_card(audit: &mut Audit) {
@@ -301,6 +297,25 @@ fn lessons_have_no_violations() {
     assert_no_violations(&violations);
 }
 
+fn learn_and_play_have_no_violations() {
+    let mut violations = Vec::new();
+    for view in views_at_width(1280).take(1).chain(views_at_width(390).skip(1)) {
+        let mut audit = Audit::new(Page::open_with_script("#raft", view, FIRST_VISIT_JS), view);
+        wait_for_lab(&mut audit.page, "raft");
+        audit.check("introduction");
+        for control in [".toolbar > .view-switch [data-view=play]", ".tools-btn"] {
+            audit.page.click(control);
+            audit.check(control);
+        }
+        audit.page.click(".toolbar > .view-switch [data-view=learn]");
+        audit.page.click(".intro .primary");
+        assert!(advance_lesson_until(&mut audit.page, ".prompt .option"));
+        audit.check("a question");
+        violations.extend(audit.finish());
+    }
+    assert_no_violations(&violations);
+}
+
 /// Advances the open lesson until `selector` matches. Returns false if the lesson ends first.
 fn advance_lesson_until(page: &mut Page, selector: &str) -> bool {
     loop {
@@ -308,7 +323,7 @@ fn advance_lesson_until(page: &mut Page, selector: &str) -> bool {
         if page.eval(&format!("document.querySelector({selector:?}) !== null")) == true {
             return true;
         }
-        let progress_js = "document.querySelector('.lesson .label').textContent";
+        let progress_js = "document.querySelector('.step-label').textContent";
         let before = page.eval(progress_js);
         let (current, total) = parse_progress(before.as_str().unwrap());
         if current == total {

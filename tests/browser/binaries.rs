@@ -45,7 +45,7 @@ fn find_panic(page: &mut Page) {
     page.click(".code-find");
     wait_for_text(page, ".bug-search .found", "nil map");
     page.fast_forward_until("document.querySelector('.code-call').textContent.includes('has stopped')");
-    assert_eq!(page.eval("document.querySelectorAll('.code-panel .found').length"), 1);
+    assert_eq!(page.eval("document.querySelectorAll(':is(.code-panel, .diagram-report) .found').length"), 1);
 }
 
 fn dropped_binary_runs_as_it_does_natively() {

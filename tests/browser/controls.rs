@@ -2,9 +2,14 @@
 
 use faultscope_framework::lab::control::{Control, ControlKind};
 
+use crate::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
 
-checks![SampleLabs(button_applies_its_actions_and_plays), Once(slider_and_text_field_keep_the_time)];
+checks![
+    SampleLabs(button_applies_its_actions_and_plays),
+    Once(slider_and_text_field_keep_the_time),
+    Once(narrator_follows_a_move_and_its_challenge_is_remembered)
+];
 
 fn controls(session: &Session) -> Vec<Control> {
     session.variant().controls(session.world(), session.settings())
@@ -20,18 +25,33 @@ fn open_scenario(lab: &Lab) -> (Page, Session) {
 
 fn button_applies_its_actions_and_plays(lab: &'static Lab) {
     let (mut page, mut session) = open_scenario(lab);
-    let enabled = controls(&session).into_iter().find_map(|control| match control.kind {
-        ControlKind::Button(actions) if !actions.is_empty() => Some(actions),
+    let buttons = controls(&session).into_iter().filter_map(|control| match control.kind {
+        ControlKind::Button(actions) => Some(actions),
         _ => None,
     });
-    for action in enabled.unwrap() {
-        session.apply_action(action).unwrap();
-    }
-    page.click(".direct-controls .btn:not([aria-disabled])");
+    let (index, actions) = buttons.enumerate().find(|(_, actions)| !actions.is_empty()).unwrap();
+    session.apply_actions(&actions).unwrap();
+    page.click(&format!(".direct-controls > .btn:nth-of-type({})", index + 1));
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
     wait_for_url(&mut page, "@", true);
     assert_eq!(native_session(&mut page).run().actions(), session.run().actions());
     page.click(".playback .play");
+    page.finish();
+}
+
+fn narrator_follows_a_move_and_its_challenge_is_remembered() {
+    const SENTENCE_JS: &str = "document.querySelector('.narrator').textContent";
+    let link = format!("#{};t300", faultscope_labs::lab("raft").unwrap().opening);
+    let mut page = Page::open_with_script(&link, View::DESKTOP, FIRST_VISIT_JS);
+    page.wait_for("document.querySelectorAll('.challenges li:not(.met)').length === 3");
+    page.click(".direct-controls .suggested");
+    page.wait_for(&format!("{SENTENCE_JS}.startsWith('You crashed the leader')"));
+    page.fast_forward_until(&format!("{SENTENCE_JS}.includes('elected')"));
+    assert_eq!(text_content(&mut page, ".narrator .emphasis"), "now crash that leader too");
+    assert_eq!(page.eval("document.querySelectorAll('.narrator .node-name').length"), 2);
+    page.wait_for("localStorage['faultscope.challenges'] === 'raft/replace-leader'");
+    reload(&mut page, "raft");
+    page.wait_for("document.querySelector('.challenges .count')?.textContent === '1 of 3'");
     page.finish();
 }
 

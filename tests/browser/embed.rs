@@ -6,6 +6,9 @@ use crate::prelude::*;
 
 checks![
     Once(title_card_defers_loading_until_clicked),
+    Once(card_has_the_first_frame_of_its_own_run_only),
+    Once(clip_has_three_controls_and_its_scrubber_seeks),
+    Once(lesson_plays_as_a_clip),
     Once(embedded_lesson_opens_immediately),
     Once(wheel_over_embed_scrolls_host_page),
     Once(host_keeps_shortcuts_until_embed_is_focused),
@@ -105,6 +108,12 @@ pub(crate) fn pause_after_autoplay(page: &mut Page, selector: &str) {
     page.wait_for(&format!("{playing} === 'false'"));
 }
 
+/// Opens the *Tools* of an embedded run.
+fn open_tools(page: &mut Page, selector: &str) {
+    page.eval(&format!("inside('{selector}').querySelector('.tools-btn').click(), true"));
+    page.wait_for(&format!("inside('{selector}').querySelector('.full-page-link')"));
+}
+
 /// Waits until the embedded run is rendered.
 pub(crate) fn wait_for_run(page: &mut Page, selector: &str) {
     page.wait_for(&format!(
@@ -119,8 +128,11 @@ fn count_requests(page: &mut Page, needle: &str) -> usize {
 fn title_card_defers_loading_until_clicked() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
-    page.settle();
-    assert_eq!((count_requests(&mut page, ".wasm"), count_requests(&mut page, ".svg")), (0, 0));
+    page.wait_for("cardOf('#lesson').dataset.picture === 'lesson'");
+    let mut requests = page.requests();
+    let app_url = format!("{}faultscope/", fixture.site.url());
+    requests.retain(|url| url.starts_with(&app_url) && !url.contains("/first-election.narrow.en.svg"));
+    assert_eq!(requests, [format!("{app_url}fault-scope.js")]);
     let cards = page.eval("['#first', '#own'].map(it => cardOf(it).querySelector('b').textContent)");
     assert_eq!(cards, json!(["Five servers elect a leader", "Our outage"]));
     let name = page.eval(
@@ -131,6 +143,7 @@ fn title_card_defers_loading_until_clicked() {
     click_card(&mut page, "#first");
     pause_after_autoplay(&mut page, "#first");
     assert_eq!(count_requests(&mut page, "_bg.wasm"), 1);
+    open_tools(&mut page, "#first");
     let shown = page.eval("['.diagram-canvas', '.playback-buttons .play', '.lesson-pane', '.top-bar', '.sidebar', 'a.full-page-link'].map(it => Boolean(inside('#first').querySelector(it)))");
     assert_eq!(
         shown,
@@ -153,6 +166,92 @@ fn title_card_defers_loading_until_clicked() {
             && full_page_link.contains(&format!(";t{next};")),
         "{full_page_link}"
     );
+    page.finish();
+}
+
+fn card_has_the_first_frame_of_its_own_run_only() {
+    let fixture = EmbedFixture::new();
+    let html = "<body style='width:700px'><fault-scope id=lesson lab=raft lesson=first-election></fault-scope>
+        <fault-scope id=link run='https://example.org/?lesson=first-election#raft' lang=zh theme=dark></fault-scope>
+        <fault-scope id=opening lab=raft></fault-scope>
+        <fault-scope run='raft:basic;r1;s7'></fault-scope><fault-scope run=raft:basic></fault-scope>
+        <fault-scope lab=raft start=2s></fault-scope><fault-scope lab=raft end=2s></fault-scope>
+        <fault-scope lab=raft lesson-src=own.lesson></fault-scope><fault-scope run=practice:raft></fault-scope>";
+    let mut page = fixture.open_html(html, View::DESKTOP);
+    page.wait_for("['#lesson', '#link', '#opening'].every(it => cardOf(it).dataset.picture)");
+    let pictures = page.eval(
+        "[...document.querySelectorAll('fault-scope')].flatMap(it => it.shadowRoot.querySelector('img')?.src.split('/raft/')[1] ?? [])",
+    );
+    let expected = [
+        "lessons/first-election.narrow.en.svg",
+        "lessons/first-election.narrow.zh-CN.svg#dark",
+        "opening.wide.en.svg",
+    ];
+    assert_eq!(pictures, json!(expected));
+
+    let source = &faultscope_labs::lab("raft").unwrap().lessons[0];
+    let step_count = Lesson::parse(source.text).unwrap().steps.len();
+    let text = page.eval("cardOf('#lesson').innerText");
+    for part in [source.title.get(Lang::En), &format!("A lesson in {step_count} steps"), "Start the lesson"] {
+        assert!(text.as_str().unwrap().contains(part), "{part}: {text}");
+    }
+    assert_eq!(page.eval("cardOf('#link').querySelector('b').textContent"), source.title.get(Lang::Zh));
+    let sentence = page.eval("cardOf('#lesson').querySelector('.sentence').textContent");
+    assert_ne!(sentence, "");
+    click_card(&mut page, "#lesson");
+    page.wait_for(&format!("inside('#lesson')?.querySelector('.lesson')?.textContent.includes({sentence})"));
+    page.finish();
+}
+
+fn lesson_plays_as_a_clip() {
+    let fixture = EmbedFixture::new();
+    let html = "<fault-scope lab=raft lesson=first-election clip=2-3></fault-scope>";
+    let mut page = fixture.open_html(html, View::DESKTOP);
+    page.eval(
+        "window.player = document.querySelector('fault-scope'), window.find = it => inside('fault-scope').querySelector(it);
+         player.pause()",
+    );
+    let shows_first_beat = "find('.clip-caption').textContent.includes('times out first')";
+    page.wait_for(shows_first_beat);
+    assert_eq!(page.eval("[!!find('.lesson'), !!find('.scrubber .gap')]"), json!([false, true]));
+    let top = "find('.clip-caption').getBoundingClientRect().top";
+    let first_top = page.eval(top);
+    page.eval("find('.scrubber input').focus(), true");
+    page.wait_for("inside('fault-scope').hasFocus()");
+    page.key("End");
+    page.wait_for(&format!("player.ended && !{shows_first_beat}"));
+    assert_eq!(page.eval(top), first_top);
+    page.eval("player.play()");
+    page.wait_for(&format!("!player.paused && {shows_first_beat}"));
+    page.finish();
+}
+
+fn clip_has_three_controls_and_its_scrubber_seeks() {
+    let fixture = EmbedFixture::new();
+    let html =
+        "<fault-scope run='raft:basic;r1;s42;servers=3;@400000crash.n2' start=300ms end=800ms></fault-scope>";
+    let mut page = fixture.open_html(html, View::DESKTOP);
+    page.eval(
+        "window.player = document.querySelector('fault-scope'), window.find = it => inside('fault-scope').querySelector(it);
+         player.seek({ time: 0.55 })",
+    );
+    page.wait_for(
+        "find('.scrubber input').value === '50' && find('.played').getAttribute('width') === '50.0%'",
+    );
+    // The diagram's list for screen readers is hidden until it has the focus.
+    let controls = "[...inside('fault-scope').querySelectorAll(':is(button, a, input, [role=slider]):not(.diagram-list *)')]
+        .filter(it => it.checkVisibility()).length";
+    assert_eq!(page.eval(controls), 3);
+    assert_eq!(page.eval("find('.scrubber .gap').getAttribute('x')"), "20%");
+    page.eval("find('.scrubber input').focus(), true");
+    page.wait_for("inside('fault-scope').hasFocus()");
+    page.key("End");
+    page.wait_for("player.currentTime === 0.8 && player.ended");
+
+    open_tools(&mut page, "fault-scope");
+    let tools =
+        "['.timeline', '.forward', '.position', '.faults', '.direct-controls', '.legend-btn', '.restart']";
+    assert_eq!(page.eval(&format!("{tools}.filter(it => !find(it)?.checkVisibility())")), json!([]));
     page.finish();
 }
 
@@ -314,6 +413,7 @@ fn theme_and_language_follow_host_page() {
     page.wait_for(&format!("{svg} !== window.dark"));
     page.click("#language");
     page.wait_for("inside('fault-scope').documentElement.lang === 'zh-CN'");
+    open_tools(&mut page, "fault-scope");
     let full_page_link = page.eval("inside('fault-scope').querySelector('.full-page-link').textContent");
     assert!(full_page_link.as_str().unwrap().contains("打开"), "{full_page_link}");
     assert_eq!(
@@ -357,6 +457,8 @@ fn sandboxed_iframe_plays() {
     page.wait_for_frame(frame_url, "document.querySelector('.app').dataset.playing === 'true'");
     page.eval_in_frame(frame_url, "document.querySelector('.playback-buttons .play').click()");
     page.wait_for_frame(frame_url, "document.querySelector('.app').dataset.playing === 'false'");
+    page.eval_in_frame(frame_url, "document.querySelector('.tools-btn').click()");
+    page.wait_for_frame(frame_url, "document.querySelector('.playback-buttons .forward')");
     // Click the step button at its position inside the iframe.
     let key =
         "(() => { const box = document.querySelector('.playback-buttons .forward').getBoundingClientRect();
@@ -503,7 +605,7 @@ fn embed_follows_every_theme_switch_mechanism() {
 
 fn share_snippet_keeps_height_in_narrow_column() {
     let mut page = Page::open("#raft:basic;r1;s42;t60", View::DESKTOP);
-    page.click(".share");
+    choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('#share-element')?.value");
     let snippet = page.eval("document.querySelector('#share-element').value").as_str().unwrap().to_owned();
     page.finish();
@@ -522,6 +624,7 @@ fn share_snippet_keeps_height_in_narrow_column() {
     assert_eq!(page.eval("document.querySelector('#below').getBoundingClientRect().top"), below);
     let diagram_height = page.eval("inside('fault-scope').querySelector('.diagram-canvas').clientHeight");
     assert!(diagram_height.as_u64().unwrap() >= 240, "the diagram is only {diagram_height} px high");
+    open_tools(&mut page, "fault-scope");
     let are_shown = "['.timeline-container', '.restart'].every(it => inside('fault-scope').querySelector(it).checkVisibility())";
     assert_eq!(page.eval(are_shown), true, "the timeline and the restart button should be shown");
     page.finish();

@@ -1,5 +1,6 @@
 //! The exercise panel and the row of moves. The controller's tests cover the feedback of every exercise.
 
+use super::lab_page::leave_step;
 use crate::prelude::*;
 
 checks![Once(wrong_move_gets_a_verdict_and_another_try)];
@@ -35,12 +36,16 @@ fn wrong_move_gets_a_verdict_and_another_try() {
         let names =
             "[...document.querySelectorAll('.move-bar [role=group] .btn')].map(it => it.textContent).join()";
         assert_eq!(page.eval(names), "cache-1,cache-2,cache-3,cache-4");
-        assert_eq!(text_content(&mut page, ".budget b"), "0 of 1 used");
+        assert_eq!(
+            page.eval("document.querySelectorAll('.budget li').length"),
+            0,
+            "one move needs no budget"
+        );
         let size = page.eval(CANVAS_SIZE_JS);
         page.click(".lesson-nav .replay + .btn");
         page.wait_for("!document.querySelector('.move-bar')");
         assert_eq!(page.eval(CANVAS_SIZE_JS), size, "the moves should not resize the diagram");
-        page.click(".lesson-nav .btn.primary");
+        leave_step(&mut page);
         page.fast_forward_until("document.querySelector('.goal-status.ready')");
         press_move(&mut page, "cache-4");
         page.fast_forward_until(
@@ -50,10 +55,10 @@ fn wrong_move_gets_a_verdict_and_another_try() {
         page.settle();
         assert_eq!(page.eval(OBSCURED_JS), "", "{view:?}");
         assert_eq!(page.eval(CANVAS_SIZE_JS), size, "the verdict should not resize the diagram");
-        press_move(&mut page, "cache-2");
-        page.wait_for("document.body.textContent.includes('This attempt is over. Select')");
         page.click(".btn.retry");
         page.wait_for("document.activeElement.matches('.goal-status.ready')");
+        press_move(&mut page, "cache-4");
+        page.fast_forward_until("document.querySelector('.goal-status.bad')");
         press_move(&mut page, "cache-2");
         page.fast_forward_until("document.querySelector('.goal-status.ok')");
         page.finish();

@@ -39,7 +39,7 @@ pub(crate) fn download(page: &mut Page, export: &str) -> (String, String) {
 fn open_share(lab: &Lab, cursor: u64) -> Page {
     let mut page = open_at(lab, cursor, View::DESKTOP);
     page.eval(CAPTURE_DOWNLOADS_JS);
-    page.click(".top-bar .share");
+    choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('.downloads')");
     page
 }
@@ -51,7 +51,7 @@ fn handouts_download_from_the_share_sheet() {
     let mut page = Page::open(&format!("#{};p{token}", lesson.run), View::DESKTOP);
     page.wait_for("document.querySelector('.lesson h2')");
     page.eval(CAPTURE_DOWNLOADS_JS);
-    page.click(".top-bar .share");
+    choose_from_menu(&mut page, ".share");
     let options = RenderOptions { width: 760.0, height: 520.0, ..RenderOptions::default() };
     for (ending, answers) in [("-handout.html", Answers::Omitted), ("-answers.html", Answers::Included)] {
         let (name, html) = download(&mut page, &format!("'{ending}'"));

@@ -11,7 +11,7 @@ checks![
 ];
 
 /// A viewport in which the diagram has the size of the frames, so that both abbreviate the same labels.
-const LAPTOP: View = View { height: 757, ..View::DESKTOP };
+const LAPTOP: View = View { height: 720, ..View::DESKTOP };
 
 /// A script that holds back the WebAssembly module, lessons and previews until `release(NAME)`. It records the fetched
 /// URLs and each canvas's first texts, and makes the user a first-time visitor.

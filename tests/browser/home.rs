@@ -5,6 +5,7 @@ use crate::prelude::*;
 
 checks![
     Once(featured_runs_fill_first_screen_and_open_first_lessons),
+    Once(main_button_starts_a_lesson_and_headings_appear_once),
     Once(search_filters_labs),
     Once(search_opens_lessons_and_defines_terms, MainPath),
     Once(course_and_lessons_link_to_each_other, MainPath),
@@ -31,6 +32,16 @@ fn featured_runs_fill_first_screen_and_open_first_lessons() {
     }
 }
 
+fn main_button_starts_a_lesson_and_headings_appear_once() {
+    let mut page = Page::open("", View::DESKTOP);
+    let headings = "[...document.querySelectorAll('.lab-cell > header .label')].map(it => it.textContent)";
+    assert_eq!(page.eval(&format!("new Set({headings}).size")), page.eval(&format!("{headings}.length")));
+    page.click(".site-links .primary");
+    wait_for_lab(&mut page, "raft");
+    wait_for_lesson(&mut page, faultscope_labs::lab("raft").unwrap().lessons[0].id);
+    page.finish();
+}
+
 fn search_opens_lessons_and_defines_terms() {
     let mut page = Page::open("", View::DESKTOP);
     search(&mut page, "hinted handoff");
@@ -43,7 +54,7 @@ fn search_opens_lessons_and_defines_terms() {
 
 fn course_and_lessons_link_to_each_other() {
     let mut page = Page::open("", View::DESKTOP);
-    page.click(".site-links a");
+    page.click(".site-links a[href$='course.html']");
     page.wait_for("document.querySelector('#grading')");
     let assigned = page
         .eval("[...document.querySelectorAll('[data-lesson]:not(details *)')].map(it => it.dataset.lesson)");
@@ -54,8 +65,8 @@ fn course_and_lessons_link_to_each_other() {
         }
     }
     page.click("#commit [data-lesson] a");
-    page.wait_for("document.querySelector('.unit-link')");
-    page.click(".unit-link");
+    page.wait_for("document.querySelector('.lesson-nav')");
+    choose_from_menu(&mut page, ".unit-link");
     page.wait_for("document.querySelector('#commit:target')");
     page.finish();
 }

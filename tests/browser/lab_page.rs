@@ -45,8 +45,8 @@ pub(crate) fn wait_for_lab(page: &mut Page, lab: &str) {
     page.settle();
 }
 
-/// Plays until the run reaches the open lesson's current step, or shows the lesson's end. Until then, the main
-/// button means *Skip*.
+/// Plays until the run reaches the open lesson's current step, or shows the lesson's end. Until then, *Next*
+/// only hurries the step along.
 #[track_caller]
 pub(crate) fn wait_for_lesson_text(page: &mut Page) {
     page.fast_forward_until(
@@ -55,11 +55,25 @@ pub(crate) fn wait_for_lesson_text(page: &mut Page) {
     page.settle();
 }
 
-/// Presses a step's main button until it leads on, which takes two presses if a question is open.
+/// Shows the answer to the step's question, if one is open, and presses *Next*.
 pub(crate) fn leave_step(page: &mut Page) {
-    page.eval("document.querySelector('.lesson-nav .reveal')?.click()");
-    page.wait_for("!document.querySelector('.lesson-nav .reveal')");
+    page.eval("document.querySelector('.prompt .reveal')?.click()");
+    page.wait_for("!document.querySelector('.prompt .reveal')");
     page.eval("document.querySelector('.lesson-nav .primary').click()");
+}
+
+/// Opens the header's menu and clicks one of its items.
+pub(crate) fn choose_from_menu(page: &mut Page, item: &str) {
+    page.click(".toolbar-menu .menu-trigger");
+    page.click(&format!(".toolbar-menu .list {item}"));
+}
+
+/// Asserts that the lesson panel has the sentences of a step's `narration`, whatever separates them.
+#[track_caller]
+pub(crate) fn assert_step_text(page: &mut Page, narration: &str) {
+    let shown = page.eval("[...document.querySelectorAll('.earlier-sentence, .lesson-step .narration')].map(it => it.textContent).join('')");
+    let without_spaces = |text: &str| text.replace(char::is_whitespace, "");
+    assert_eq!(without_spaces(shown.as_str().unwrap()), without_spaces(narration));
 }
 
 /// Plays the first frames of a lesson's transition or a solution, if there is one, and skips the rest.

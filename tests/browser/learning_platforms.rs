@@ -21,6 +21,7 @@ fn quizzes_equal_the_native_ones() {
     let quiz = Quiz::generate(lab, faultscope_skills::skills(lab.id), 0..2).unwrap();
     let mut page = Page::open(&format!("#practice:{}", lab.id), View::DESKTOP);
     page.eval(CAPTURE_DOWNLOADS_JS);
+    page.click(".practice-tools > summary");
     page.click(".quiz-export summary");
     for (format, expected) in [
         ("worksheet", quiz.worksheet(lang)),

@@ -17,9 +17,9 @@ const COUNT_OUTLINES_JS: &str = "(faultscope_scene_svg().match(/stroke-width=\"7
 
 fn symbol_key_describes_every_mark(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::DESKTOP);
-    for (language, lang) in Language::ALL.into_iter().zip(Lang::ALL) {
-        page.click(&format!(".segmented [lang|={}]", language.tag()));
-        page.click(".legend-btn");
+    for lang in [Lang::Zh, Lang::En] {
+        page.click(&format!(".toolbar > .language-switch[lang={}]", lang.tag()));
+        choose_from_menu(&mut page, ".legend-item");
         page.wait_for("document.querySelector('.sheet.legend-sheet')");
         let actual = page.eval("[...document.querySelectorAll('.legend-sheet li')].map(it => [it.querySelector('svg').childElementCount > 0, it.textContent.trim()])");
         let expected: Vec<_> = legend(lab, lang).iter().map(|line| json!([true, line.description])).collect();
@@ -52,9 +52,8 @@ fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
 fn lesson_references_highlight_their_targets() {
     let mut page = open_at(LABS[0], 20, View::DESKTOP);
     page.click(".lesson-list [data-lesson$=log-replication]");
-    page.wait_for("document.querySelector('.narration .reference:not(.term)')");
     wait_for_lesson_text(&mut page);
-    page.eval("document.querySelector('.narration .reference:not(.term)').focus()");
+    page.click(".lesson-step .node-reference");
     page.wait_for("document.querySelector('.log .dim')");
     page.wait_for(&format!("{COUNT_OUTLINES_JS} === 1"));
     assert_eq!(
@@ -62,7 +61,9 @@ fn lesson_references_highlight_their_targets() {
         false,
         "text should not fade"
     );
-    page.eval("document.querySelector('.narration .term').focus()");
+    page.move_to(0.0, 0.0);
+    page.wait_for("!document.querySelector('.log .dim')");
+    page.eval("document.querySelector('.lesson-step .term').focus()");
     page.wait_for("document.querySelector('.definition')");
     let actual = text_content(&mut page, ".definition");
     assert!(LABS[0].terms.iter().any(|term| term.sentence.get(Lang::En) == actual), "{actual}");

@@ -50,6 +50,9 @@ fn lesson_animates_between_steps() {
     let mut page = Page::open_run(&format!("{};pstory_{}_{}", lesson.run, lesson.id, step.unwrap()), view);
     wait_for_lab(&mut page, lab.id);
     page.wait_for("document.querySelector('.lesson-nav')");
+    // The clock is among the tools.
+    page.click(".tools-btn");
+    page.eval("document.querySelector('.prompt .reveal')?.click()");
     let (before_us, before) = (now_us(&mut page), diagram_svg(&mut page));
     let (clock_readings, elapsed_ms) = measure_transition(&mut page);
     assert!(clock_readings > 3, "only {clock_readings} distinct clock readings");
@@ -74,6 +77,8 @@ fn open_question_hides_revealing_verdicts() {
     let mut page = Page::open(&format!("#{run};pstory_quick-restart_2"), view);
     wait_for_lab(&mut page, "detector");
     wait_for_lesson_text(&mut page);
+    page.click(".tools-btn");
+    page.click(".inspect-handle");
     page.wait_for("document.querySelector('.prompt .option') && document.querySelector('.verdicts .note')");
     let count_verdicts_js =
         "document.querySelectorAll('.violations li, .verdict-list li, .timeline .violation').length";
@@ -117,6 +122,10 @@ fn on_call_step_shows_only_operator_console() {
         assert_eq!(page.eval(&count_visible_js(hidden_selectors)), 0, "{view:?}");
         let console = "document.querySelector('.console').getBoundingClientRect()";
         assert!(page.eval(&format!("{console}.height")).as_f64().unwrap() >= 120.0, "{view:?}");
+        page.click(".tools-btn");
+        page.wait_for("document.querySelector('.tools')");
+        let hidden_tools = format!("{hidden_selectors}, .faults, .inspect-handle");
+        assert_eq!(page.eval(&count_visible_js(&hidden_tools)), 0, "{view:?}");
         page.eval("document.querySelector('.show-hint').click()");
         page.wait_for("document.querySelector('.give-up')");
         page.eval("document.querySelector('.give-up').click()");

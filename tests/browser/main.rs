@@ -59,6 +59,7 @@ mod site_fixtures;
 mod smoke;
 mod spacetime;
 mod time_travel;
+mod translation;
 mod user_lessons;
 
 /// Simulations run 10 to 20% faster with this allocator than with glibc's.
@@ -78,6 +79,7 @@ fn main() -> std::process::ExitCode {
         main_paths::CHECKS,
         accessibility::CHECKS,
         time_travel::CHECKS,
+        translation::CHECKS,
         assignments::CHECKS,
         compare::CHECKS,
         controls::CHECKS,

@@ -4,7 +4,7 @@ use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_sim::RunSpec;
 
-use super::lab_page::{first_server, skip_transition, wait_until_hatched};
+use super::lab_page::{assert_step_text, first_server, skip_transition, wait_until_hatched};
 use crate::prelude::*;
 
 checks![
@@ -20,7 +20,7 @@ const IS_PAINTED_JS: &str =
 
 fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
     let mut page = Page::open_run("", View::DESKTOP);
-    page.click(&format!("a[href^='#{}']:not(.featured-run)", lab.id));
+    page.click(&format!("a[href^='#{}']:not(.featured-run, .primary)", lab.id));
     wait_for_lab(&mut page, lab.id);
     assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
     assert_eq!(page.eval(IS_PAINTED_JS), true);
@@ -46,7 +46,7 @@ fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
     wait_for_step(&mut page, step);
     assert_eq!(diagram_svg(&mut page), crashed, "stepping back and forth should restore the diagram");
 
-    page.click(".top-bar .share");
+    choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('#share-link')");
     let link =
         page.eval("decodeURIComponent(new URL(document.querySelector('#share-link').value).hash.slice(1))");
@@ -79,7 +79,7 @@ fn follow_first_lesson(mut page: Page, lab: &'static Lab) {
     let (mut session, mut player) = Player::new(lab, &lesson).unwrap();
     while player.next(&mut session).unwrap() {
         skip_transition(&mut page);
-        assert_eq!(text_content(&mut page, ".lesson-step .narration"), player.narration(Lang::En));
+        assert_step_text(&mut page, &player.narration(Lang::En));
         assert_eq!(current_step(&mut page), session.step());
         if let Some(question) = player.question() {
             page.click(".prompt .option");

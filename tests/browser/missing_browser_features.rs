@@ -24,7 +24,7 @@ fn preferences_apply_without_storage() {
     let script = "for (const name of ['localStorage', 'sessionStorage', 'indexedDB'])
         Object.defineProperty(window, name, { get() { throw new DOMException('denied', 'SecurityError'); } });";
     let mut page = open_lab_with_script(script, View::DESKTOP);
-    page.click(".toolbar-wide .segmented [lang=zh-CN]");
+    page.click(".toolbar > .language-switch[lang=zh-CN]");
     page.wait_for("document.documentElement.lang === 'zh-CN'");
     page.key("ArrowRight");
     wait_for_step(&mut page, 41);
@@ -73,7 +73,7 @@ fn missing_clipboard_falls_back_to_selection() {
     for (language, keyword) in [(Language::English, "Ctrl C"), (Language::Chinese, "浏览器不允许复制")]
     {
         let mut page = open_lab_with_script(script, View { language, ..View::DESKTOP });
-        page.click(".top-bar .share");
+        choose_from_menu(&mut page, ".share");
         page.wait_for("document.querySelector('.sheet .control .btn')");
         page.click(".sheet .control .btn");
         page.wait_for(&format!("document.querySelector('.sheet').textContent.includes({keyword:?})"));

@@ -88,7 +88,7 @@ fn labs_and_sheets_make_no_external_requests(lab: &'static Lab) {
         page.key("Escape");
         page.settle();
     }
-    page.click(".top-bar .share");
+    choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('.downloads')");
     page.eval("HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }, true");
     for export in ["picture", "picture-2x", "animation", "spacetime"] {

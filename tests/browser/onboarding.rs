@@ -1,12 +1,16 @@
-//! The simplified view for first-time visitors, switching to the full interface, and presenting a lesson with
-//! a remote control.
+//! *Learn* and *Play* as a first-time visitor sees them, their tools and the *Inspect* drawer, and presenting a
+//! lesson with a remote control.
 
-use super::lab_page::{lab_index, node_positions};
+use super::lab_page::{lab_index, leave_step, node_positions, skip_transition, wait_for_focus};
 use crate::prelude::*;
 
 checks![
     EveryLab(first_visit_shows_problem_and_start_button),
-    Once(view_choice_is_persisted_and_reversible),
+    Once(learn_shows_at_most_ten_controls),
+    Once(question_takes_the_focus_and_keeps_its_answer),
+    Once(tabs_stay_in_place),
+    Once(play_keeps_its_tools_behind_a_button),
+    Once(drawer_is_persisted_and_reversible),
     Once(page_keys_drive_lesson_in_presentation_mode),
     Once(first_question_fits_smallest_phone),
     Once(first_time_visitor_completes_goal_on_phone, MainPath)
@@ -22,7 +26,8 @@ const VISIBLE_LESSONS_JS: &str = "[...document.querySelectorAll('.lesson-list [d
 
 /// An expression that is true if the start button is visible without scrolling.
 const START_BUTTON_VISIBLE_JS: &str =
-    "document.querySelector('.intro .primary').getBoundingClientRect().bottom <= innerHeight";
+    "document.querySelector('.intro .primary').getBoundingClientRect().bottom
+    <= document.querySelector('.lesson-pane').getBoundingClientRect().bottom";
 
 fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
     let phone = View { width: 360, height: 640, ..View::PHONE };
@@ -33,17 +38,16 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
         page.wait_for("document.querySelector('.intro')?.checkVisibility()");
         page.settle();
         assert_eq!(text_content(&mut page, ".intro .narration"), lab.problem.get(lang));
-        let core: Vec<_> =
-            lab.lessons.iter().filter(|lesson| lesson.is_core).map(|lesson| lesson.id).collect();
-        assert_eq!(page.eval(VISIBLE_LESSONS_JS), json!(core), "{} {lang:?}", lab.id);
-        page.wait_for(
-            "['.direct-controls', '.play'].every(it => document.querySelector(it).checkVisibility())",
-        );
+        page.wait_for("['.tools-btn', '.play'].every(it => document.querySelector(it).checkVisibility())");
         for (width, height) in [(844, 390), (360, 640), (view.width, view.height)] {
             page.set_view(View { width, height, language, ..view });
             page.settle();
             page.wait_for(START_BUTTON_VISIBLE_JS);
         }
+        page.click(".all-lessons > summary");
+        let core: Vec<_> =
+            lab.lessons.iter().filter(|lesson| lesson.is_core).map(|lesson| lesson.id).collect();
+        assert_eq!(page.eval(VISIBLE_LESSONS_JS), json!(core), "{} {lang:?}", lab.id);
         page.click(".intro .primary");
         page.wait_for("document.querySelector('.lesson .lesson-nav')?.checkVisibility()");
         assert_eq!(page.eval("document.querySelector('.sidebar')?.checkVisibility() ?? false"), false);
@@ -51,20 +55,111 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
     }
 }
 
-fn view_choice_is_persisted_and_reversible() {
+/// An expression that names the visible controls, except for glossary links and those of a question or an exercise.
+const CONTROLS_JS: &str = "[...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex=\"0\"]')]
+    .filter(it => it.checkVisibility() && !it.closest('.term, .prompt, .move-bar, .setting:has(#solution-link)'))
+    // These appear only while they have the focus.
+    .filter(it => !it.closest('.diagram-list, .skip-link'))
+    .map(it => it.ariaLabel ?? it.textContent)";
+
+#[track_caller]
+fn assert_at_most_ten_controls(page: &mut Page) {
+    let controls = page.eval(CONTROLS_JS);
+    assert!((4..=10).contains(&controls.as_array().unwrap().len()), "{controls}");
+}
+
+fn learn_shows_at_most_ten_controls() {
+    for view in [View::DESKTOP, View::PHONE] {
+        let mut page = Page::open_with_script("#raft", View { reduced_motion: true, ..view }, FIRST_VISIT_JS);
+        wait_for_lab(&mut page, "raft");
+        assert_at_most_ten_controls(&mut page);
+        page.click(".intro .primary");
+        for _ in Lesson::parse(faultscope_labs::lab("raft").unwrap().lessons[0].text).unwrap().steps {
+            skip_transition(&mut page);
+            assert_at_most_ten_controls(&mut page);
+            leave_step(&mut page);
+        }
+        page.wait_for("document.querySelector('.lesson-end')");
+        assert_at_most_ten_controls(&mut page);
+        page.finish();
+    }
+}
+
+fn question_takes_the_focus_and_keeps_its_answer() {
+    // The drawer that this visitor has left open does not apply to a lesson's link.
+    let mut page = Page::open("?lesson=first-election#raft", View::DESKTOP);
+    wait_for_lesson_text(&mut page);
+    page.eval("document.querySelector('.view-learn .lesson-nav .primary').focus()");
+    page.key("Enter");
+    page.fast_forward_until("document.querySelector('.unanswered')");
+    wait_for_focus(&mut page, "#question");
+    ["Enter", "Space"].into_iter().for_each(|key| page.key(key));
+    for control in [".lesson-nav .primary:disabled", ".tools-btn", ".playback .play"] {
+        page.click(control);
+    }
+    page.advance(500);
+    assert_eq!(page.eval("document.querySelectorAll('.unanswered .option:enabled').length > 1"), true);
+    page.click(".prompt .reveal");
+    page.wait_for("document.querySelector('.explanation') && document.querySelector('.no-prediction')");
+    wait_for_focus(&mut page, ".lesson-nav .primary");
+    page.finish();
+}
+
+fn tabs_stay_in_place() {
+    let edges_js = "[...document.querySelectorAll('.toolbar > .view-switch button')].map(it => it.getBoundingClientRect().left)";
+    let mut page = Page::open_with_script("#raft", View::DESKTOP, FIRST_VISIT_JS);
+    wait_for_lab(&mut page, "raft");
+    let edges = page.eval(edges_js);
+    for (control, content) in [
+        (".intro .primary", ".lesson-nav"),
+        ("[data-view=play]", ".play-panel"),
+        (".inspect-handle", ".sidebar"),
+        ("[data-view=practice]", ".question-view"),
+    ] {
+        page.click(control);
+        page.wait_for(&format!("document.querySelector('{content}')"));
+        assert_eq!(page.eval(edges_js), edges, "{control}");
+    }
+    page.finish();
+}
+
+fn play_keeps_its_tools_behind_a_button() {
+    for view in [View::DESKTOP, View::PHONE] {
+        let mut page =
+            Page::open_with_script(&format!("#{}", spec_at_step(LABS[0], 200)), view, FIRST_VISIT_JS);
+        page.wait_for("document.querySelector('.view-play .play-panel')");
+        wait_for_step(&mut page, 200);
+        assert_eq!(page.eval("document.querySelector('.faults, .timeline, .time-readout')"), Value::Null);
+        page.click(".play-panel .direct-controls .btn");
+        wait_for_url(&mut page, "@", true);
+        page.click(".quick-controls .undo");
+        wait_for_url(&mut page, "@", false);
+
+        page.click(".tools-btn");
+        page.wait_for("['.faults', '.timeline', '.time-readout'].every(it => document.querySelector(it)?.checkVisibility())");
+        page.click(".tools .forward");
+        let step = current_step(&mut page);
+        page.click(".tools .back");
+        wait_for_step(&mut page, step - 1);
+        page.click(".tools-btn");
+        page.wait_for("!document.querySelector('.tools')");
+        page.finish();
+    }
+}
+
+fn drawer_is_persisted_and_reversible() {
     let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, FIRST_VISIT_JS);
-    page.wait_for("document.querySelector('.toolbar > .view-switch [data-view=inspect]')");
-    page.click(".toolbar > .view-switch [data-view=inspect]");
+    page.click(".toolbar > .view-switch [data-view=play]");
+    page.click(".inspect-handle");
     page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
     assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "yes");
-    page.click(".toolbar > .view-switch [data-view=play]");
-    page.wait_for("!document.querySelector('.sidebar, .lesson-pane')");
-    for selector in [".status-line", ".faults", ".playback"] {
-        page.wait_for(&format!("document.querySelector('{selector}').checkVisibility()"));
-    }
+    assert_eq!(page.eval("document.querySelector('.view-switch [aria-pressed=true]').dataset.view"), "play");
+    // The handle keeps the focus.
+    page.key("Enter");
+    page.wait_for("!document.querySelector('.sidebar') && document.querySelector('.play-panel')");
+    assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "no");
     page.click(".toolbar > .view-switch [data-view=learn]");
     page.wait_for("document.querySelector('.intro')?.checkVisibility()");
-    assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "no");
     page.finish();
 }
 
@@ -85,12 +180,16 @@ fn page_keys_drive_lesson_in_presentation_mode() {
     page.key("PageDown");
     page.wait_for("document.querySelectorAll('.lesson .step-dots .visited').length === 1");
     wait_for_lesson_text(&mut page);
-    // Page Down reveals the answer before advancing, regardless of focus.
-    page.eval("document.querySelector('.timeline').focus()");
+    // Page Down neither answers the question nor passes over it.
     page.key("PageDown");
+    page.advance(500);
     page.wait_for(
-        "document.querySelector('.explanation') && document.querySelectorAll('.lesson .step-dots .visited').length === 1",
+        "document.querySelector('.unanswered') && document.querySelectorAll('.lesson .step-dots .visited').length === 1",
     );
+    // The keys work regardless of focus.
+    page.click(".tools-btn");
+    page.wait_for("document.querySelector('.timeline')");
+    page.eval("document.querySelector('.timeline').focus()");
     page.key("PageUp");
     page.wait_for("document.querySelectorAll('.lesson .step-dots .visited').length === 0");
     // During a transition, a key press would only end the transition.
@@ -106,7 +205,8 @@ fn first_question_fits_smallest_phone() {
     page.tap(".intro .primary");
     wait_for_lesson_text(&mut page);
     page.tap(".lesson-nav .primary");
-    page.wait_for("document.querySelector('.option')");
+    page.fast_forward_until("document.querySelector('.option')");
+    page.settle();
     let hidden = "[...document.querySelectorAll('.option span')].filter(answer =>
         answer.getBoundingClientRect().bottom > document.querySelector('.lesson-nav').getBoundingClientRect().top).length";
     assert_eq!(page.eval(hidden), 0);
@@ -136,10 +236,10 @@ fn first_time_visitor_completes_goal_on_phone() {
     toggle_pause(&mut page);
     page.fast_forward_until("document.querySelector('.goal-status.ok')");
     page.tap(".lesson-nav .primary");
+    page.wait_for("['.lesson-end', '.tools-btn'].every(it => document.querySelector(it)?.checkVisibility())");
+    page.tap(".lesson-end .leave-lesson");
     page.wait_for(
-        "['.lesson-end', '.faults', '.playback-bar'].every(it => document.querySelector(it)?.checkVisibility())",
+        "document.querySelector('.lesson-list [data-lesson=first-election] .pass')?.checkVisibility()",
     );
-    page.tap(".lesson-end .btn:not(.primary)");
-    page.wait_for("document.querySelector('.lesson-list [data-lesson=first-election] .pass')");
     page.finish();
 }

@@ -86,8 +86,8 @@ fn every_sheet_fits_a_phone() {
     let at = current_step(&mut page);
     for (buttons, sheet) in [
         (&[".variant-chip"][..], ".variants-sheet"),
-        (&[".share"][..], ".sheet"),
-        (&[".toolbar-menu .menu-trigger", ".toolbar-menu .list .toolbar-btn"][..], ".sheet.settings"),
+        (&[".toolbar-menu .menu-trigger", ".share"][..], ".sheet"),
+        (&[".toolbar-menu .menu-trigger", ".settings-btn"][..], ".sheet.settings"),
         (&[".toolbar-menu .menu-trigger", ".toolbar-menu .list [aria-keyshortcuts='?']"][..], ".sheet"),
     ] {
         for button in buttons {

@@ -3,6 +3,7 @@
 use faultscope_framework::lab::code_setting;
 
 use super::lab_page::final_hash;
+use super::onboarding::FIRST_VISIT_JS;
 use super::single_file::open_single_file;
 use crate::prelude::*;
 
@@ -203,7 +204,7 @@ fn search_continues_and_keeps_its_result_in_another_view() {
         if is_held {
             page.eval("held.resolve(), true");
         }
-        page.click(".view-switch [data-view=inspect]");
+        page.click(".inspect-handle");
         assert!(text_content(&mut page, ".bug-search .found").contains("has not returned message"));
         assert_eq!(page.eval("document.querySelectorAll('.bug-search .pass').length"), 1);
     }
@@ -211,8 +212,11 @@ fn search_continues_and_keeps_its_result_in_another_view() {
 }
 
 fn history_is_drawn_beside_a_failure() {
-    let mut page = open("lin-kv");
+    let mut page = Page::open_with_script(&format!("#{LAB}:lin-kv"), View::DESKTOP, FIRST_VISIT_JS);
+    wait_for_editor(&mut page);
     assert!(find_bug(&mut page).contains("Not linearizable"));
+    // In the panel, the report would shrink the editor.
+    page.wait_for("document.querySelector('.diagram .bug-search')?.checkVisibility()");
     page.wait_for(
         "document.querySelector('.code-steps .bars svg') && !document.querySelector('dialog.history')",
     );

@@ -63,7 +63,8 @@ fn keyboard_answers_and_the_focus_follows() {
     let mut page = Page::open("#practice:ring/owner/1", View::DESKTOP);
     wait_for_element(&mut page, "#question-prompt:focus ~ * .figure-choice");
     ["Tab", "Tab", "Space"].into_iter().for_each(|key| page.key(key));
-    wait_for_element(&mut page, ".figure-choice [aria-pressed=true]:focus");
+    wait_for_element(&mut page, ".question-option[aria-pressed=true]:focus");
+    wait_for_element(&mut page, ".figure-choice [aria-pressed=true]");
     question("ring", "owner", 1).answer.choices().iter().for_each(|_| page.key("Tab"));
     page.key("Enter");
     wait_for_element(&mut page, ".question-feedback:focus");

@@ -13,7 +13,7 @@ checks![
     Once(diagram_stays_large_and_nothing_is_clipped),
     Once(every_view_gives_the_diagram_its_size),
     Once(fast_forward_badge_covers_no_control),
-    Once(legend_button_covers_no_control),
+    Once(drawer_handle_covers_no_control),
     Once(dashboard_is_full_size_on_phones),
     Once(lesson_steps_are_visible_with_diagram),
     EveryLab(all_lesson_text_fits_smallest_phone),
@@ -36,10 +36,10 @@ const CHECK_LAYOUT_JS: &str = "(() => {
     const [canvas] = shown('.diagram-canvas'), diagram = box(canvas);
     const hits = (one, other) => one.left < other.right - 1 && other.left < one.right - 1
         && one.top < other.bottom - 1 && other.top < one.bottom - 1;
-    for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .playback-bar, .tabs, .panel, .lesson-pane, .sidebar, .top-bar'))
+    for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .playback-bar, .tabs, .panel, .lesson-pane, .sidebar, .top-bar, .tools, .quick-controls, .tools-btn, .compact > .inspect-handle'))
         if (hits(box(part), diagram)) faults.push(part.className + ' lies over the diagram');
-    for (const overlay of shown('.fast-forward, .diagram > .legend-btn'))
-        for (const control of shown('.diagram > :not(.diagram-list) :is(button, input)'))
+    for (const overlay of shown('.fast-forward, .inspect-handle, .tools-btn'))
+        for (const control of shown(':is(.diagram > :not(.diagram-list), .tools, .tabs, .quick-controls, .lesson-nav) :is(button, input)'))
             if (hits(box(overlay), box(control))) faults.push(overlay.className + ' covers ' + (control.textContent || control.type));
     for (const bar of shown('.faults, .direct-controls, .tabs, .playback, .playback-bar .row'))
         for (const button of bar.querySelectorAll('button'))
@@ -54,7 +54,7 @@ const CHECK_LAYOUT_JS: &str = "(() => {
 const OBSCURED_LESSON_ELEMENTS_JS: &str = "['.lesson .narration', '.lesson .lesson-nav .primary', '.diagram-canvas'].filter(selector => {
     const element = document.querySelector(selector), { left, top, right, bottom } = element.getBoundingClientRect();
     const isIn = left >= 0 && top >= 0 && right <= innerWidth + 1 && bottom <= innerHeight + 1;
-    // The legend button occupies a corner of the diagram, and a splitter its edge.
+    // A splitter occupies the diagram's edge.
     const inset = selector === '.diagram-canvas' ? 48 : 4;
     const at = [[left + inset, top + inset], [right - inset, bottom - inset], [(left + right) / 2, (top + bottom) / 2]];
     const isFree = at.every(([x, y]) => {
@@ -90,12 +90,20 @@ fn every_view_gives_the_diagram_its_size() {
     let laptop = View { height: 720, ..View::DESKTOP };
     let landscape = View { width: 844, height: 390, ..View::PHONE };
     let mut page = Page::open_with_script("#raft", laptop, FIRST_VISIT_JS);
-    let learn = ("[data-view=learn]", (860, 520));
+    let (learn, play) = ("[data-view=learn]", "[data-view=play]");
     let cases = [
-        (laptop, vec![learn, (".presentation-btn", learn.1), ("[data-view=play]", (1_200, 512))]),
-        (View::DESKTOP, vec![("[data-view=inspect]", (640, 480))]),
-        (View::PHONE, vec![("[data-view=learn]", (390, 400)), ("[data-view=inspect]", (390, 320))]),
-        (landscape, vec![("[data-view=learn]", (344, 320)), ("[data-view=play]", (344, 320))]),
+        (laptop, vec![(learn, (860, 590)), (play, (860, 580)), (".tools-btn", (860, 520))]),
+        (View::DESKTOP, vec![(".inspect-handle", (640, 480))]),
+        (
+            View::PHONE,
+            vec![
+                (learn, (390, 400)),
+                (play, (390, 400)),
+                (".tools-btn", (390, 360)),
+                (".inspect-handle", (390, 320)),
+            ],
+        ),
+        (landscape, vec![(learn, (344, 320)), (play, (344, 320)), (".tools-btn", (344, 320))]),
     ];
     for (view, modes) in cases {
         page.set_view(view);
@@ -124,13 +132,14 @@ fn fast_forward_badge_covers_no_control() {
     page.finish();
 }
 
-fn legend_button_covers_no_control() {
-    let mut page =
-        Page::open_with_script("", View { width: 1024, height: 720, ..View::DESKTOP }, FIRST_VISIT_JS);
+fn drawer_handle_covers_no_control() {
+    let mut page = Page::open("", View { width: 1024, height: 720, ..View::DESKTOP });
     for lab in LABS {
         page.eval(&format!("location.hash = '{}'", lab.id));
         wait_for_lab(&mut page, lab.id);
-        page.wait_for("document.querySelector('.view-learn .direct-controls')");
+        page.wait_for(
+            "document.querySelector('.direct-controls') && document.querySelector('.inspect-handle')",
+        );
         assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], json!([]), "{}", lab.id);
     }
     page.finish();
@@ -159,8 +168,7 @@ fn lesson_steps_are_visible_with_diagram() {
     for (view, _) in viewports() {
         // Only the layout after each transition is checked.
         let view = View { reduced_motion: !is_exhaustive(), ..view };
-        let mut page = Page::open("#raft:basic;r1;s1;t20", view);
-        page.click("[data-lesson=first-election]");
+        let mut page = Page::open("?lesson=first-election#raft", view);
         page.wait_for("document.querySelector('.lesson .lesson-nav')");
         let count = page.eval("document.querySelectorAll('.lesson .step-dots i').length").as_u64().unwrap();
         for step in 1..=count {
@@ -180,7 +188,9 @@ fn lesson_steps_are_visible_with_diagram() {
 
 /// Leaves the open lesson, if any, and opens `lesson` from the list.
 fn open_from_list(page: &mut Page, lesson: &LessonSource) {
-    page.eval("document.querySelector('.lesson .leave')?.click()");
+    if page.eval("document.querySelector('.lesson-nav') !== null") == true {
+        choose_from_menu(page, ".leave-lesson");
+    }
     let button = format!("document.querySelector('[data-lesson={:?}]')", lesson.id);
     page.wait_for(&button);
     page.eval(&format!("{button}.click()"));
@@ -191,13 +201,13 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
     let view = View { width: 360, height: 640, touch: true, reduced_motion: true, ..View::DESKTOP };
     let mut clipped = Vec::new();
 
-    let mut page = Page::open_run(lab.id, view);
+    let mut page = Page::open_with_script(&format!("#{}", lab.id), view, FIRST_VISIT_JS);
     wait_for_lab(&mut page, lab.id);
     for lesson in lab.lessons {
         let title = Value::from(lesson.title.get(Lang::En));
         open_from_list(&mut page, lesson);
         page.wait_for(&format!(
-            "document.querySelector('.lesson > h2')?.textContent === {title} && document.querySelector('.step-dots')"
+            "document.querySelector('.lesson h2')?.textContent === {title} && document.querySelector('.step-dots')"
         ));
         let count = page.eval("document.querySelectorAll('.step-dots i').length").as_u64().unwrap();
         for step in 1..=count {
@@ -219,7 +229,7 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
 
 /// An expression that lists the goal controls that are off screen or covered.
 const OBSCURED_GOAL_CONTROLS_JS: &str =
-    "[...document.querySelectorAll('.move-bar button, .show-all, .lesson-nav button')].filter(button => {
+    "[...document.querySelectorAll('.move-bar button, .tools-btn, .lesson-nav button')].filter(button => {
     if (!button.checkVisibility()) return false;
     const { left, top, width, height } = button.getBoundingClientRect();
     return !button.contains(document.elementFromPoint(left + width / 2, top + height / 2));
@@ -241,7 +251,7 @@ fn goal_controls_are_visible(lab: &'static Lab) {
     for lesson in lab.lessons.iter().filter(allows_commands) {
         open_from_list(&mut page, lesson);
         let title = Value::from(lesson.title.get(Lang::En));
-        page.wait_for(&format!("document.querySelector('.lesson > h2')?.textContent === {title}"));
+        page.wait_for(&format!("document.querySelector('.lesson h2')?.textContent === {title}"));
         wait_for_lesson_text(&mut page);
         while page.eval("document.querySelector('.step-dots i:last-child').className") != "current-step" {
             leave_step(&mut page);

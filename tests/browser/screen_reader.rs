@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use faultscope_framework::lab::Correctness;
 use faultscope_sim::{MonitorStatus, PropertyKind};
 
+use super::lab_page::assert_step_text;
 use crate::prelude::*;
 
 checks![
@@ -83,17 +84,15 @@ fn lesson_is_announced_in_order() {
         page.eval(&format!(
             "[...document.querySelectorAll('.lesson-list button')].find(it => it.textContent.trim() === {title:?}).click(), true"
         ));
-        page.wait_for("document.querySelector('.narration')");
+        page.wait_for("document.querySelector('.lesson-nav')");
         page.wait_for(&format!("document.title.startsWith({title:?})"));
         page.wait_for("document.activeElement.matches('.lesson h2')");
         let (mut session, mut player) = faultscope_labs::catalogue::start_lesson(&lesson).unwrap();
         let region = if lang == Lang::En { "Lesson" } else { "课程" };
         while player.next(&mut session).unwrap() {
             let sentence = player.narration(lang);
-            page.fast_forward_until(&format!(
-                "document.querySelector('.narration').textContent === {sentence:?}"
-            ));
             wait_for_lesson_text(&mut page);
+            assert_step_text(&mut page, &sentence);
             let lines = transcript(&mut page, "region", region);
             if std::env::args().any(|arg| arg == "--nocapture") {
                 println!("---- {}\n{}", lab.id, lines.join("\n"));

@@ -1,6 +1,5 @@
 //! The lab page's sheets and top bar: settings, variants, language, theme, shortcut help and sharing.
 
-use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::schema::engine::LOSS_PPM;
 
 use super::lab_page::{fill_and_submit, final_hash, wait_for_focus};
@@ -19,7 +18,7 @@ checks![
 
 fn settings_are_validated_and_stored_in_url(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
-    page.click(".toolbar-wide .toolbar-btn:not(.small)");
+    choose_from_menu(&mut page, ".settings-btn");
     page.wait_for("document.querySelector('.sheet.settings')");
     wait_for_url(&mut page, "psettings", true);
     let initial_hash = final_hash(&mut page);
@@ -50,7 +49,7 @@ fn settings_are_validated_and_stored_in_url(lab: &'static Lab) {
 fn browser_back_reverts_setting() {
     let lab = LABS[0];
     let mut page = open_at(lab, 20, View::DESKTOP);
-    page.click(".toolbar-wide .toolbar-btn:not(.small)");
+    choose_from_menu(&mut page, ".settings-btn");
     fill_and_submit(&mut page, "#set-seed", "99");
     wait_for_url(&mut page, ";s99", true);
     page.eval("history.back(), true");
@@ -82,22 +81,8 @@ fn every_variant_can_be_chosen(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
     // Iterate in reverse so that selecting the initial variant is also a change.
     for info in lab.variants.iter().rev().map(|variant| variant.info()) {
-        let title = info.title.get(Lang::En);
-        if info.correctness == Correctness::Correct {
-            let is_menu =
-                page.eval("!!document.querySelector('.top-bar .correct-variants')").as_bool() == Some(true);
-            if is_menu {
-                page.click(".menu.correct-variants .menu-trigger");
-                click_by_label(&mut page, ".menu.correct-variants .choices button", title);
-            } else {
-                // A variant with the same title as its lab gets a generic label.
-                let name = if title == lab.title.get(Lang::En) { "Standard" } else { title };
-                click_by_label(&mut page, ".top-bar .variants button", name);
-            }
-        } else {
-            page.click(".menu.break-it .menu-trigger");
-            click_by_label(&mut page, ".menu.break-it .choices button", title);
-        }
+        page.click(".variant-chip");
+        click_by_label(&mut page, ".variants-sheet .choices button", info.title.get(Lang::En));
         assert_variant(&mut page, lab.id, info.id);
     }
     page.finish();
@@ -130,17 +115,17 @@ fn language_and_theme_apply_and_persist(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
     assert_eq!(page.eval("document.documentElement.lang"), "en");
     assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
-    page.click(".toolbar-wide .segmented [lang=zh-CN]");
+    page.click(".toolbar > .language-switch[lang=zh-CN]");
     page.wait_for("document.documentElement.lang === 'zh-CN'");
     assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::Zh));
     assert!(diagram_svg(&mut page).contains("zh"), "the diagram should be in Chinese");
 
     let light = diagram_svg(&mut page);
-    let theme_button = ".toolbar-wide .toolbar-btn.small:not([aria-keyshortcuts])";
-    page.click(theme_button);
+    choose_from_menu(&mut page, ".theme-switch");
     page.wait_for("document.documentElement.dataset.theme === 'light'");
     assert_eq!(diagram_svg(&mut page), light, "the system theme is already light");
-    page.click(theme_button);
+    // The menu stays open.
+    page.click(".theme-switch");
     page.wait_for("document.documentElement.dataset.theme === 'dark'");
     assert_ne!(diagram_svg(&mut page), light);
     let background = page.eval("getComputedStyle(document.body).backgroundColor");
@@ -149,7 +134,7 @@ fn language_and_theme_apply_and_persist(lab: &'static Lab) {
     assert_eq!(page.eval("document.documentElement.lang"), "zh-CN", "the language should persist");
     assert_eq!(page.eval("document.documentElement.dataset.theme"), "dark");
     assert_eq!(page.eval("getComputedStyle(document.body).backgroundColor"), background);
-    page.click(".toolbar-wide .segmented [lang=en]");
+    page.click(".toolbar > .language-switch[lang=en]");
     page.wait_for("document.documentElement.lang === 'en'");
     page.finish();
 }
@@ -173,7 +158,7 @@ fn shortcut_help_opens_and_restores_focus() {
 fn shared_link_opens_same_run(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
     let before = diagram_svg(&mut page);
-    page.click(".top-bar .share");
+    choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('.sheet[role=dialog]')");
     let fields =
         page.eval("[...document.querySelectorAll('.sheet input, .sheet textarea')].map(it => it.value)");
@@ -194,7 +179,7 @@ fn shared_link_opens_same_run(lab: &'static Lab) {
 fn random_seed_comes_from_browser_and_goes_into_url() {
     let script = "crypto.getRandomValues = (bytes) => bytes.fill(1)";
     let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, script);
-    page.click(".toolbar-wide .toolbar-btn:not(.small)");
+    choose_from_menu(&mut page, ".settings-btn");
     page.click("#random-seed");
     let seed = u64::from(u32::from_le_bytes([1; 4]));
     wait_for_url(&mut page, &format!(";s{seed}"), true);

@@ -33,16 +33,16 @@ fn single_file_is_self_contained() {
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
-    page.click(".toolbar-wide .segmented [lang=zh-CN]");
+    page.click(".toolbar > .language-switch[lang=zh-CN]");
     page.wait_for("document.documentElement.lang === 'zh-CN'");
     assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::Zh));
-    page.click(".toolbar-wide .segmented [lang=en]");
+    page.click(".toolbar > .language-switch[lang=en]");
 
     page.click(".lesson-list button");
     page.wait_for("document.querySelector('.lesson .lesson-nav')");
     wait_for_url(&mut page, lab.id, true);
 
-    page.click(".top-bar .share");
+    choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('#share-link')");
     let link = page.eval("document.querySelector('#share-link').value").as_str().unwrap().to_owned();
     assert!(link.starts_with("file:///") && link.contains("/faultscope.html#"), "{link}");

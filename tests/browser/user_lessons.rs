@@ -38,7 +38,7 @@ fn add_caption(page: &mut Page, text: &str) {
 fn recorded_lesson_survives_a_reload_and_plays_from_its_link() {
     let mut page =
         Page::open_in_new_context("#raft:basic;r1;s42;servers=3;@400000crash.n2;t30", View::DESKTOP);
-    page.click(".top-bar .share");
+    choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('.sheet .record')");
     page.click(".sheet .record");
     page.wait_for("document.querySelector('.recorder')");
@@ -173,7 +173,7 @@ fn errors_are_shown_in_place() {
         page.eval("document.querySelector('fault-scope').remove(), true");
     }
     let errors = page.close();
-    assert!(errors.iter().all(|error| error.contains("no.lesson")), "{errors:?}");
+    assert!(errors.iter().all(|error| error.contains("no.lesson") || error.contains("/ours.")), "{errors:?}");
 }
 
 fn lesson_fits_a_documentation_column() {
@@ -185,14 +185,14 @@ fn lesson_fits_a_documentation_column() {
     let mut page = fixture.open_html(&html, View::DESKTOP);
     page.wait_for("inside('fault-scope')?.querySelector('.lesson:not(.animating) .lesson-nav')");
     let shown = page.eval(
-        "(find => [find('.lesson h2').textContent, getComputedStyle(find('.lesson h2')).clipPath, find('.diagram-canvas').clientWidth >= 600,
+        "(find => [find('.lesson h2').textContent, getComputedStyle(find('.lesson h2')).clipPath, find('.diagram-canvas').clientWidth >= 430,
             find('.user-content').checkVisibility(), find('.lesson').innerText.includes('Leave')])
          (selector => inside('fault-scope').querySelector(selector))",
     );
     assert_eq!(shown, json!(["Our outage", "none", true, false, false]));
     page.eval("document.querySelector('fault-scope').next()");
     assert_eq!(page.eval("document.querySelector('fault-scope').ended"), true);
-    page.eval("inside('fault-scope').querySelector('.restart').click(), true");
+    page.eval("inside('fault-scope').querySelector('.lesson-end .btn:last-child').click(), true");
     page.wait_for("inside('fault-scope').querySelector('.lesson-nav')");
     page.finish();
 }

@@ -21,7 +21,7 @@ use sha2::{Digest, Sha256};
 
 use crate::workspace;
 use crate::workspace::APP_NAME;
-use crate::{console, minify_js};
+use crate::{console, dom_calls, minify_js};
 
 /// Directory of the chunk files within the site.
 pub(crate) const CHUNK_DIR: &str = "chunks";
@@ -179,13 +179,13 @@ pub(crate) fn install_stub_loader(folder: &Path) -> Result<()> {
     install_loader(folder, PLACEHOLDER_MODULE, &minify_js::minify(&code))
 }
 
-/// Strips custom sections, exports the function table, and replaces the script's import of `module` with
-/// `code`.
+/// Strips custom sections, exports the function table, replaces the script's import of `module` with `code`, and
+/// [redirects](dom_calls) its changes to the document.
 fn install_loader(folder: &Path, module: &str, code: &str) -> Result<()> {
     let (wasm, script) = (folder.join(format!("{APP_NAME}_bg.wasm")), folder.join(format!("{APP_NAME}.js")));
     let patched = sections::strip_and_export_table(&fs::read(&wasm)?)?;
     fs::write(&wasm, patched)?;
-    let patched = replace_import(&fs::read_to_string(&script)?, module, code)?;
+    let patched = replace_import(&dom_calls::redirect(&fs::read_to_string(&script)?)?, module, code)?;
     Ok(fs::write(&script, patched)?)
 }
 

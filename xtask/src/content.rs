@@ -26,6 +26,9 @@ pub(crate) const SEARCH_INDEX_FILE: &str = "search-index.txt";
 /// The directory of the first frames within the site.
 pub(crate) const FRAMES_FOLDER: &str = "frames";
 
+/// The directory of those first frames that embeds show.
+pub(crate) const EMBED_FRAMES_FOLDER: &str = "frames/embeds";
+
 /// The site content that the CLI generates.
 #[derive(PartialEq)]
 pub(crate) struct GeneratedContent {
@@ -68,7 +71,7 @@ impl GeneratedContent {
         })
     }
 
-    /// Writes the shell's first frames, and the posters, such as `posters/LAB.dark.svg`, which show each lab's preview.
+    /// Writes the first frames, and the posters, such as `posters/LAB.dark.svg`, which show each lab's preview.
     pub(crate) fn write_pictures(&self, site: &Path) -> Result<()> {
         for line in self.pictures.lines() {
             let (name, content) = line.split_once(' ').context("the CLI printed a picture without a name")?;

@@ -2,7 +2,7 @@
 //!
 //! `dist/faultscope.html` is the single-file build. It is part of the site because iframes that cannot load
 //! modules fall back to it. `dist/posters/` holds a preview image of each lab for the course page, and
-//! `dist/frames/` the pictures that the shell shows while the app loads.
+//! `dist/frames/` the pictures that the shell shows while the app loads, and an embed before it is clicked.
 
 use anyhow::Result;
 use fs_err as fs;

@@ -8,6 +8,7 @@ mod chunks;
 mod console;
 mod content;
 mod dist;
+mod dom_calls;
 mod featured;
 mod i18n_fields;
 mod lab_selection;

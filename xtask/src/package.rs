@@ -14,7 +14,7 @@ use fs_err as fs;
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
-use crate::content::FRAMES_FOLDER;
+use crate::content::{EMBED_FRAMES_FOLDER, FRAMES_FOLDER};
 use crate::labs::CliProfile;
 use crate::postprocess::first_frames;
 use crate::{dist, licenses, single_file, workspace};
@@ -62,7 +62,7 @@ pub(crate) fn write_all() -> Result<Packages> {
         wheel: folder.join(format!("faultscope-{}-py3-none-any.whl", python_version(VERSION))),
     };
     fs::write(&packages.site, archive::zip(&site_archive(&site))?)?;
-    let site = without_first_frames(site)?;
+    let site = without_shell_frames(site)?;
     fs::write(&packages.npm, npm_tarball(&site)?)?;
     fs::write(&packages.wheel, archive::zip(&wheel(&site)?)?)?;
     Ok(packages)
@@ -77,10 +77,11 @@ fn read_site(folder: &Path) -> Result<Files> {
     Ok(site)
 }
 
-/// Removes the pre-rendered frames. Embeds do not show them, and they would add about 2,000 files to every
-/// documentation site.
-fn without_first_frames(mut site: Files) -> Result<Files> {
-    site.retain(|path, _| !Path::new(path).starts_with(FRAMES_FOLDER));
+/// Removes the first frames that embeds do not show. They would add about 2,000 files to every documentation site.
+fn without_shell_frames(mut site: Files) -> Result<Files> {
+    site.retain(|path, _| {
+        !Path::new(path).starts_with(FRAMES_FOLDER) || Path::new(path).starts_with(EMBED_FRAMES_FOLDER)
+    });
     let page = site.get_mut("index.html").context("index.html is missing")?;
     *page = first_frames::without_index(str::from_utf8(page)?).into_bytes();
     Ok(site)
@@ -183,7 +184,10 @@ mod tests {
 
     /// Returns a site in which each file contains its own path.
     fn small_site() -> Files {
-        let paths = ENTRY_POINTS.into_iter().chain(LICENSE_FILES).chain(["chunks/raft.wasm"]);
+        let paths = ENTRY_POINTS
+            .into_iter()
+            .chain(LICENSE_FILES)
+            .chain(["chunks/raft.wasm", "frames/embeds/raft/opening.wide.en.svg"]);
         paths.map(|path| (path.to_owned(), path.into())).collect()
     }
 
@@ -194,12 +198,12 @@ mod tests {
     }
 
     #[test]
-    fn integrations_omit_the_first_frames_and_their_index() {
+    fn integrations_omit_the_frames_of_the_shell_and_their_index() {
         let mut site = small_site();
         let page = "<meta name=\"a\"><meta name=\"faultscope-frames\" content=\"1 raft\nraft basic\"><p>";
         site.insert("index.html".to_owned(), page.into());
         site.insert("frames/raft/default.wide.en.svg".to_owned(), Vec::new());
-        let mut site = without_first_frames(site).unwrap();
+        let mut site = without_shell_frames(site).unwrap();
         assert_eq!(site.remove("index.html").unwrap(), b"<meta name=\"a\"><p>");
         assert_eq!(site, small_site());
     }

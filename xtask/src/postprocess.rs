@@ -82,10 +82,10 @@ pub(crate) fn finish_site(
         let minified = minify_js::minify(&fs::read_to_string(&path)?);
         fs::write(&path, minified)?;
     }
-    if let Some(content @ GeneratedContent { labs, search_index, interpreter, .. }) = generated {
+    if let Some(content @ GeneratedContent { labs, coding_labs, search_index, interpreter, .. }) = generated {
         playground::write(site, interpreter)?;
         page = first_frames::with_index(&shell::with_labs(&page, labs)?, content, &featured)?;
-        embed::add_lab_titles(site, labs)?;
+        embed::add_lab_titles(site, labs.iter().chain(coding_labs))?;
         fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;
     }
     if mode == BuildMode::Release {
@@ -144,18 +144,22 @@ fn asset_url(page: &str, name: &str, content: &[u8]) -> String {
 }
 
 /// Writes one JSON file per lab that maps lesson names to their sources. This compresses a third better than
-/// separate files, and later lessons need no further request.
+/// separate files, and later lessons need no further request. Each lab's narrator is a file of its own, since *Play*
+/// needs no lesson.
 fn write_lessons(root: &Path, site: &Path) -> Result<()> {
     let labs = root.join("crates").join("labs").join("src");
     let mut bundles: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
+    let folder = site.join("lessons");
+    fs::create_dir_all(&folder)?;
     for file in workspace::list_files(&labs)? {
         if let Some((lab, name)) = parse_lesson_path(&file) {
             let text = fs::read_to_string(labs.join(&file))?;
             bundles.entry(lab).or_default().insert(name, text);
+        } else if let Some(lab) = file.file_name().and_then(|name| name.to_str()?.strip_suffix(".narrator")) {
+            // Hosts compress only the types that they know.
+            fs::write(folder.join(format!("{lab}-narrator.txt")), fs::read(labs.join(&file))?)?;
         }
     }
-    let folder = site.join("lessons");
-    fs::create_dir_all(&folder)?;
     for (lab, lessons) in bundles {
         let target = folder.join(format!("{lab}.json"));
         let bundle = serde_json::to_string(&lessons)?;
@@ -227,7 +231,9 @@ mod tests {
         fs::create_dir_all(&folder).unwrap();
         fs::write(folder.join("one.lesson"), "say \"one\"\n").unwrap();
         fs::write(folder.join("two.lesson"), "二").unwrap();
+        fs::write(folder.with_file_name("a.narrator"), "lab a").unwrap();
         write_lessons(&root, &root).unwrap();
+        assert_eq!(fs::read_to_string(root.join("lessons").join("a-narrator.txt")).unwrap(), "lab a");
         let bundle = fs::read_to_string(root.join("lessons").join("a.json")).unwrap();
         let bundle: serde_json::Value = bundle.parse().unwrap();
         assert_eq!(bundle["one"].as_str(), Some("say \"one\"\n"));

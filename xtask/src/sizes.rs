@@ -1,8 +1,8 @@
 //! `cargo xtask sizes`: reports raw and compressed file sizes, and checks the transfer budgets for the home
 //! page, a lab and an embed before it is clicked.
 //!
-//! The single-file build duplicates the site, so it is not measured. Nor are the first frames, which the app does not
-//! wait for.
+//! The single-file build duplicates the site, so it is not measured. Nor are the shell's first frames, which the app
+//! does not wait for.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -13,7 +13,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use fs_err as fs;
 
-use crate::content::FRAMES_FOLDER;
+use crate::content::{EMBED_FRAMES_FOLDER, FRAMES_FOLDER};
 use crate::postprocess::html;
 use crate::workspace::APP_NAME;
 use crate::{brotli, chunks, single_file, workspace};
@@ -27,8 +27,11 @@ const TRANSFER_BUDGETS: [(&str, &[&str], usize); 4] = [
     ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 920_000),
 ];
 
-/// Budget for the `<fault-scope>` script plus one poster, after Brotli compression.
+/// Budget for the `<fault-scope>` script plus one poster or first frame, after Brotli compression.
 const EMBED_BUDGET_BYTES: usize = 25_000;
+
+/// The number of embeds' first frames that are compressed to find the largest. There are hundreds.
+const MEASURED_FRAME_COUNT: usize = 16;
 
 /// The role of a file in `dist/`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,13 +81,14 @@ pub(crate) fn run() -> Result<()> {
     let total = rows_of_kind(FileKind::Site).fold(Sizes::default(), |sum, (_, sizes)| sum.plus(*sizes));
     let script: usize = rows_of_kind(FileKind::EmbedScript).map(|(_, sizes)| sizes.brotli).sum();
     let poster = rows_of_kind(FileKind::Poster).map(|(_, sizes)| sizes.brotli).max().unwrap_or_default();
+    let picture = poster.max(largest_frame_bytes(&dist.join(EMBED_FRAMES_FOLDER))?);
     let shown: Vec<_> =
         rows.iter().filter(|(name, _)| FileKind::from_name(name) != FileKind::Poster).cloned().collect();
     print!("{}", format_table(&shown, total));
     let file_sizes = rows.iter().map(|(name, sizes)| (name.as_str(), sizes.brotli)).collect();
     let page = fs::read_to_string(dist.join("index.html"))?;
     let manifest = chunks::parse_manifest(&fs::read_to_string(dist.join(format!("{APP_NAME}.js")))?)?;
-    let mut is_within_budget = script + poster <= EMBED_BUDGET_BYTES;
+    let mut is_within_budget = script + picture <= EMBED_BUDGET_BYTES;
     for (name, needed, budget) in TRANSFER_BUDGETS {
         for chunk in needed {
             ensure!(*chunk == "LAB" || manifest.contains_key(*chunk), "the site has no chunk `{chunk}`");
@@ -93,7 +97,7 @@ pub(crate) fn run() -> Result<()> {
         println!("{name}: {brotli}, {}", format_budget(brotli, budget));
         is_within_budget &= brotli <= budget;
     }
-    println!("{}", format_embed_budget(script, poster));
+    println!("{}", format_embed_budget(script, picture));
     ensure!(is_within_budget, "a transfer budget is exceeded");
     Ok(())
 }
@@ -133,11 +137,23 @@ fn transfer_bytes(
         .unwrap_or_else(|| total_for_lab(""))
 }
 
-fn format_embed_budget(script: usize, poster: usize) -> String {
-    let total = script + poster;
+/// Returns the greatest Brotli-compressed size among the longest files in `folder`.
+fn largest_frame_bytes(folder: &Path) -> Result<usize> {
+    let mut files = Vec::new();
+    for file in workspace::list_files(folder)? {
+        let path = folder.join(file);
+        files.push((fs::metadata(&path)?.len(), path));
+    }
+    files.sort();
+    let mut longest = files.iter().rev().take(MEASURED_FRAME_COUNT);
+    longest.try_fold(0, |largest, (_, path)| Ok(brotli::compress(path)?.len().max(largest)))
+}
+
+fn format_embed_budget(script: usize, picture: usize) -> String {
+    let total = script + picture;
     let verdict = if total <= EMBED_BUDGET_BYTES { "within" } else { "OVER" };
     format!(
-        "an embed before a click: script {script} + largest poster {poster} = {total}, {verdict} its budget of {EMBED_BUDGET_BYTES}"
+        "an embed before a click: script {script} + largest picture {picture} = {total}, {verdict} its budget of {EMBED_BUDGET_BYTES}"
     )
 }
 

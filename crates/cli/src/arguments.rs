@@ -46,6 +46,8 @@ pub(crate) enum Command {
     /// Print lessons and check their assertions, also in Markdown files.
     #[command(alias = "story")]
     Lesson(LessonArgs),
+    /// Check a lab's narrator file and its challenges, and print its sentences.
+    Narrator(NarratorArgs),
     /// Generate practice questions as text, a worksheet or Moodle XML.
     Quiz(QuizArgs),
     /// Grade an assignment's hand-ins, or submitted runs or programs.
@@ -406,8 +408,11 @@ pub(crate) struct LessonArgs {
     /// Include the answers and solutions in a handout.
     #[arg(long)]
     pub(crate) answers: bool,
-    /// Step to show as a film strip, from 1.
-    #[arg(long, value_name = "N", required_if_eq("format", "film-strip"))]
+    /// Output JSON: one line for each lesson, with the text and timing of its beats.
+    #[arg(long, conflicts_with_all = ["format", "moves"])]
+    pub(crate) json: bool,
+    /// Step to show in a film strip at five frames a second, from 1.
+    #[arg(long, value_name = "N")]
     pub(crate) step: Option<usize>,
     /// Size of the diagram in pixels (default: 760x520).
     #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = parse_size)]
@@ -422,16 +427,34 @@ pub(crate) struct LessonArgs {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum LessonFormat {
-    /// Each step's text, time, question and goal.
+    /// Each step's beats, time, question and goal.
     Text,
     /// Animated SVG with the lesson's text as captions.
     Animation,
-    /// Printable HTML file with each step's frame beside its text.
+    /// Printable HTML file with each beat's frame beside its sentence.
     Handout,
-    /// SVG contact sheet of one step as it plays, at five frames a second.
+    /// SVG contact sheet of each beat's sentence with its middle and last frames, or of one step as it plays.
     FilmStrip,
     /// URL fragment that carries the lesson.
     Link,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct NarratorArgs {
+    /// The narrator file, such as crates/labs/src/LAB/LAB.narrator.
+    pub(crate) file: String,
+    /// Check only this variant (may be repeated).
+    #[arg(long, value_name = "ID")]
+    pub(crate) variant: Vec<String>,
+    /// Only narrate these moves, such as "press Heal; until time >= 2s; do crash.n1".
+    #[arg(long, value_name = "MOVES")]
+    pub(crate) moves: Option<String>,
+    /// Only check the file, without printing sentences.
+    #[arg(long, conflicts_with = "moves")]
+    pub(crate) quiet: bool,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
 }
 
 #[derive(Debug, Args)]

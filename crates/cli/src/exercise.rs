@@ -20,6 +20,9 @@ pub(crate) fn print_trials(
         let is_new = results.iter().all(|other| other.played != result.played);
         if results.is_empty() || (is_new && !result.played.0.is_empty()) {
             print_result(&result, results.is_empty(), out)?;
+            if let Some(doubt) = results.first().and_then(|solution| trials.doubt(&result, solution)) {
+                writeln!(out, "   check the goal: {doubt}")?;
+            }
             results.push(result);
         }
     }
@@ -43,8 +46,8 @@ fn print_result(result: &TrialResult, is_solution: bool, out: &mut dyn Write) ->
     let (prefix, seconds) =
         (if is_solution { "solution: " } else { "" }, format_scaled(delay_us / 100_000, 1));
     writeln!(out, "\n{prefix}{played} => {verdict} after {seconds} s")?;
-    if *state == AttemptState::Solved && !is_solution {
-        return Ok(());
+    for action in &result.idle_commands {
+        writeln!(out, "   check the offer: {action} changes nothing")?;
     }
     let lines = [&report.headline, &report.progress, &report.summary, &report.reason];
     lines.into_iter().filter(|line| !line.is_empty()).try_for_each(|line| writeln!(out, "   {line}"))

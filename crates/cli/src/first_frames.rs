@@ -14,6 +14,10 @@
 //! | `LAB/featured` | A preview on the home page |
 //!
 //! `LAB/lessons/ID.json` is a lesson bundle with only that lesson, which the app then needs before it can paint.
+//!
+//! `embeds/LAB/opening` and `embeds/LAB/lessons/ID` are the same moments for `<fault-scope>`; see [`embed`].
+
+mod embed;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::LessonSource;
@@ -31,12 +35,37 @@ use crate::strings;
 /// A name, and a width and height in CSS pixels.
 type NamedSize = (&'static str, f64, f64);
 
+/// The size of a diagram on a phone, and beside the text of an embedded lesson.
+const NARROW_SIZE: NamedSize = ("narrow", 390.0, 450.0);
 /// The sizes of a lab page's diagram on a laptop and on a phone.
-const DIAGRAM_SIZES: [NamedSize; 2] = [("wide", 870.0, 580.0), ("narrow", 390.0, 450.0)];
+const DIAGRAM_SIZES: [NamedSize; 2] = [("wide", 870.0, 600.0), NARROW_SIZE];
+/// The sizes of an embedded run's diagram in a column of 700 pixels and on a phone.
+const EMBED_SIZES: [NamedSize; 2] = [("wide", 698.0, 466.0), NARROW_SIZE];
 /// The size of a featured run's preview. Previews of any size have the same layout.
 const PREVIEW_SIZE: NamedSize = ("preview", 400.0, 250.0);
 /// The radius, in pixels, below which a circle is a dot.
 const MAX_DOT_RADIUS_PX: f64 = 2.0;
+
+/// A diagram in one size and language.
+struct Frame {
+    /// The file's path, such as `raft/opening.wide.en.svg`.
+    path: String,
+    size: NamedSize,
+    lang: Lang,
+    markup: String,
+}
+
+impl Frame {
+    /// Returns the frame's line of the output.
+    fn line(&self) -> String {
+        format!("{} {}\n", self.path, self.markup)
+    }
+
+    /// Returns the line of the frame's copy for embeds.
+    fn embed_line(&self, metadata: Option<Value>) -> String {
+        format!("embeds/{} {}\n", self.path, embed::standalone(&self.markup, metadata))
+    }
+}
 
 /// Prints the frames of a lab and its lessons, and of the featured runs, each given with a virtual time in
 /// microseconds.
@@ -60,11 +89,15 @@ fn lab_frames(lab: &'static Lab) -> Result<String, CliError> {
     session.prepare_for_display();
     session.continue_loading(u64::MAX);
     let paused = RenderOptions { is_paused: true, ..RenderOptions::default() };
-    let mut lines = render_diagram("default", &session, &paused, &[]);
+    let mut frames = render_diagram("default", DIAGRAM_SIZES, &session, &paused, &[]);
     let mut session = faultscope_labs::open(lab.opening)?;
     opening::seek_start(&mut session);
-    lines += &render_diagram("opening", &session, &RenderOptions::default(), &[]);
-    lines += &render_diagram("opening.reduced-motion", &session, &paused, &[]);
+    let playing = RenderOptions::default();
+    frames.extend(render_diagram("opening", DIAGRAM_SIZES, &session, &playing, &[]));
+    frames.extend(render_diagram("opening.reduced-motion", DIAGRAM_SIZES, &session, &paused, &[]));
+    let mut lines: String = frames.iter().map(Frame::line).collect();
+    let embedded = render_diagram("opening", EMBED_SIZES, &session, &playing, &[]);
+    lines.extend(embedded.iter().map(|frame| frame.embed_line(None)));
     let lessons = lab.lessons.par_iter().map(|lesson| lesson_frames(lab, lesson));
     Ok(lines + &lessons.collect::<Result<String, _>>()?)
 }
@@ -75,49 +108,60 @@ fn lesson_frames(lab: &'static Lab, source: &LessonSource) -> Result<String, Cli
     let render = |name: &str, session: &Session, is_paused| {
         let options = RenderOptions {
             is_paused,
-            is_question_open: lesson.is_question_open(),
+            masked_parts: lesson.masked_parts(),
             masked_nodes: lesson.masked_nodes(),
             is_dashboard: lesson.is_diagram_hidden(),
             ..RenderOptions::default()
         };
         let outlined = if options.is_dashboard { Vec::new() } else { lesson.highlighted_nodes() };
-        render_diagram(name, session, &options, &outlined)
+        render_diagram(name, DIAGRAM_SIZES, session, &options, &outlined)
     };
     let name = format!("lessons/{}", source.id);
     let start = render(&name, &session, false);
+    let mut lines: String = start.iter().map(Frame::line).collect();
+    for frame in start.iter().filter(|frame| frame.size == NARROW_SIZE) {
+        let metadata = embed::lesson_metadata(source.title.get(frame.lang), &lesson, frame.lang);
+        lines += &frame.embed_line(Some(metadata));
+    }
     let mut playback = Playback::default();
     playback.set_target(PlaybackTarget::Transition(transition));
     playback.finish(&mut session);
     // Reduced motion shows the time of the last step.
     session.seek_step(session.step());
-    let end = render(&format!("{name}.reduced-motion"), &session, true);
-    Ok(format!("{start}{end}{}/{name}.json {}\n", lab.id, json!({ source.id: source.text })))
+    lines.extend(render(&format!("{name}.reduced-motion"), &session, true).iter().map(Frame::line));
+    Ok(format!("{lines}{}/{name}.json {}\n", lab.id, json!({ source.id: source.text })))
 }
 
 fn featured_frames(spec: &str, at_us: u64) -> Result<String, CliError> {
     let mut session = faultscope_labs::open(spec)?;
     session.advance(at_us, u64::MAX);
     let options = RenderOptions { class: ScreenClass::Miniature, ..RenderOptions::default() };
-    Ok(render_languages("featured", PREVIEW_SIZE, &session, &options, &[]))
+    Ok(render_languages("featured", PREVIEW_SIZE, &session, &options, &[]).iter().map(Frame::line).collect())
 }
 
-/// Returns the lines for a lab page's diagram, in each size and language.
-fn render_diagram(name: &str, session: &Session, options: &RenderOptions, outlined: &[NodeId]) -> String {
+/// Renders a lab page's diagram in each size and language.
+fn render_diagram(
+    name: &str,
+    sizes: [NamedSize; 2],
+    session: &Session,
+    options: &RenderOptions,
+    outlined: &[NodeId],
+) -> Vec<Frame> {
     let render = |size @ (_, width, height): NamedSize| {
         let options = RenderOptions { class: ScreenClass::from_size(width, height), ..options.clone() };
         render_languages(name, size, session, &options, outlined)
     };
-    DIAGRAM_SIZES.map(render).concat()
+    sizes.into_iter().flat_map(render).collect()
 }
 
-/// Returns a line for each language, with the diagram at the cursor.
+/// Renders the diagram at the cursor in each language.
 fn render_languages(
     name: &str,
-    (size_name, width, height): NamedSize,
+    size @ (size_name, width, height): NamedSize,
     session: &Session,
     options: &RenderOptions,
     outlined: &[NodeId],
-) -> String {
+) -> Vec<Frame> {
     let lab = session.lab();
     let render = |lang: Lang| {
         let options = RenderOptions { width, height, lang, now_us: session.now_us(), ..options.clone() };
@@ -130,9 +174,9 @@ fn render_languages(
         let options =
             SvgOptions { background: None, use_css_variables: true, id_prefix: lab.id, language: lang.tag() };
         let markup = svg(&scene, Theme::default(), &options).replace('\n', "");
-        format!("{}/{name}.{size_name}.{}.svg {markup}\n", lab.id, lang.tag())
+        Frame { path: format!("{}/{name}.{size_name}.{}.svg", lab.id, lang.tag()), size, lang, markup }
     };
-    Lang::ALL.map(render).concat()
+    Lang::ALL.map(render).into()
 }
 
 /// Removes a mark's hit target and, since a diagram can have thousands of dots, rounds their centres to half pixels.

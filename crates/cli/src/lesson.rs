@@ -4,6 +4,7 @@ use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::exercise_trials::Trials;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::{self, Answers};
+use faultscope_framework::render::lesson_review;
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question, unchecked_numerals};
 use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::lesson_progress::LessonProgress;
@@ -12,11 +13,11 @@ use faultscope_labs::catalogue;
 use crate::arguments::{LessonArgs, LessonFormat};
 use crate::exercise::print_trials;
 use crate::input::{load_lesson, read_file};
-use crate::lesson_pacing;
 use crate::markdown::{self, BlockContent};
 use crate::prelude::*;
 use crate::run::render_options;
 use crate::suggestions::format_invocation;
+use crate::{lesson_json, lesson_pacing};
 
 /// Checks every named lesson and Markdown file, and continues after a failed claim.
 pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
@@ -49,10 +50,17 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
     }
     let mut outcome = CliOutcome::Passed;
     for (index, embed) in embeds.iter().enumerate() {
-        if index > 0 {
+        if index > 0 && !args.json {
             writeln!(out)?;
         }
         match embed {
+            BlockContent::Run(spec) if args.json => writeln!(out, "{}", json!({ "run": spec.to_string() }))?,
+            BlockContent::Lesson { name, source } if args.json => {
+                match lesson_json::describe(source, args.lang.into()) {
+                    Ok(description) => writeln!(out, "{description}")?,
+                    Err(error) => outcome = report_failure(name, &error, out)?,
+                }
+            }
             BlockContent::Run(spec) => writeln!(out, "#{spec}")?,
             BlockContent::Lesson { name, source } if args.moves => {
                 if print_moves(name, source, args.lang.into(), out)? == CliOutcome::Failed {
@@ -90,6 +98,10 @@ fn print_export(
         out.write_all(html.map_err(|error| input_error(name, &error))?.as_bytes())?;
     } else if let Some(step) = args.step {
         print_film_strip(name, &lesson, step, args, out)?;
+    } else if args.format == LessonFormat::FilmStrip {
+        let options = render_options(args.size, args.lang.into());
+        let svg = export::lesson_film_strip(lab, &lesson, &options, args.theme.into());
+        out.write_all(svg.map_err(|error| input_error(name, &error))?.as_bytes())?;
     } else {
         let options = render_options(args.size, args.lang.into());
         let svg = export::lesson_animation(lab, &lesson, &options, args.theme.into());
@@ -130,6 +142,10 @@ fn print_lesson(name: &str, source: &str, lang: Lang, out: &mut dyn Write) -> Re
             Ok(true) => {
                 print_step(&player, &session, lang, out)?;
                 lesson_pacing::print(name, &player, &session, out)?;
+                for warning in lesson_review::warnings(&player, &session) {
+                    out.flush()?;
+                    eprintln!("faultscope: warning: {name}: {}", warning.message(lang));
+                }
             }
             Ok(false) => {
                 for line in &lesson.recap {
@@ -193,7 +209,11 @@ fn report_failure(name: &str, error: &LessonError, out: &mut dyn Write) -> Resul
 fn print_step(player: &Player, session: &Session, lang: Lang, out: &mut dyn Write) -> std::io::Result<()> {
     let number = player.position().map_or(0, |position| position + 1);
     let (step, time) = (session.step(), format_seconds(session.now_us()));
-    writeln!(out, "\n{number}. {}", player.narration(lang))?;
+    if player.step().is_some_and(|step| step.has_beats) {
+        lesson_pacing::print_beats(number, player, session, lang, out)?;
+    } else {
+        writeln!(out, "\n{number}. {}", player.narration(lang))?;
+    }
     writeln!(out, "   step {step}, {time}")?;
     let highlighted: Vec<String> = player.highlighted_nodes().iter().map(ToString::to_string).collect();
     if !highlighted.is_empty() {

@@ -19,9 +19,11 @@ mod history;
 mod input;
 mod invocation;
 mod lesson;
+mod lesson_json;
 mod lesson_pacing;
 mod list;
 mod markdown;
+mod narrator;
 mod prelude;
 mod program;
 mod progress;
@@ -86,6 +88,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Why(args) => why::execute(args, out),
         Command::History(args) => history::execute(args, out),
         Command::Lesson(args) => lesson::execute(args, out),
+        Command::Narrator(args) => narrator::execute(args, out),
         Command::Quiz(args) => quiz::execute(args, out),
         Command::Grade(args) => grade::execute(args, out),
         Command::Bench(args) => bench::execute(args, out),

@@ -10,11 +10,10 @@ use crate::input::{load_lesson, read_file};
 use crate::prelude::*;
 
 /// The attributes of `<fault-scope>` that only a block without steps may set.
-const RUN_ATTRIBUTES: &[&str] =
-    &["run", "lab", "lesson", "lesson-src", "start", "end", "speed", "loop", "title"];
+const RUN_ATTRIBUTES: &[&str] = &["run", "lab", "lesson", "lesson-src", "start", "end", "speed", "title"];
 /// The attributes that any block may set.
 const DISPLAY_ATTRIBUTES: &[&str] =
-    &["caption", "poster", "poster-dark", "loading", "height", "lang", "theme"];
+    &["caption", "poster", "poster-dark", "loading", "height", "lang", "theme", "clip", "loop"];
 
 /// The content of a fenced `faultscope` block.
 #[derive(Debug, PartialEq, Eq)]
@@ -110,6 +109,9 @@ fn check_value(key: &str, value: &str) -> Result<(), String> {
         }
         "start" | "end" if !is_time(value) => ("time", "one like 350ms or 1.5s"),
         "speed" if parse_scaled(value, 6).is_none_or(|speed| speed == 0) => ("speed", "a number such as 0.1"),
+        "clip" if value != "false" && lesson::LessonClip::parse_steps(value, usize::MAX).is_none() => {
+            ("clip", "steps such as 3 or 2-4, or nothing")
+        }
         "height" if !is_height(value) => ("height", "a number of pixels such as 400"),
         _ => return Ok(()),
     };
@@ -165,7 +167,7 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
     if fragment.starts_with(PracticeLink::PREFIX) {
         check_practice_link(fragment).map_err(|what| error_at(line, what))?;
         let mut keys = source.lines().map(|text| text.split_whitespace().next().unwrap_or_default()).zip(1..);
-        return match keys.find(|(key, _)| ["lesson", "start", "end", "speed", "loop"].contains(key)) {
+        return match keys.find(|(key, _)| ["lesson", "clip", "start", "end", "speed", "loop"].contains(key)) {
             Some((key, line)) => {
                 Err(error_at(line, format!("“{key}” does not apply to a practice question")))
             }

@@ -33,6 +33,7 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
             let is_film_strip = args.format == LessonFormat::FilmStrip;
             vec![(&["step"] as &[_], is_film_strip, "without --format film-strip".to_owned())]
         }
+        Command::Narrator(args) => vec![(&["lang"] as &[_], !args.quiet, "with --quiet".to_owned())],
         Command::Quiz(args) => vec![
             (&["json"] as &[_], args.format == QuizFormat::Text, "without --format text".to_owned()),
             (&["answers"], !args.json, "with --json, which always has the answers".to_owned()),

@@ -482,6 +482,27 @@ fn markdown_blocks_are_checked_with_their_line_numbers() {
 }
 
 #[test]
+fn beats_are_listed_drawn_and_reviewed() {
+    let source = "run raft:basic;r1;s1;clients=0\nstep\n  beat\n    en: {C} *times out*.\n    zh: 超时了。\n    \
+                  until any.role = candidate as C\n    focus $C\n    hold\nstep\n  until time >= 1s\n  text: Later\n";
+    let file = temp_file("beats.lesson", source.as_bytes());
+    for (lang, text, read_ms) in [("en", "n1 times out.", 750), ("zh", "超时了。", 680)] {
+        let lesson = json_lines(&stdout_of(&["lesson", &file, "--json", "--lang", lang])).remove(0);
+        let [beat, whole_step] = [0, 1].map(|step| &lesson["steps"][step]["beats"][0]);
+        assert!(beat["text"] == text && beat["read_ms"] == read_ms && beat["hold_ms"] == 1_200, "{beat}");
+        assert!(beat["play_ms"].as_u64().is_some_and(|ms| (1_000..=2_500).contains(&ms)), "{beat}");
+        assert!(whole_step["text"] == "Later" && whole_step["read_ms"] == 1_000, "{whole_step}");
+    }
+    assert!(stdout_of(&["lesson", &file]).contains("1.1 n1 times out.\n     read 0.8 s, play "));
+    for (format, caption) in [("film-strip", ">1.1 n1 times out.<"), ("animation", ">n1 times out.<")] {
+        assert!(stdout_of(&["lesson", &file, "--format", format]).contains(caption), "{format}");
+    }
+    let output =
+        invoke(&["lesson", &temp_file("unseen.lesson", source.replace("focus $C", "focus n9").as_bytes())]);
+    assert!(output.status.success() && utf8(&output.stderr).contains("line 3: “n9” is drawn in none"));
+}
+
+#[test]
 fn lists_core_and_further_lessons() {
     let list = stdout_of(&["labs"]);
     for lab in labs() {
@@ -519,13 +540,24 @@ fn search_without_results_fails() {
 #[test]
 fn moves_prints_feedback_and_fails_an_exercise_that_lacks_an_offer() {
     let text = stdout_of(&["lesson", "ring/hash-ring", "--moves"]);
-    assert!(text.contains("solution: do.n2.leave => solved") && text.contains("Not yet: "), "{text}");
+    assert!(
+        text.contains("solution: do.n2.leave => solved") && text.contains("That did not work: "),
+        "{text}"
+    );
     let lesson = "run raft:basic;r1;s1;servers=1;clients=0\nstep\n  until n1.role = leader\n  text: Go\n  goal\n    \
                   reach reply ok\n    within 1s\n    allow do 1\n    solve do do.n1.write.x.1\n";
     let output = invoke_moves("moves.lesson", lesson);
     let error = utf8(&output.stderr);
     assert_eq!(output.status.code(), Some(1), "{error}");
     assert!(error.contains("needs “offer do.n1.write.x.1”") && error.contains("its only button"), "{error}");
+}
+
+#[test]
+fn moves_points_out_a_goal_that_is_met_for_the_wrong_reason() {
+    let lesson = "run raft:basic;r1;s1;servers=2;clients=0\nstep\n  text: Go\n  goal\n    reach any.status = paused\n    \
+                  within 100ms\n    allow pause 1\n    miss made pause.n2\n      text: Not n2\n    solve do pause.n1\n";
+    let text = utf8(&invoke_moves("doubt.lesson", lesson).stdout);
+    assert!(text.contains("check the goal: the lesson calls this a mistake: Not n2"), "{text}");
 }
 
 #[test]
@@ -868,6 +900,20 @@ fn broken_pipe_exits_quietly() {
     drop(child.stdout.take());
     let output = child.wait_with_output().expect("the command should exit");
     assert_eq!((output.status.code(), utf8(&output.stderr)), (Some(0), String::new()));
+}
+
+#[test]
+fn narrator_files_are_checked_and_their_sentences_printed() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../labs/src/raft/raft.narrator");
+    let text = stdout_of(&["narrator", file, "--variant", "basic", "--moves", "press Crash the leader"]);
+    assert!(text.contains("You crashed the leader") && text.contains("meets: replace-leader"), "{text}");
+    let output = invoke(&["narrator", &temp_file("empty.narrator", b"lab raft"), "--quiet"]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(utf8(&output.stderr).contains("basic: there are 0 challenges instead of 3"));
+    assert_rejected(
+        &["narrator", &temp_file("bad.narrator", b"lab raft\nwen made crash")],
+        &["line 2", "when"],
+    );
 }
 
 #[test]

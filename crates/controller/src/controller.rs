@@ -3,29 +3,33 @@
 //! Handlers, in the submodules, only change the state. Afterwards, [`publish`] compares it with the state
 //! before and decides whether to refresh the panels, update the URL, render and request a frame.
 
+mod beat_clip;
 mod editing;
 mod embed;
 mod exercises;
 mod gestures;
 mod intents;
 mod lessons;
+mod moves;
 mod opening;
 mod player;
 mod publish;
 mod run_until;
 pub mod script_api;
 mod shortcuts;
+mod views;
 
 use std::cell::Ref;
 
+use beat_clip::BeatClip;
 use embed::Clip;
 use faultscope_core::NodeId;
-use faultscope_framework::run::lesson_progress;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use lessons::CurrentLesson;
+use moves::UserMoves;
 use player::{AfterLoading, Player};
 use publish::Cause;
 
@@ -33,7 +37,7 @@ use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::highlight::Highlight;
 use crate::input::{Environment, Input};
-use crate::intent::{Selection, Tab, Tool};
+use crate::intent::{Selection, Tool};
 use crate::layout::Layout;
 use crate::lesson::{LessonOrigin, LessonState, RECORDER_PARAM};
 use crate::live_region::LiveRegion;
@@ -41,7 +45,6 @@ use crate::notice::Notice;
 use crate::panel_params;
 use crate::session_handle::SessionHandle;
 use crate::url::HistoryEntry;
-use crate::view_mode::ViewMode;
 
 /// The state of the lab page.
 pub struct Controller {
@@ -51,10 +54,13 @@ pub struct Controller {
     comparison: Option<ComparisonRun>,
     player: Player,
     lesson: CurrentLesson,
+    moves: UserMoves,
     selection: SelectionState,
     layout: Layout,
     /// The part of the run that an embed plays, or `None` on the full page.
     clip: Option<Clip>,
+    /// The beats of a lesson that an embed plays instead, if any.
+    beat_clip: Option<BeatClip>,
     /// The opening scenario, for as long as it plays untouched.
     opening: Option<RunSpec>,
     /// Whether the next run to open replaces one that was playing, with another variant, setting or seed.
@@ -116,23 +122,6 @@ impl SelectionState {
     }
 }
 
-/// Returns the initial mode: *Learn* for an unmodified lab or a lesson, unless the page is embedded or the
-/// user prefers *Inspect*.
-fn initial_view_mode(session: &Session, environment: &Environment) -> ViewMode {
-    let is_untouched = session.run().actions().is_empty()
-        && session.step() <= session.boot_steps()
-        && session.panels().is_empty();
-    let is_lesson = lesson_progress::find_link_token(session.panels()).is_some()
-        || session.user_lesson().is_some()
-        || session.panels().iter().any(|panel| panel == RECORDER_PARAM);
-    // *Learn* has the most space for the editor.
-    let has_editor = session.traits().has_editor && session.panels().is_empty();
-    let is_plain = (environment.is_lab_link || is_untouched || is_lesson || has_editor)
-        && session.comparison().is_none();
-    let prefers_inspect = environment.is_embedded || environment.prefers_inspect;
-    if is_plain && !prefers_inspect { ViewMode::Learn } else { ViewMode::Inspect }
-}
-
 impl Controller {
     /// Creates the controller of a page and opens its first run, as [`Controller::open`] does.
     pub fn new(
@@ -140,7 +129,7 @@ impl Controller {
         requested_lesson: Option<&str>,
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
-        let view_mode = initial_view_mode(&run.read(), &environment);
+        let view_mode = views::initial_mode(&run.read(), requested_lesson.is_some(), &environment);
         let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
         let mut controller = Self {
             environment,
@@ -148,9 +137,11 @@ impl Controller {
             comparison: None,
             player: Player::default(),
             lesson: CurrentLesson::default(),
+            moves: UserMoves::default(),
             selection: SelectionState::default(),
             layout: Layout::new(view_mode),
             clip,
+            beat_clip: None,
             opening: None,
             resumes_playback: false,
             notice: None,
@@ -158,6 +149,7 @@ impl Controller {
             effects: Vec::new(),
         };
         let effects = controller.open(run, requested_lesson);
+        controller.reset_tools();
         (controller, effects)
     }
 
@@ -165,10 +157,12 @@ impl Controller {
     /// `requested_lesson` is the id of a lesson to start if the link has none.
     pub fn open(&mut self, run: SessionHandle, requested_lesson: Option<&str>) -> Vec<Effect> {
         let before = self.snapshot();
-        (self.run.handle, self.lesson) = (run, CurrentLesson::default());
+        (self.run.handle, self.lesson, self.beat_clip) = (run, CurrentLesson::default(), None);
         self.reset_for_run();
+        self.open_drawer_for_link();
         self.open_requested_lesson(requested_lesson);
         self.restore_panels();
+        self.leave_play_to_teach();
         self.open_comparison();
         // Dropping the file that a run needs acts like *Run*.
         let needs_file = self.run.read().settings().needs_file();
@@ -204,6 +198,9 @@ impl Controller {
             Input::LessonLoaded(id, text) => self.on_lesson_loaded(id, text),
             Input::ScriptApiFailed(message) => self.lesson.state = LessonState::Failed(message),
         }
+        if self.update_moves(matches!(cause, Cause::Frame { .. })) {
+            cause = Cause::Request;
+        }
         self.cancel_interrupted_loading();
         self.publish(&before, cause);
     }
@@ -223,6 +220,7 @@ impl Controller {
         (self.comparison, self.opening) = (None, None);
         self.player.stop();
         self.player.playback.reset_end_detection();
+        self.moves.reset();
         self.live_region.reset();
     }
 
@@ -311,18 +309,5 @@ impl Controller {
     /// Returns whether a lesson shows the operator's dashboard in place of the diagram.
     pub fn is_on_call(&self) -> bool {
         self.lesson.state.active().is_some_and(LessonProgress::is_diagram_hidden)
-    }
-
-    /// Returns the effective view mode. An on-call exercise hides the panels, which would reveal the fault.
-    pub fn visible_mode(&self) -> ViewMode {
-        match self.layout.view_mode {
-            ViewMode::Inspect if self.is_on_call() => ViewMode::Learn,
-            view_mode => view_mode,
-        }
-    }
-
-    /// Returns the panel shown on a phone. Only *Inspect* has tabs.
-    pub fn visible_tab(&self) -> Tab {
-        if self.visible_mode() == ViewMode::Inspect { self.layout.tab } else { Tab::Lesson }
     }
 }

@@ -40,8 +40,10 @@ pub enum Effect {
     FetchLesson(&'static str, &'static str),
     /// Records the lab's lesson with this id as completed.
     StoreCompletedLesson(&'static Lab, &'static str),
-    /// Records whether labs should open in the *Inspect* view.
+    /// Records whether labs should open with the *Inspect* drawer.
     StorePrefersInspect(bool),
+    /// Moves the keyboard focus to the options of the lesson's question, without choosing one.
+    FocusQuestion,
     /// Collapses or expands a pane.
     TogglePane(Pane),
     /// Highlights items in the space-time diagram.

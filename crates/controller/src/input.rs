@@ -44,7 +44,7 @@ pub struct Environment {
     pub lang: Lang,
     /// Whether the page is in another site's frame. Read only when the controller is created.
     pub is_embedded: bool,
-    /// Whether the user last chose the *Inspect* view. Read only when the controller is created.
+    /// Whether the user left the *Inspect* drawer open. Read only when the controller is created.
     pub prefers_inspect: bool,
     /// Whether the URL names a lab but no run. Read only when a run is opened.
     pub is_lab_link: bool,

@@ -55,6 +55,8 @@ pub enum Intent {
     SeekStep(u64),
     /// Moves the cursor to a virtual time, in microseconds.
     SeekTime(u64),
+    /// Moves a clip to a time within its [span](crate::Controller::clip_span), in microseconds.
+    SeekClip(u64),
     /// Runs to the next matching event.
     RunTo(Breakpoint),
     /// Rewinds to the previous matching event.
@@ -73,6 +75,10 @@ pub enum Intent {
     Act(Action),
     /// Applies actions at the cursor and starts playback, so that their effect is seen.
     ActAndPlay(Vec<Action>),
+    /// Starts another attempt at the exercise with this move.
+    RetryWith(Action),
+    /// Presses the button with this index among the lab's controls. If it cannot act yet, playback goes on until it can.
+    Press(usize),
     /// Uses a hotspot of the diagram or a switch.
     Interact {
         /// The effect.
@@ -130,11 +136,13 @@ pub enum Intent {
     Theme(ThemeChoice),
     /// Changes the set of visible panels.
     SetViewMode(ViewMode),
+    /// Opens or closes *Tools*: stepping, the speed, the clock, the timeline and the faults.
+    ShowTools(bool),
     /// Opens an overlay, or closes the current one.
     Overlay(Option<Overlay>),
     /// Updates the URL and the timeline after the space-time lanes were rearranged or a timeline drag ended.
     ViewChanged,
-    /// Selects the panel shown below the diagram on a phone.
+    /// Opens the *Inspect* drawer at this tab of the phone layout.
     Tab(Tab),
     /// Opens or navigates a lesson.
     Lesson(LessonIntent),
@@ -194,19 +202,18 @@ pub enum LessonIntent {
     ShowHint,
     /// Gives up and reveals the hidden diagram.
     RevealDiagram,
-    /// Plays to the next step, or ends the lesson after the last one.
+    /// Cuts a wait short: starts the event that is being read about, finishes a beat, or plays the next step. After the
+    /// last step, ends the lesson. While a question awaits its answer, only leads to its options.
     Next,
     /// Replays the current step.
     Replay,
     /// Plays the step with this zero-based index.
     GoTo(usize),
-    /// Skips the animation.
-    Skip,
     /// Returns to the previous step, or leaves the lesson from the first one.
     Back,
     /// Chooses an answer by index and checks it.
     Choose(usize),
-    /// Reveals the answers.
+    /// Reveals the answer to the open question, which forfeits it. Nothing else does so.
     RevealAnswers,
     /// Leaves the lesson and keeps the run.
     Leave,
@@ -259,7 +266,7 @@ pub enum Overlay {
     Legend,
     /// The links, embed snippets and downloads for sharing the run.
     Share,
-    /// The variants, on a narrow screen.
+    /// The lab's variants.
     Variants,
     /// The actions for the selection, as a sheet that takes the focus.
     Actions,

@@ -16,6 +16,8 @@ pub struct Layout {
     pub tab: Tab,
     /// Whether the recorder replaces the lab's introduction.
     pub is_recording: bool,
+    /// Whether *Tools* is open. See also [`Controller::shows_tools`](crate::Controller::shows_tools).
+    pub is_tools_open: bool,
 }
 
 impl Layout {
@@ -26,6 +28,7 @@ impl Layout {
             overlay: None,
             tab: Tab::default(),
             is_recording: false,
+            is_tools_open: false,
         }
     }
 }

@@ -6,7 +6,6 @@ use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::lesson_progress::LessonProgress;
 
-use crate::intent::LessonIntent;
 use crate::session_handle::SessionHandle;
 use crate::strings;
 
@@ -54,25 +53,19 @@ impl LessonState {
         self.lesson().filter(|lesson| !lesson.has_ended())
     }
 
-    /// Returns the button that continues the lesson, unless it has ended.
+    /// Returns the button that sends [`LessonIntent::Next`](crate::intent::LessonIntent::Next), unless the lesson has
+    /// ended.
     pub fn main_button(&self) -> Option<MainButton> {
         let lesson = self.active()?;
-        let (label, intent, is_suggested) = if lesson.is_in_transition() {
-            (strings::SKIP, LessonIntent::Skip, true)
-        } else if lesson.is_question_open() {
-            (strings::SHOW_ANSWER, LessonIntent::RevealAnswers, false)
-        } else if lesson.has_open_goal() {
-            (strings::SKIP_EXERCISE, LessonIntent::Next, false)
+        let skips_exercise = lesson.has_open_goal() && !lesson.is_in_transition();
+        let label = if skips_exercise {
+            strings::SKIP_EXERCISE
+        } else if lesson.has_next() || lesson.is_in_transition() {
+            strings::NEXT
         } else {
-            (if lesson.has_next() { strings::NEXT } else { strings::FINISH }, LessonIntent::Next, true)
+            strings::FINISH
         };
-        Some(MainButton { label, intent, is_suggested })
-    }
-
-    /// Returns the play button's effect on the lesson, or `None` if it should start ordinary playback.
-    pub(crate) fn play_intent(&self) -> Option<LessonIntent> {
-        let lesson = self.active().filter(|lesson| !lesson.has_open_goal())?;
-        Some(if lesson.is_question_open() { LessonIntent::RevealAnswers } else { LessonIntent::Next })
+        Some(MainButton { label, is_enabled: !lesson.is_awaiting_answer(), is_suggested: !skips_exercise })
     }
 
     /// Returns the open lesson mutably, cloning it if it is shared.
@@ -105,11 +98,12 @@ impl LessonState {
         }
     }
 
-    /// Re-evaluates the goal after the run changed. While a question is open, hides verdicts and steps past
-    /// the cursor.
+    /// Re-evaluates the goal after the run changed. While a question is open, discards the steps past the cursor, and
+    /// hides the verdicts if it masks them.
     pub(crate) fn sync(&mut self, handle: &SessionHandle) {
         let is_asking = self.lesson().is_some_and(LessonProgress::is_question_open);
-        handle.write(|session| session.hide_verdicts(is_asking));
+        let hides_verdicts = self.lesson().is_some_and(LessonProgress::masks_verdicts);
+        handle.write(|session| session.hide_verdicts(hides_verdicts));
         let Some(lesson) = self.lesson() else { return };
         if is_asking {
             handle.write(faultscope_framework::run::session::Session::discard_future);
@@ -126,9 +120,9 @@ impl LessonState {
 pub struct MainButton {
     /// The button's text.
     pub label: LocalizedText,
-    /// What the button does.
-    pub intent: LessonIntent,
-    /// Whether it is emphasised. It is not while it would pass over a question or an exercise.
+    /// Whether it does anything. It does not while a question awaits its answer.
+    pub is_enabled: bool,
+    /// Whether it is emphasised. It is not while it would pass over an exercise.
     pub is_suggested: bool,
 }
 

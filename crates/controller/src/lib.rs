@@ -16,6 +16,7 @@ pub mod layout;
 pub mod lesson;
 pub mod live_region;
 mod motion_clock;
+pub mod narrator;
 pub mod notice;
 mod panel_params;
 pub mod panes;

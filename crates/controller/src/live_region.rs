@@ -3,8 +3,6 @@
 //! Slow playback announces a step whenever there is time to hear it. Fast playback is silent and is
 //! summarised when it stops.
 
-use std::cell::RefCell;
-
 use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::session::Session;
@@ -27,24 +25,12 @@ pub struct LiveRegion {
     start_step: u64,
     /// The wall-clock time in milliseconds and the step of the last announcement during playback.
     last_announcement: Option<(f64, u64)>,
-    /// The status line, with the fingerprint and language that it describes.
-    status: RefCell<(Option<(u64, Lang)>, String)>,
 }
 
 impl LiveRegion {
     /// Returns the current announcement.
     pub fn text(&self) -> &str {
         &self.text
-    }
-
-    /// Describes the step at the cursor for the status line. That replays part of the run, so the text is kept
-    /// until the step changes.
-    pub fn status(&self, session: &Session, lang: Lang) -> String {
-        let (key, mut status) = (Some((session.world().fingerprint(), lang)), self.status.borrow_mut());
-        if status.0 != key {
-            *status = (key, describe_step(session, lang));
-        }
-        status.1.clone()
     }
 
     /// Clears all state when another run is opened.

@@ -81,15 +81,17 @@ pub struct Round {
 }
 
 impl Round {
-    /// Generates the requested question of `lab`. If the request has no seed, `random` selects an unanswered one.
+    /// Generates the requested question of `lab`. If the request has no seed, `random` selects an unanswered
+    /// one, whose difficulty rises with the streak.
     ///
     /// # Errors
     /// Returns a message for the user if the skill is defective.
     pub fn new(lab: &'static Lab, request: Request, streaks: &Streaks, random: u32) -> Result<Self, Text> {
         let skill = request.skill;
         let is_answered = |seed| streaks.has_answered(lab.id, skill.id, seed);
-        let unanswered = || (u64::from(random) % SEED_COUNT..).find(|seed| !is_answered(*seed));
-        let seed = request.seed.or_else(unanswered).unwrap_or_default();
+        let unanswered = (u64::from(random) % SEED_COUNT..).filter(|seed| !is_answered(*seed));
+        let streak = streaks.get(lab.id, skill.id).unwrap_or_default().count;
+        let seed = request.seed.or_else(|| skill.choose_seed(lab, unanswered, streak)).unwrap_or_default();
         let question = skill
             .generate(lab, seed)
             .map_err(|error| text!(strings::PRACTICE_NO_QUESTION, reason = error.to_string()))?;

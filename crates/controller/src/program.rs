@@ -6,8 +6,10 @@ pub mod efficiency;
 pub mod failure;
 
 use faultscope_framework::lab::code_setting;
+use faultscope_framework::lab::coding_task::HandlerCall;
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_sim::RunSpec;
+use faultscope_sim::{RunSpec, StepKind};
 
 use crate::reopen::remove_stale_actions;
 
@@ -18,4 +20,25 @@ pub(crate) fn spec_with_program(session: &Session, code: String) -> (RunSpec, Ve
     code_setting::set(&mut spec, code);
     let omitted = remove_stale_actions(session, &mut spec);
     (spec, omitted)
+}
+
+/// Returns the number and the call of the latest step up to the cursor in which a server ran the program, so that
+/// it stays on display while clients act. Once a server has stopped, the call is the one that stopped it.
+pub fn latest_call(session: &Session, lang: Lang) -> Option<(u64, HandlerCall)> {
+    /// Each step is replayed, so only a few are tried.
+    const MAX_STEPS: usize = 4;
+    let (task, run) = (session.variant().coding_task()?, session.run());
+    let may_call = |step: &u64| {
+        let entry = run.index().get(*step as usize - 1);
+        *step == session.step()
+            || entry.is_some_and(|entry| {
+                entry.kind != StepKind::Lost
+                    && session.world().servers().any(|node| entry.node() == Some(node.id))
+            })
+    };
+    (1..=session.step()).rev().filter(may_call).take(MAX_STEPS).find_map(|number| {
+        let mut call = None;
+        run.replay(number, number, |state, step| call = (task.handler_call)(&state.world, step, lang));
+        Some((number, call?))
+    })
 }

@@ -1,9 +1,9 @@
-//! The record of completed lessons.
+//! The record of completed lessons, and that of the challenges met in *Play*.
 
 use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_labs::LabSummary;
 
-/// A set of lessons in its stored form: `LAB/LESSON` entries, separated by spaces.
+/// A set of lessons, or of challenges, in its stored form: `LAB/ID` entries, separated by spaces.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CompletedLessons(pub String);
 
@@ -21,6 +21,14 @@ impl CompletedLessons {
             self.0 = format!("{} {}/{lesson}", self.0, lab.id).trim().to_owned();
         }
         is_new
+    }
+
+    /// Adds the entries of another set. Returns whether any is new.
+    pub fn merge(&mut self, other: &Self) -> bool {
+        let known = self.0.split_ascii_whitespace();
+        let new = other.0.split_ascii_whitespace().filter(|entry| known.clone().all(|it| it != *entry));
+        let merged = known.clone().chain(new).collect::<Vec<_>>().join(" ");
+        std::mem::replace(&mut self.0, merged) != self.0
     }
 
     /// Returns the number of completed lessons in a lab.

@@ -2,8 +2,8 @@
 
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::lab::schema::SettingValue;
-use faultscope_framework::run::link_recovery;
 use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
+use faultscope_framework::run::{link_recovery, opening};
 use faultscope_sim::{RunSpec, ScheduledAction};
 
 /// The result of reopening a run.
@@ -20,7 +20,7 @@ fn base_spec(session: &Session) -> RunSpec {
 
 /// Reopens the run with another variant of the same lab.
 pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedRun, OpenError> {
-    let mut spec = RunSpec { variant: variant.to_owned(), ..base_spec(session) };
+    let mut spec = opening::with_variant(session.lab(), base_spec(session), variant);
     // Each variant has its own code, but only the user knows which variants a file suits.
     let settings = session.settings();
     spec.settings.retain(|(key, _)| {
@@ -111,6 +111,38 @@ mod tests {
                 assert_eq!(reopened.session.seed(), session.seed());
                 let actions = reopened.session.run().actions().len();
                 assert_eq!(actions + reopened.omitted.len(), 1, "{:?}", reopened.omitted);
+            }
+        }
+    }
+
+    #[test]
+    fn opening_settings_do_not_spoil_a_variant() {
+        let session = faultscope_labs::open(faultscope_labs::lab("quorum").unwrap().opening).unwrap();
+        let settings = |id: &str| with_variant(&session, id).unwrap().session.spec_without_cursor().settings;
+        assert_eq!(settings("abd"), session.spec_without_cursor().settings);
+        assert!(settings("weak").is_empty());
+    }
+
+    #[test]
+    fn opening_settings_do_not_hide_a_flaw() {
+        let session = faultscope_labs::open(faultscope_labs::lab("ring").unwrap().opening).unwrap();
+        for (variant, flaw) in [("next-points", "distinct-replicas"), ("unmixed", "within-bound")] {
+            let mut flawed = with_variant(&session, variant).unwrap().session;
+            flawed.seek_time(100_000);
+            assert!(
+                flawed.state().properties.iter().any(|it| it.id == flaw && it.is_violated()),
+                "{variant}"
+            );
+        }
+    }
+
+    #[test]
+    fn opening_exceptions_name_variants_and_settings_of_the_opening() {
+        for lab in faultscope_labs::all_labs() {
+            let settings = lab.opening.parse::<RunSpec>().unwrap().settings;
+            for (variant, keys) in lab.opening_exceptions {
+                assert!(lab.variant(variant).is_some(), "{variant}");
+                assert!(keys.iter().all(|key| settings.iter().any(|(known, _)| known == key)), "{variant}");
             }
         }
     }

@@ -38,9 +38,9 @@ pub fn lab_summary(id: &str) -> Option<&'static LabSummary> {
     catalogue::all_summaries().find(|lab| lab.id == id)
 }
 
-/// Returns the unit that contains a lab, with its one-based number.
-pub fn unit_of(lab: &str) -> Option<(usize, &'static CourseUnit)> {
-    (1..).zip(UNITS).find(|(_, unit)| unit.labs.contains(&lab))
+/// Returns the unit that contains a lab.
+pub fn unit_of(lab: &str) -> Option<&'static CourseUnit> {
+    UNITS.iter().find(|unit| unit.labs.contains(&lab))
 }
 
 /// Returns the id and title of the lab that follows `lab` in the course.
@@ -58,9 +58,10 @@ mod tests {
     #[test]
     fn following_the_course_visits_every_lab() {
         let labs = std::iter::successors(Some(UNITS[0].labs[0]), |lab| Some(next_lab(lab)?.0));
-        let numbers: Vec<usize> = labs.take(100).map(|lab| unit_of(lab).unwrap().0).collect();
-        assert_eq!(numbers.len(), LAB_SUMMARIES.len());
-        assert!(numbers.is_sorted() && numbers.last() == Some(&UNITS.len()), "{numbers:?}");
+        let mut units: Vec<&str> = labs.take(100).map(|lab| unit_of(lab).unwrap().id).collect();
+        assert_eq!(units.len(), LAB_SUMMARIES.len());
+        units.dedup();
+        assert_eq!(units, UNITS.iter().map(|unit| unit.id).collect::<Vec<_>>());
     }
 
     #[test]

@@ -3,13 +3,13 @@
 /// The set of panels that the lab page shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ViewMode {
-    /// The diagram beside a lesson, or beside the problem statement and the list of lessons.
+    /// The diagram beside a lesson, or beside the lab's problem statement.
     Learn,
-    /// The diagram, its direct controls, the playback controls and one status line.
+    /// The diagram beside the narrator, the lab's direct controls and its challenges.
     Play,
-    /// All panels.
+    /// The open *Inspect* drawer, which has all panels and tools. It has no tab of its own.
     Inspect,
-    /// An enlarged diagram, timeline and narration, for a projector.
+    /// An enlarged diagram and text, for a projector.
     Presentation,
 }
 

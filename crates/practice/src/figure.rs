@@ -124,6 +124,8 @@ pub struct Ring {
     pub solution_arcs: Vec<(u16, u16, Tint)>,
     /// A few words in the centre that appear with them. Those before a line break are large.
     pub solution: Text,
+    /// Whether the order of the points means nothing, so that no direction is drawn.
+    pub is_unordered: bool,
 }
 
 impl Ring {

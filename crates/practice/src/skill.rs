@@ -14,6 +14,8 @@ pub const STREAK_TO_COMPLETE: u8 = 3;
 
 /// The number of situations that one seed may try.
 const MAX_ATTEMPTS: u32 = 2_000;
+/// The number of seeds that are tried for a question of the right difficulty.
+const MAX_SEEDS: usize = 24;
 
 /// One kind of question.
 #[derive(Debug)]
@@ -34,12 +36,42 @@ impl Skill {
     /// # Errors
     /// Returns [`GenerateError`] only if the skill is defective or belongs to another lab.
     pub fn generate(&self, lab: &'static Lab, seed: u64) -> Result<Question, GenerateError> {
+        self.generate_rated(lab, seed).map(|(question, _)| question)
+    }
+
+    /// Returns the first of `seeds` whose question suits a student with `streak` right answers in a row: an easy one
+    /// at first, then any, and a hard one to complete the skill. It gives up after a few seeds.
+    pub fn choose_seed(
+        &self,
+        lab: &'static Lab,
+        seeds: impl Iterator<Item = u64> + Clone,
+        streak: u8,
+    ) -> Option<u64> {
+        let mut seeds = seeds.take(MAX_SEEDS);
+        let wants_hard = match streak {
+            0 => false,
+            _ if streak >= STREAK_TO_COMPLETE - 1 => true,
+            _ => return seeds.next(),
+        };
+        let suits = |seed: &u64| {
+            self.generate_rated(lab, *seed)
+                .is_ok_and(|(_, is_hard)| is_hard.is_none_or(|it| it == wants_hard))
+        };
+        seeds.clone().find(suits).or_else(|| seeds.next())
+    }
+
+    /// Generates a question, and says whether it is hard if the skill [rates](Generator::rate) its questions.
+    fn generate_rated(
+        &self,
+        lab: &'static Lab,
+        seed: u64,
+    ) -> Result<(Question, Option<bool>), GenerateError> {
         let mut random = RandomStream::new(seed, self.id);
-        let mut generator = Generator { lab, case: random.in_range(0..1 << 32), random };
+        let mut generator = Generator { lab, case: random.in_range(0..1 << 32), random, is_hard: None };
         let error = |reason| GenerateError { skill: self.id, seed, reason };
         for _ in 0..MAX_ATTEMPTS {
             match (self.propose)(&mut generator) {
-                Ok(question) => return Ok(question),
+                Ok(question) => return Ok((question, generator.is_hard)),
                 Err(Rejection::Unsuitable) => {}
                 Err(Rejection::Invalid(reason)) => return Err(error(reason)),
             }
@@ -62,6 +94,7 @@ pub struct Generator {
     lab: &'static Lab,
     case: u64,
     random: RandomStream,
+    is_hard: Option<bool>,
 }
 
 impl Generator {
@@ -69,6 +102,12 @@ impl Generator {
     /// situation, so that rejections do not favour the kinds that are easy to reach.
     pub fn case(&self, count: u64) -> u64 {
         self.case % count.max(1)
+    }
+
+    /// Says whether the situation is one of the skill's harder ones. This affects only which seeds the *Practice*
+    /// view chooses, never the question of a seed.
+    pub const fn rate(&mut self, is_hard: bool) {
+        self.is_hard = Some(is_hard);
     }
 
     /// Returns a uniform value in `range`, or its start if it is empty.

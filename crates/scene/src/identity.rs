@@ -8,6 +8,8 @@ pub enum MarkRole {
     /// Fades in and out.
     #[default]
     Plain,
+    /// A line or arrowhead that is an object by itself, such as a link or a marker. It fades in and out.
+    Line,
     /// Is never interpolated, because it follows virtual time or is one of thousands.
     Exact,
     /// The body or payload of a message from the first node to the second. It is never interpolated.
@@ -28,8 +30,8 @@ pub enum MarkRole {
 
 /// The identity of a mark across scenes. It affects neither painting nor hit testing.
 ///
-/// An identity need not be unique: marks that share one, a layer and a hit target are told apart by their shape
-/// and position. Marks with the default identity are recognised by those alone.
+/// Marks with the same named identity and hit target are one object, which moves to its place in the next scene. A
+/// mark without a name never moves, except with its node. Nor do two widgets that share an identity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Identity {
     /// The [`digest`] of the mark's name, or 0 if it has none.

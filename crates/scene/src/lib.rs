@@ -26,6 +26,7 @@
 mod check;
 mod collision;
 mod color_token;
+mod formula;
 mod geometry;
 mod hit;
 mod icon;
@@ -35,6 +36,7 @@ mod mark;
 mod measure;
 mod rect_layout;
 mod scene;
+mod script;
 mod svg;
 mod text;
 pub mod theme;
@@ -42,6 +44,7 @@ mod transform;
 
 pub use check::{out_of_view, overlaps};
 pub use color_token::ColorToken;
+pub use formula::formulas;
 pub use geometry::{Point, Rect, Segment, unit_vector};
 pub use icon::{Icon, IconPaint, IconPart};
 pub use identity::{Identity, MarkRole, digest};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::{ColorToken, Icon, Identity, Point, Rect, Segment, Text};
+use crate::{ColorToken, Icon, Identity, Point, Rect, Segment, Text, Theme, theme};
 
 /// The object that is selected by clicking a mark.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -198,6 +198,8 @@ pub const HALO_WIDTH: f64 = 4.0;
 pub const HATCH_PITCH: f64 = 6.0;
 /// Width in pixels of the lines of a hatch.
 pub const HATCH_WIDTH: f64 = 1.5;
+/// The share of its colours that a dimmed mark keeps.
+const DIMMED_OPACITY: f32 = 0.4;
 
 /// The colours, stroke and opacity of a mark. Shapes are painted in the order fill, hatching, stroke, and text in
 /// the order halo, fill.
@@ -222,6 +224,8 @@ pub struct Style {
     pub hatch: bool,
     /// Whether strokes have round caps, which turn dashes of length 1 into dots.
     pub round: bool,
+    /// How far the colours are mixed with the background, from 0 to the 1 of [`Style::dimmed`].
+    pub dimming: f32,
 }
 
 impl Default for Style {
@@ -235,6 +239,7 @@ impl Default for Style {
             dash: None,
             hatch: false,
             round: false,
+            dimming: 0.0,
         }
     }
 }
@@ -294,6 +299,27 @@ impl Style {
         Self { opacity: self.opacity * opacity, ..self }
     }
 
+    /// Keeps 40% of each colour. Unlike a [faded](Self::faded) shape, a dimmed one still covers what is behind it.
+    #[must_use]
+    pub fn dimmed(self) -> Self {
+        Self { dimming: 1.0, ..self }
+    }
+
+    /// Returns whether the style is dimmed at all.
+    #[must_use]
+    pub fn is_dimmed(&self) -> bool {
+        self.dimming > 0.0
+    }
+
+    /// Returns the styles in which a renderer paints a shape, from the bottom up. None of them is dimmed.
+    pub fn passes(self) -> impl Iterator<Item = Self> {
+        let plain = Self { dimming: 0.0, ..self };
+        let is_opaque = |fill| theme::color(fill, Theme::Light).alpha == u8::MAX;
+        let backing = (self.is_dimmed() && self.fill.is_some_and(is_opaque))
+            .then(|| Self::fill(ColorToken::Sheet).faded(self.opacity));
+        backing.into_iter().chain([plain.faded(1.0 - self.dimming + DIMMED_OPACITY * self.dimming)])
+    }
+
     /// Adds hatching over the fill.
     #[must_use]
     pub fn hatched(self) -> Self {
@@ -331,6 +357,8 @@ pub struct Mark {
     pub layer: Layer,
     /// The identity by which the mark is recognised in another scene.
     pub identity: Identity,
+    /// The groups to which the mark belongs, one for each bit; see [`Scene::groups`](crate::Scene::groups).
+    pub groups: u32,
 }
 
 #[cfg(test)]
@@ -341,7 +369,7 @@ mod tests {
     fn mark_size_is_bounded() {
         // Thousands of marks are built per frame, so guard against accidental growth.
         let bytes = size_of::<Mark>();
-        assert!(bytes <= 160, "a mark has grown to {bytes} bytes");
+        assert!(bytes <= 168, "a mark has grown to {bytes} bytes");
     }
 
     #[test]
@@ -378,6 +406,15 @@ mod tests {
                 && !Style::stroke(ColorToken::Ink, 1.0).is_solid()
         );
         assert!(!Style::fill(ColorToken::Ink).faded(0.0).is_visible());
+    }
+
+    #[test]
+    fn dimmed_shape_covers_what_it_covered_before() {
+        let passes = |style: Style| style.passes().collect::<Vec<_>>();
+        let (body, wash) = (Style::fill(ColorToken::Ink), Style::fill(ColorToken::Wash));
+        assert_eq!(passes(body), [body]);
+        assert_eq!(passes(body.dimmed()), [Style::fill(ColorToken::Sheet), body.faded(0.4)]);
+        assert_eq!(passes(wash.dimmed()), [wash.faded(0.4)]);
     }
 
     #[test]

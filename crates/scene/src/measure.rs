@@ -7,7 +7,7 @@ impl Mark {
     /// Returns the bounding box, including the stroke but not the halo.
     #[must_use]
     pub fn bounds(&self) -> Rect {
-        shape_bounds(&self.shape).inflated(self.half_stroke())
+        self.shape.bounds().inflated(self.half_stroke())
     }
 
     /// Returns the distance in pixels from `point` to the painted area, or 0 inside it.
@@ -25,21 +25,24 @@ impl Mark {
     }
 }
 
-/// Returns a shape's bounding box, ignoring the stroke.
-fn shape_bounds(shape: &Shape) -> Rect {
-    match shape {
-        Shape::Circle { center, radius } | Shape::Diamond { center, radius } => {
-            Rect::from_center(*center, 2.0 * radius, 2.0 * radius)
+impl Shape {
+    /// Returns the bounding box, ignoring any stroke.
+    #[must_use]
+    pub fn bounds(&self) -> Rect {
+        match self {
+            Self::Circle { center, radius } | Self::Diamond { center, radius } => {
+                Rect::from_center(*center, 2.0 * radius, 2.0 * radius)
+            }
+            Self::Arc { center, radius, start, sweep } => arc_bounds(*center, *radius, *start, *sweep),
+            Self::Rect { rect, .. } => *rect,
+            Self::Line { from, to } => Rect::from_corners(*from, *to),
+            Self::Arrowhead { tip, direction, length, width } => {
+                points_bounds(&Self::arrowhead_corners(*tip, *direction, *length, *width))
+            }
+            Self::Path(segments) => path_bounds(segments),
+            Self::Text(text) => text.bounds(),
+            Self::Glyph { at, size, .. } => glyph_box(*at, *size),
         }
-        Shape::Arc { center, radius, start, sweep } => arc_bounds(*center, *radius, *start, *sweep),
-        Shape::Rect { rect, .. } => *rect,
-        Shape::Line { from, to } => Rect::from_corners(*from, *to),
-        Shape::Arrowhead { tip, direction, length, width } => {
-            points_bounds(&Shape::arrowhead_corners(*tip, *direction, *length, *width))
-        }
-        Shape::Path(segments) => path_bounds(segments),
-        Shape::Text(text) => text.bounds(),
-        Shape::Glyph { at, size, .. } => glyph_box(*at, *size),
     }
 }
 
@@ -245,6 +248,7 @@ mod tests {
             hit_target: HitTarget::None,
             layer: Layer::Nodes,
             identity: crate::Identity::default(),
+            groups: 0,
         }
     }
 

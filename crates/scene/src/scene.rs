@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use crate::collision::text_collision_box;
+use crate::script::is_ideographic;
 use crate::{
     ColorToken, HitTarget, Icon, Identity, Layer, Mark, Point, Rect, Segment, Shape, Style, Text, TextStyle,
 };
@@ -42,6 +43,8 @@ pub struct Scene {
     pub label: String,
     /// The number of texts removed because they overlapped others.
     pub hidden_texts: usize,
+    /// The groups to which new pens add their marks, one for each bit. The caller chooses what a group means.
+    pub groups: u32,
     layers: [Vec<Mark>; Layer::ALL.len()],
 }
 
@@ -49,7 +52,7 @@ impl Scene {
     /// Creates an empty scene of the given size.
     #[must_use]
     pub fn new(width: f64, height: f64, label: impl Into<String>) -> Self {
-        Self { width, height, label: label.into(), hidden_texts: 0, layers: Default::default() }
+        Self { width, height, label: label.into(), ..Self::default() }
     }
 
     /// Removes all marks, keeping the allocations for the next frame.
@@ -115,6 +118,14 @@ impl Scene {
         }
     }
 
+    /// Lets `keep` modify each mark, in paint order, and removes those for which it returns `false`. A mark's layer
+    /// must not be changed.
+    pub fn retain_mut(&mut self, keep: &mut dyn FnMut(&mut Mark) -> bool) {
+        for layer in &mut self.layers {
+            layer.retain_mut(&mut *keep);
+        }
+    }
+
     /// Adds one mark on top of its layer.
     pub fn push(&mut self, mark: Mark) {
         self.layers[mark.layer as usize].push(mark);
@@ -122,7 +133,8 @@ impl Scene {
 
     /// Returns a pen that adds marks to `layer` with the given hit target.
     pub fn pen(&mut self, layer: Layer, hit_target: HitTarget) -> Pen<'_> {
-        Pen { marks: &mut self.layers[layer as usize], layer, hit_target, identity: Identity::default() }
+        let marks = &mut self.layers[layer as usize];
+        Pen { marks, layer, hit_target, identity: Identity::default(), groups: self.groups }
     }
 
     /// Returns all marks in paint order.
@@ -168,6 +180,7 @@ pub struct Pen<'scene> {
     layer: Layer,
     hit_target: HitTarget,
     identity: Identity,
+    groups: u32,
 }
 
 impl Pen<'_> {
@@ -185,8 +198,8 @@ impl Pen<'_> {
 
     /// Adds any shape.
     pub fn shape(&mut self, shape: Shape, style: Style) -> &mut Self {
-        let Self { hit_target, layer, identity, .. } = *self;
-        self.marks.push(Mark { shape, style, hit_target, layer, identity });
+        let Self { hit_target, layer, identity, groups, .. } = *self;
+        self.marks.push(Mark { shape, style, hit_target, layer, identity, groups });
         self
     }
 
@@ -237,15 +250,17 @@ impl Pen<'_> {
         self.path(segments, style)
     }
 
-    /// Adds text whose baseline passes through `at`.
+    /// Adds text whose baseline passes through `at`. Chinese has no italics, so it is always upright.
     pub fn text(
         &mut self,
         at: Point,
         content: impl Into<Cow<'static, str>>,
-        text_style: TextStyle,
+        mut text_style: TextStyle,
         style: Style,
     ) -> &mut Self {
-        self.shape(Shape::Text(Text { at, content: content.into(), text_style }), style)
+        let content: Cow<'static, str> = content.into();
+        text_style.is_italic = text_style.is_italic && !content.contains(is_ideographic);
+        self.shape(Shape::Text(Text { at, content, text_style }), style)
     }
 
     /// Adds an icon of `size` pixels centred on `at`. Lines use the stroke and closed parts the fill.

@@ -125,12 +125,13 @@ impl SvgWriter<'_> {
     }
 
     fn mark(&mut self, mark: &Mark) {
-        let style = &mark.style;
-        match &mark.shape {
-            Shape::Text(text) => self.text(text, style, mark.hit_target),
-            Shape::Glyph { icon, at, size } => self.glyph(*icon, *at, *size, style, mark.hit_target),
-            shape if style.hatch => self.hatched(shape, style, mark.hit_target),
-            shape => self.styled(shape, style, mark.hit_target),
+        for style in mark.style.passes() {
+            match &mark.shape {
+                Shape::Text(text) => self.text(text, &style, mark.hit_target),
+                Shape::Glyph { icon, at, size } => self.glyph(*icon, *at, *size, &style, mark.hit_target),
+                shape if style.hatch => self.hatched(shape, &style, mark.hit_target),
+                shape => self.styled(shape, &style, mark.hit_target),
+            }
         }
     }
 
@@ -281,6 +282,9 @@ impl SvgWriter<'_> {
         self.number("font-size", f64::from(text_style.size));
         if text_style.weight != Weight::Regular {
             self.number("font-weight", f64::from(text_style.weight.number()));
+        }
+        if text_style.is_italic {
+            self.attribute("font-style", "italic");
         }
         if text_style.family != FontFamily::Sans {
             self.font_family(text_style.family);
@@ -541,6 +545,16 @@ mod tests {
     fn omits_invisible_marks() {
         check_element(|pen| pen.circle(CENTER, 9.0, Style::default()), "");
         check_element(|pen| pen.circle(CENTER, 9.0, Style::fill(ColorToken::Ink).faded(0.0)), "");
+    }
+
+    #[test]
+    fn only_alphabetic_text_is_italic() {
+        let is_italic = |content: &'static str| {
+            let (font, style) = (TextStyle::serif(18.0).italic(), Style::fill(ColorToken::Accent));
+            let markup = render(|pen| pen.text(CENTER, content, font, style), &SvgOptions::default());
+            markup.contains("font-style=\"italic\"")
+        };
+        assert!(is_italic("its own vote") && !is_italic("n1 自己的一票"));
     }
 
     #[test]

@@ -5,7 +5,8 @@
 
 use std::borrow::Cow;
 
-use crate::{Point, Rect};
+use crate::script::is_ideographic;
+use crate::{Point, Rect, formulas};
 
 /// A font stack. `static/tokens.css` defines the same three.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -93,6 +94,8 @@ pub struct TextStyle {
     pub family: FontFamily,
     /// The horizontal alignment.
     pub anchor: Anchor,
+    /// Whether the letters are italic. They are measured like upright ones, which are no narrower.
+    pub is_italic: bool,
 }
 
 impl TextStyle {
@@ -102,7 +105,13 @@ impl TextStyle {
     /// Creates a regular, left-aligned sans-serif style of `size` pixels.
     #[must_use]
     pub const fn sans(size: f32) -> Self {
-        Self { size, weight: Weight::Regular, family: FontFamily::Sans, anchor: Anchor::Start }
+        Self {
+            size,
+            weight: Weight::Regular,
+            family: FontFamily::Sans,
+            anchor: Anchor::Start,
+            is_italic: false,
+        }
     }
 
     /// Creates a regular, left-aligned serif style of `size` pixels.
@@ -121,6 +130,12 @@ impl TextStyle {
     #[must_use]
     pub const fn bold(self) -> Self {
         Self { weight: Weight::Bold, ..self }
+    }
+
+    /// Uses italic letters.
+    #[must_use]
+    pub const fn italic(self) -> Self {
+        Self { is_italic: true, ..self }
     }
 
     /// Centres the text on its position.
@@ -147,12 +162,19 @@ impl TextStyle {
         text_width(content, f64::from(self.size), self.weight, self.family)
     }
 
-    /// Breaks text into lines of at most `width` pixels, at spaces and between Chinese characters.
+    /// Breaks text into lines of at most `width` pixels, at spaces and between Chinese characters, but not
+    /// inside a formula that fits.
     #[must_use]
     pub fn wrap(self, text: &str, width: f64) -> Vec<String> {
-        let can_precede_break = |ch: char| ch == ' ' || ch >= '\u{2E80}';
+        let can_precede_break = |ch: char| ch == ' ' || is_ideographic(ch);
         let mut lines: Vec<String> = Vec::new();
-        for word in text.split_inclusive(can_precede_break) {
+        let (mut start, mut end) = (0, 0);
+        for piece in text.split_inclusive(can_precede_break) {
+            end += piece.len();
+            if self.start_of_broken_formula(text, end, width).is_some() {
+                continue;
+            }
+            let word = &text[std::mem::replace(&mut start, end)..end];
             // Closing punctuation may overhang the margin, so that no line starts with it.
             let is_punctuation = word.starts_with(Self::CLOSING_PUNCTUATION);
             match lines.last_mut() {
@@ -165,6 +187,14 @@ impl TextStyle {
             }
         }
         lines
+    }
+
+    /// Returns the byte at which the [formula](formulas) starts that a line break at byte `at` would split, unless
+    /// it is wider than `width` pixels and so has to be split.
+    #[must_use]
+    pub fn start_of_broken_formula(self, text: &str, at: usize, width: f64) -> Option<usize> {
+        let formula = formulas(text).into_iter().find(|formula| formula.start < at && at < formula.end)?;
+        (self.width_of(&text[formula.clone()]) <= width).then_some(formula.start)
     }
 
     /// Returns a conservative bounding box for `content` anchored at `at`.

@@ -62,6 +62,24 @@ pub fn all_tokens() -> impl Iterator<Item = ColorToken> {
     PALETTE.iter().map(|row| row.color_token)
 }
 
+/// Returns the WCAG 2.2 contrast ratio of two opaque colours, from 1 (none) to 21 (black on white).
+#[must_use]
+pub fn contrast(one: Color, other: Color) -> f64 {
+    let (one, other) = (luminance(one), luminance(other));
+    (one.max(other) + 0.05) / (one.min(other) + 0.05)
+}
+
+/// Returns the WCAG 2.2 relative luminance, from 0 (black) to 1 (white).
+fn luminance(color: Color) -> f64 {
+    0.2126 * linear(color.red) + 0.7152 * linear(color.green) + 0.0722 * linear(color.blue)
+}
+
+/// Converts an sRGB channel to linear light.
+fn linear(channel: u8) -> f64 {
+    let fraction = f64::from(channel) / 255.0;
+    if fraction <= 0.040_45 { fraction / 12.92 } else { ((fraction + 0.055) / 1.055).powf(2.4) }
+}
+
 /// Decodes an upper-case hexadecimal digit.
 const fn hex_digit(digit: u8) -> u8 {
     match digit {
@@ -219,12 +237,6 @@ mod tests {
     const THEMES: [Theme; 2] = [Theme::Light, Theme::Dark];
     const BACKGROUNDS: [ColorToken; 3] = [ColorToken::Paper, ColorToken::Sheet, ColorToken::Sunk];
 
-    /// Returns the WCAG 2.2 contrast ratio of two opaque colours, from 1 (none) to 21 (black on white).
-    fn contrast(one: Color, other: Color) -> f64 {
-        let (one, other) = (luminance(one), luminance(other));
-        (one.max(other) + 0.05) / (one.min(other) + 0.05)
-    }
-
     /// Composites `over` onto an opaque background.
     fn blend(over: Color, background: Color) -> Color {
         let mix = |top: u8, below: u8| {
@@ -237,17 +249,6 @@ mod tests {
             blue: mix(over.blue, background.blue),
             alpha: 255,
         }
-    }
-
-    /// Returns the WCAG 2.2 relative luminance, from 0 (black) to 1 (white).
-    fn luminance(color: Color) -> f64 {
-        0.2126 * linear(color.red) + 0.7152 * linear(color.green) + 0.0722 * linear(color.blue)
-    }
-
-    /// Converts an sRGB channel to linear light.
-    fn linear(channel: u8) -> f64 {
-        let fraction = f64::from(channel) / 255.0;
-        if fraction <= 0.040_45 { fraction / 12.92 } else { ((fraction + 0.055) / 1.055).powf(2.4) }
     }
 
     fn check_contrast(foreground: ColorToken, background: ColorToken, min_ratio: f64) {

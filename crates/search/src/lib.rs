@@ -1,7 +1,8 @@
 //! Full-text search over labs, lessons and glossary terms.
 //!
 //! The CLI builds the [`Index`], the site ships it as a text file, and the home page queries it without
-//! loading any lab. Matching ignores case, punctuation and common English word endings.
+//! loading any lab. Matching ignores case, punctuation and common English word endings, and tolerates a
+//! typing error.
 //!
 //! # Examples
 //!
@@ -15,6 +16,7 @@
 //! ```
 
 mod normalize;
+mod spelling;
 
 use std::cmp::Reverse;
 
@@ -119,8 +121,18 @@ impl Index {
     /// Returns the matching targets, best first.
     ///
     /// The query is matched as a phrase of whole words. If that finds nothing, its last word may be
-    /// incomplete, and failing that its words may occur anywhere in a document.
+    /// incomplete, and failing that its words may occur anywhere in a document. As a last resort, each unknown word
+    /// may have one typing error.
     pub fn search(&self, query: &str) -> Vec<Target<'_>> {
+        let hits = self.search_as_typed(query);
+        if !hits.is_empty() {
+            return hits;
+        }
+        let corrected = spelling::correct(query, &self.0);
+        if corrected == query { hits } else { self.search_as_typed(&corrected) }
+    }
+
+    fn search_as_typed(&self, query: &str) -> Vec<Target<'_>> {
         let phrase = normalize(query);
         if phrase.trim().is_empty() {
             return Vec::new();
@@ -220,6 +232,21 @@ mod tests {
             assert_eq!(find(&index, query), ["load"], "{query}");
         }
         for query in ["", " - ", "|", "capacity theorem"] {
+            assert_eq!(find(&index, query), [""; 0], "{query}");
+        }
+    }
+
+    #[test]
+    fn one_typing_error_is_tolerated() {
+        let index = index(&[("ring", "Consistent hashing", "Hash a key."), ("cash", "Cash", "A bank.")]);
+        for query in
+            ["consitent hashing", "Consistant-Hashing", "consistent hashign", "connsistent 。", "hahs"]
+        {
+            assert_eq!(find(&index, query), ["ring"], "{query}");
+        }
+        assert_eq!(find(&index, "cash"), ["cash"], "a known word is not corrected");
+        assert_eq!(find(&index, "dash"), ["ring"], "the more frequent word wins");
+        for query in ["cnsitent", "kex"] {
             assert_eq!(find(&index, query), [""; 0], "{query}");
         }
     }

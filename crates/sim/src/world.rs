@@ -566,6 +566,12 @@ impl World {
         Some((event.at_us, kind))
     }
 
+    /// Applies `action` now, outside any run, so that no monitor sees it. A view can apply actions to a clone, in order
+    /// to show what they would lead to.
+    pub fn apply(&mut self, action: &Action) {
+        self.play_action(self.now_us, action, &mut Step::default(), &mut EffectList::new());
+    }
+
     /// Applies `action` at `at_us`, or at the current time if that is later.
     pub(crate) fn play_action(
         &mut self,

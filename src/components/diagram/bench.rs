@@ -63,7 +63,7 @@ fn paint_options(props: &PageProps) -> PaintOptions {
         is_playing: true,
         reduce_motion: false,
         motion_time_us: None,
-        hides_answer: false,
+        masked_parts: Vec::new(),
         picture_selection: Vec::new(),
         exercise_verbs: None,
         masked_nodes: Vec::new(),

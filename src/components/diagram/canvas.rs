@@ -44,8 +44,8 @@ pub(crate) struct PaintOptions {
     pub(crate) reduce_motion: bool,
     /// The real time that drives movements, in microseconds, or `None` to paint the exact frame.
     pub(crate) motion_time_us: Option<u64>,
-    /// Whether a lesson is asking a question that the diagram must not give away.
-    pub(crate) hides_answer: bool,
+    /// The parts that would reveal the answer to a lesson's question.
+    pub(crate) masked_parts: Vec<String>,
     /// The verbs that the open exercise, if any, has a budget for.
     pub(crate) exercise_verbs: Option<Vec<String>>,
     /// The nodes whose labels would reveal the answer.
@@ -192,8 +192,10 @@ impl DiagramCanvas {
 
     fn frame(&self, session: &Session, options: &PaintOptions) -> RenderOptions {
         let (width, height) = self.size.get();
-        // Under reduced motion, show the time of the last step instead of interpolating.
-        let now_us = if options.reduce_motion { session.world().now_us() } else { session.now_us() };
+        // Under reduced motion, show the time of the last step instead of interpolating. A beat then shows only
+        // its end frame, which may lie between two steps.
+        let is_stepwise = options.reduce_motion && !session.focus().dims();
+        let now_us = if is_stepwise { session.world().now_us() } else { session.now_us() };
         RenderOptions {
             width,
             height,
@@ -213,11 +215,15 @@ impl DiagramCanvas {
                 Selection::Message(message) => Some(message),
                 _ => None,
             },
+            hovered_message: match self.hovered.get() {
+                Selection::Message(message) => Some(message),
+                _ => None,
+            },
             selection: options.picture_selection.clone(),
             hovered: self.hotspot_gesture.borrow().hovered,
-            is_question_open: options.hides_answer,
             exercise_verbs: options.exercise_verbs.clone(),
             masked_nodes: options.masked_nodes.clone(),
+            masked_parts: options.masked_parts.clone(),
             is_dashboard: options.is_dashboard,
             dragged: with_drag(session.node_positions(), self.dragged.get()),
             drawn_partitions: self.drawn_partitions.borrow().clone(),

@@ -191,7 +191,9 @@ impl Painter {
                 }
                 self.fill_and_stroke(&mark.style)?;
             } else {
-                self.paint_mark(mark)?;
+                for style in mark.style.passes() {
+                    self.paint_mark(mark, &style)?;
+                }
             }
         }
         Ok(())
@@ -201,17 +203,17 @@ impl Painter {
         if self.has_forced_colors { forced_color(token) } else { hex(token, self.theme) }
     }
 
-    fn paint_mark(&mut self, mark: &Mark) -> Result<(), JsValue> {
+    fn paint_mark(&mut self, mark: &Mark, style: &Style) -> Result<(), JsValue> {
         match &mark.shape {
-            Shape::Text(text) => self.paint_text(text, &mark.style),
-            Shape::Glyph { icon, at, size } => self.paint_glyph(*icon, *at, *size, &mark.style),
+            Shape::Text(text) => self.paint_text(text, style),
+            Shape::Glyph { icon, at, size } => self.paint_glyph(*icon, *at, *size, style),
             shape => {
                 self.context.begin_path();
                 self.trace(shape)?;
-                if mark.style.hatch {
-                    self.paint_hatched(&mark.style, mark.bounds())
+                if style.hatch {
+                    self.paint_hatched(style, mark.bounds())
                 } else {
-                    self.fill_and_stroke(&mark.style)
+                    self.fill_and_stroke(style)
                 }
             }
         }

@@ -17,7 +17,7 @@ use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
 use faultscope_framework::lab::i18n::describe_action_with_node;
 use faultscope_framework::lab::schema::SettingValue;
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::units::format_duration;
 use faultscope_sim::RunSpec;
 use wasm_bindgen::prelude::*;
 
@@ -42,6 +42,8 @@ extern "C" {
 
 /// The maximum number of actions listed. A shrunk run rarely has more.
 const MAX_LISTED_ACTIONS: usize = 8;
+/// The selector of the place for the report, in the layouts in which it would otherwise shrink the editor.
+const REPORT_HOST: &str = ".compact:not(.small) .diagram-report";
 
 /// A message to the panel.
 pub(crate) enum Msg {
@@ -58,6 +60,8 @@ pub(crate) enum Msg {
     Measure,
     /// The latest check has made progress, or has ended.
     Checked,
+    /// The layout has changed, and the report belongs in this element, or else in the panel.
+    MoveReport(Option<Element>),
 }
 
 /// The editor panel.
@@ -68,6 +72,8 @@ pub(crate) struct CodePanel {
     is_too_large: bool,
     /// Whether a check has just started or ended. On a phone, its report is below the visible part of the panel.
     reveals_report: bool,
+    /// The element below the diagram that holds the report, if the layout has room there.
+    report_host: Option<Element>,
 }
 
 /// The editor's contents for a run.
@@ -139,6 +145,7 @@ impl Component for CodePanel {
             on_input,
             is_too_large: false,
             reveals_report: false,
+            report_host: None,
         }
     }
 
@@ -176,6 +183,7 @@ impl Component for CodePanel {
             Msg::Measure => {
                 self.start_check(ctx, contents, &|run| Progress::Efficiency(EfficiencyCheck::new(run)));
             }
+            Msg::MoveReport(host) => self.report_host = host,
             Msg::Checked => {
                 let Some(check) = contents.check().filter(|check| !check.is_running()) else { return true };
                 self.reveals_report = true;
@@ -205,6 +213,15 @@ impl Component for CodePanel {
             None => html! { <failure_steps::RunFailure ..ctx.props().clone() /> },
         };
         let clear = on_intent.reform(|_: MouseEvent| Intent::StartOver);
+        let mut report = html! {
+            <>
+                <div class="code-report">{ check.map(|check| check.view(lang)).unwrap_or_default() }{ failure }</div>
+                { action_list(&session, ctx.props()) }
+            </>
+        };
+        if let Some(host) = &self.report_host {
+            report = create_portal(report, host.clone());
+        }
         html! {
             <section class={classes!("code-panel", contents.is_binary.then_some("has-binary"))} aria-label={strings::CODE_EDITOR.get(lang)}>
                 { task::view(&session, contents.task, ctx.props()) }
@@ -224,8 +241,7 @@ impl Component for CodePanel {
                 if self.is_too_large {
                     <p class="found" role="alert">{ fill!(strings::CODE_TOO_LARGE, lang, max = code_setting::MAX_SOURCE_BYTES) }</p>
                 }
-                <div class="code-report">{ check.map(|check| check.view(lang)).unwrap_or_default() }{ failure }</div>
-                { action_list(&session, ctx.props()) }
+                { report }
                 { current_step::view(&session, check.and_then(Check::failure).as_deref(), lang) }
                 if contents.is_binary { { binary::details(&contents.text, lang) } }
             </section>
@@ -233,6 +249,10 @@ impl Component for CodePanel {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+        let host = gloo::utils::document().query_selector(REPORT_HOST).ok().flatten();
+        if host != self.report_host {
+            ctx.link().send_message(Msg::MoveReport(host));
+        }
         if std::mem::take(&mut self.reveals_report) {
             focus::scroll_into_view(&gloo::utils::document_element(), ".code-report");
         }
@@ -244,7 +264,9 @@ impl Component for CodePanel {
         if contents.is_binary {
             return;
         }
-        let call = current_step::call(&session, ctx.props().lang).filter(|_| contents.is_running);
+        let call = current_step::latest_call(&session, ctx.props().lang)
+            .filter(|_| contents.is_running)
+            .map(|(_, call)| call);
         let is_error = call.as_ref().is_some_and(|call| call.error.is_some());
         let line = call.and_then(|HandlerCall { handler, error, .. }| {
             let declares = |(_, line): &(u32, &str)| line.contains("export") && line.contains(handler);
@@ -330,7 +352,7 @@ fn action_list(session: &Session, props: &PanelProps) -> Html {
         let at_us = scheduled.time.at_us;
         let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::SeekTime(at_us));
         let action = describe_action_with_node(&scheduled.action, props.lang);
-        let label = format!("{} {}", format_seconds(at_us), session.with_node_names(&action, props.lang));
+        let label = format!("{} {}", format_duration(at_us), session.with_node_names(&action, props.lang));
         html! { <button type="button" class="text-btn" {onclick}>{ label }</button> }
     });
     // The report above may be of another run.

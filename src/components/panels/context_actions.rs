@@ -25,7 +25,6 @@ pub(super) fn button(
             <button type="button" {class} {onclick} aria-keyshortcuts={item.shortcut} title={warning.clone()}>
                 { icon(item.icon) }<span>{ &item.label }</span>
                 if warning.is_some() { <i class="outside-model-badge">{ strings::OUTSIDE_FAULT_MODEL_BADGE.get(lang) }</i> }
-                if let Some(key) = item.shortcut { <kbd aria-hidden="true">{ key }</kbd> }
             </button>
         </li>
     }

@@ -3,17 +3,19 @@
 use faultscope_controller::site_content::{next_lab, unit_of};
 use faultscope_controller::view::lab_link::Destination;
 
+use crate::components::icons::icon;
 use crate::components::lab_link::lab_link;
 use crate::prelude::*;
 use crate::site_content::has_static_pages;
 
 /// Renders the link to a lab's unit on the course page, if the site has one.
-pub(super) fn unit_link(lab: &Lab, lang: Lang) -> Html {
+///
+/// It omits the unit's number: the labs can be taken in any order, and a newcomer's first is not the course's.
+pub(crate) fn unit_link(lab: &Lab, lang: Lang) -> Html {
     let unit = unit_of(lab.id).filter(|_| has_static_pages() && !host::is_embedded());
-    let Some((number, unit)) = unit else { return html! {} };
-    let values = [("number", &*number.to_string()), ("title", unit.title.get(lang))];
+    let Some(unit) = unit else { return html! {} };
     let href = format!("./course.html#{}", unit.id);
-    html! { <a class="unit-link" {href}>{ strings::COURSE_UNIT.fill(lang, &values) }</a> }
+    html! { <a class="toolbar-btn unit-link" {href}>{ icon(Icon::File) }{ fill!(strings::COURSE_UNIT, lang, title = unit.title.get(lang)) }</a> }
 }
 
 /// Renders the link to the next lab of the course if `lesson` is the lab's last core lesson.

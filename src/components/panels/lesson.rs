@@ -1,6 +1,8 @@
 //! The lesson panel. Shows the current lesson step or, if no lesson is open, the lab's introduction and
 //! lessons. The lab page owns the state.
 
+use std::cmp::Ordering;
+
 use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
 use faultscope_controller::view::panels::exercise::ExerciseView;
@@ -9,15 +11,15 @@ use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::experiment::Experiment;
 use faultscope_framework::lab::i18n::LocalizedString;
 use faultscope_framework::run::lesson::Question;
+use faultscope_framework::run::lesson::sentence::Sentence;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 
 use super::about::About;
-use super::annotated_text::AnnotatedText;
-use super::course_links::unit_link;
 use super::exercise::ExercisePanel;
 use super::lesson_end::{end_view, standalone_end_view};
 use super::{PanelProps, about};
 use crate::components::icons::icon;
+use crate::components::sentence::{SentenceView, plain_sentence, unbroken};
 use crate::prelude::*;
 use crate::state::progress;
 
@@ -30,6 +32,8 @@ pub(crate) struct LessonProps {
     pub origin: LessonOrigin,
     /// The exercise of the current step, if any.
     pub exercise: Option<ExerciseView>,
+    /// Whether the lab's introduction has all details, as in the *Inspect* drawer.
+    pub is_detailed: bool,
 }
 
 /// The open lesson, or the lab's introduction.
@@ -53,29 +57,20 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
             }
         });
     }
-    // Scroll to the explanation once the answer is revealed.
-    {
-        let container = container.clone();
-        use_effect_with(
-            lesson_state.lesson().is_some_and(LessonProgress::is_revealed),
-            move |&is_revealed| {
-                let Some(container) = container.cast::<Element>().filter(|_| is_revealed) else { return };
-                focus::scroll_into_view(&container, ".explanation");
-                focus::scroll_into_view(&container, ".option.on + .explanation");
-            },
-        );
-    }
+    use_question_focus(&container, lesson_state.active());
     {
         let on_intent = panel.on_intent.clone();
         use_effect_with(title.clone(), move |title| on_intent.emit(Intent::Title(title.clone())));
     }
+    let has_shown_lesson = use_mut_ref(|| false);
+    *has_shown_lesson.borrow_mut() |= lesson_state.lesson().is_some();
+    let has_shown_lesson = *has_shown_lesson.borrow();
     let cx = RenderContext { on_intent: panel.on_intent.clone(), lang };
     let is_animating = lesson_state.lesson().is_some_and(LessonProgress::is_in_transition);
     html! {
         <section class={classes!("lesson", is_animating.then_some("animating"))} ref={container} aria-label={strings::LESSON.get(lang)}>
             {
                 match origin {
-                    LessonOrigin::BuiltIn if lesson_state.lesson().is_some() => unit_link(lab, lang),
                     LessonOrigin::BuiltIn => html! {},
                     LessonOrigin::User => html! { <p class="user-content">{ strings::USER_CONTENT.get(lang) }</p> },
                     LessonOrigin::Recorder => html! {
@@ -85,13 +80,13 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
             }
             {
                 match lesson_state {
+                    LessonState::About if !props.is_detailed => introduction(lab, has_shown_lesson, &cx),
                     LessonState::About => html! {
-                        <About panel={panel.clone()}>{ start_prompt(lab, &cx) }{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, &cx) }{ experiment_list(lab, &cx) }{ record_button(&cx.on_intent, lang) }</About>
+                        <About panel={panel.clone()}>{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, &cx) }{ experiment_list(lab, &cx) }{ record_button(&cx.on_intent, lang) }</About>
                     },
                     LessonState::Loading(..) => html! {
                         <>
-                            <p class="label">{ strings::LESSON.get(lang) }</p>
-                            <h2 tabindex="-1">{ title }</h2>
+                            <div class="step-header"><h2 tabindex="-1">{ title }</h2></div>
                             <p class="note" role="status">{ strings::LOADING.get(lang) }</p>
                         </>
                     },
@@ -99,9 +94,7 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
                     LessonState::Open(lesson) if lesson.has_ended() && (host::is_embedded() || *origin == LessonOrigin::User) => {
                         standalone_end_view(lesson, panel)
                     }
-                    LessonState::Open(lesson) if lesson.has_ended() => html! {
-                        <>{ end_view(lesson, challenges, panel) }{ lesson_list(lab, &cx) }</>
-                    },
+                    LessonState::Open(lesson) if lesson.has_ended() => end_view(lesson, challenges, panel),
                     LessonState::Open(lesson) => step_view(lesson, props, &cx),
                 }
             }
@@ -123,6 +116,28 @@ fn use_heading_focus(container: &NodeRef, title: Option<String>, is_loading: boo
         {
             focus::set_within(&container, "h2");
         }
+    });
+}
+
+/// Moves the focus to a question when it opens, and on to *Next* when its answer is shown.
+///
+/// The question's text takes the focus, not an option, so that a second Enter meant for *Next* chooses nothing.
+#[hook]
+fn use_question_focus(container: &NodeRef, lesson: Option<&LessonProgress>) {
+    let container = container.clone();
+    let asking = lesson.filter(|lesson| lesson.question().is_some() && !lesson.is_in_transition());
+    use_effect_with(asking.map(|lesson| (lesson.position(), lesson.is_revealed())), move |question| {
+        let Some((container, (_, is_revealed))) = container.cast::<Element>().zip(*question) else { return };
+        let is_within = |selector| {
+            focus::active_element().is_some_and(|element| element.closest(selector).ok().flatten().is_some())
+        };
+        if !is_revealed && !is_within(".sheet, .menu") {
+            focus::set_within(&container, "#question");
+        } else if is_revealed && (focus::is_lost() || is_within(".prompt")) {
+            focus::set_within(&container, ".lesson-nav .primary");
+        }
+        focus::scroll_into_view(&container, ".explanation");
+        focus::scroll_into_view(&container, ".option.on + .explanation");
     });
 }
 
@@ -156,20 +171,32 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
     let template = if props.exercise.is_some() { strings::EXERCISE_STEP } else { strings::LESSON_PROGRESS };
     let step_label = fill!(template, lang, position = position + 1, count);
     let is_at_step = !lesson.is_in_transition();
+    let question = lesson.question().filter(|_| is_at_step);
     let has_goal = lesson.lesson().steps.get(position).is_some_and(|step| step.goal.is_some());
+    let mut sentences = lesson.sentences(&panel.handle.read(), lang);
+    let current = sentences.pop();
+    let skipped = sentences.split_off(lesson.played_beats().min(sentences.len()));
+    let sentence = |sentence: Sentence, class: &'static str| {
+        html! { <SentenceView {sentence} {class} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} /> }
+    };
     html! {
         <>
             <div class="step-header">
-                <p class="label">{ step_label }</p>
-                <button type="button" class="leave" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::ALL_LESSONS.get(lang) }</button>
+                <h2 tabindex="-1">{ lesson.interpolate(&lesson.lesson().title, lang) }</h2>
+                <p class="step-label">{ step_label }</p>
             </div>
-            <h2 tabindex="-1">{ lesson.interpolate(&lesson.lesson().title, lang) }</h2>
-            // Screen readers announce the text, then the question and its options, then the explanation.
-            <div class="lesson-step" aria-live="polite">
-                if let Some(text) = lesson.narration(lang) {
-                    <AnnotatedText text={text} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} />
-                }
-                { lesson.question().filter(|_| is_at_step).map(|question| question_view(question, lesson, cx)) }
+            { progress_bar(lesson) }
+            <div class={classes!("lesson-step", has_goal.then_some("with-goal"), question.map(|_| "with-question"))}>
+                <div class="earlier">
+                    { for sentences.into_iter().map(|earlier| sentence(earlier, "earlier-sentence")) }
+                    // These have never been the current sentence, so screen readers have yet to announce them.
+                    <div aria-live="polite">{ for skipped.into_iter().map(|earlier| sentence(earlier, "earlier-sentence")) }</div>
+                </div>
+                // Screen readers announce the sentence, then the question and its options, then the explanation.
+                <div aria-live="polite">
+                    { current.map(|current| sentence(current, "narration")) }
+                    { question.map(|question| question_view(question, lesson, &panel.handle.read(), cx)) }
+                </div>
             </div>
             if let Some(view) = props.exercise.clone() {
                 <ExercisePanel {view} {lang} on_intent={cx.on_intent.clone()} />
@@ -186,6 +213,20 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
     }
 }
 
+/// Renders a segment for each step. The current one fills beat by beat, and its question counts as a beat.
+fn progress_bar(lesson: &LessonProgress) -> Html {
+    let (beat, beat_count) = lesson.beat_position();
+    let parts = beat_count + usize::from(lesson.question().is_some());
+    let filled = if lesson.is_in_transition() { beat + 1 } else { parts };
+    let part = |index: usize| html! { <b class={(index < filled).then_some("filled")} /> };
+    let segment = |index: usize| match index.cmp(&lesson.position()) {
+        Ordering::Less => html! { <i class="visited" /> },
+        Ordering::Equal => html! { <i class="current-step">{ for (0..parts).map(part) }</i> },
+        Ordering::Greater => html! { <i /> },
+    };
+    html! { <div class="step-dots" aria-hidden="true">{ for (0..lesson.lesson().steps.len()).map(segment) }</div> }
+}
+
 /// Renders the button that opens the recorder.
 pub(super) fn record_button(on_intent: &Callback<Intent>, lang: Lang) -> Html {
     let onclick = on_intent.reform(|_: MouseEvent| Intent::Record(true));
@@ -197,24 +238,17 @@ pub(super) fn record_button(on_intent: &Callback<Intent>, lang: Lang) -> Html {
 }
 
 /// Renders a multiple-choice question and, once revealed, its answers.
-fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContext) -> Html {
+fn question_view(
+    question: &Question,
+    lesson: &LessonProgress,
+    session: &Session,
+    cx: &RenderContext,
+) -> Html {
     let lang = cx.lang;
-    let localize = |text: &LocalizedString| lesson.interpolate(text, lang);
-    let choose = |index: usize| {
-        callback!([cx], move |event: MouseEvent| {
-            // The options become disabled, so move the focus to Next.
-            let panel = event
-                .target_dyn_into::<Element>()
-                .and_then(|target| target.closest(".lesson").ok().flatten());
-            if let Some(panel) = panel {
-                focus::set_within(&panel, ".lesson-nav .primary");
-            }
-            cx.on_intent.emit(Intent::Lesson(LessonIntent::Choose(index)));
-        })
-    };
+    let localize = |text: &LocalizedString| unbroken(&lesson.interpolate(text, lang));
     let option = |(index, choice): (usize, &faultscope_framework::run::lesson::Choice)| {
         let is_chosen = lesson.choice() == Some(index);
-        let onclick = choose(index);
+        let onclick = cx.on_click(LessonIntent::Choose(index));
         let is_explained = lesson.is_revealed() && (is_chosen || choice.is_correct);
         let verdict = lesson.is_revealed().then_some(if choice.is_correct { "correct" } else { "wrong" });
         html! {
@@ -236,55 +270,49 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
     html! {
         <div class={classes!("prompt", lesson.is_question_open().then_some("unanswered"))}>
             <p class="label">{ strings::PREDICT.get(lang) }</p>
-            <p class="prompt-text" id="question">{ localize(&question.text) }</p>
+            <p class="prompt-text" id="question" tabindex="-1">{ lesson.question_sentence(session, lang).as_ref().map(plain_sentence) }</p>
             <div role="group" aria-labelledby="question">{ for question.options.iter().enumerate().map(option) }</div>
-            if lesson.is_revealed() && lesson.choice().is_none() { <p class="no-prediction">{ strings::NO_PREDICTION.get(lang) }</p> }
+            if !lesson.is_revealed() {
+                <button type="button" class="reveal" onclick={cx.on_click(LessonIntent::RevealAnswers)}>{ strings::SHOW_THE_ANSWER.get(lang) }</button>
+            } else if lesson.choice().is_none() {
+                <p class="no-prediction">{ strings::NO_PREDICTION.get(lang) }</p>
+            }
         </div>
     }
 }
 
 fn step_controls(lesson: &LessonProgress, main: MainButton, cx: &RenderContext) -> Html {
     let lang = cx.lang;
-    let (position, count) = (lesson.position(), lesson.lesson().steps.len());
-    let dot = |index: usize| {
-        let class = if index == position {
-            "current-step"
-        } else if index < position {
-            "visited"
-        } else {
-            ""
-        };
-        html! { <i {class} /> }
-    };
-    let is_back_disabled = position == 0 && host::is_embedded();
-    let back = if position == 0 && !is_back_disabled { strings::LEAVE } else { strings::BACK };
-    let class = classes!(
-        "btn",
-        "primary",
-        (!main.is_suggested).then_some("optional"),
-        (main.intent == LessonIntent::RevealAnswers).then_some("reveal")
-    );
+    let class = classes!("btn", "primary", (!main.is_suggested).then_some("optional"));
+    // *Back* disables itself in the first step, and with `disabled` it would lose the focus.
+    let back = (lesson.position() > 0).then(|| cx.on_click(LessonIntent::Back));
+    let is_first = back.is_none().then_some("true");
     html! {
         <div class="lesson-nav">
-            <div class="step-dots" aria-hidden="true">{ for (0..count).map(dot) }</div>
-            <button type="button" class="btn replay" onclick={cx.on_click(LessonIntent::Replay)}
-                aria-label={strings::REPLAY_STEP.get(lang)} title={strings::REPLAY_STEP.get(lang)}>{ icon(Icon::Replay) }</button>
-            <button type="button" class="btn" disabled={is_back_disabled} onclick={cx.on_click(LessonIntent::Back)}>{ back.get(lang) }</button>
-            <button type="button" {class} onclick={cx.on_click(main.intent)}>{ main.label.get(lang) }</button>
+            <button type="button" class="btn replay" onclick={cx.on_click(LessonIntent::Replay)} title={strings::REPLAY_STEP.get(lang)}>
+                { icon(Icon::Replay) }<span>{ strings::REPLAY.get(lang) }</span>
+            </button>
+            <button type="button" class="btn" aria-disabled={is_first} onclick={back}>{ strings::BACK.get(lang) }</button>
+            <button type="button" {class} disabled={!main.is_enabled} onclick={cx.on_click(LessonIntent::Next)}>{ main.label.get(lang) }</button>
         </div>
     }
 }
 
-/// Renders the lab's problem statement and a button for the first uncompleted lesson. The style sheet shows
-/// it only in the *Learn* view.
-fn start_prompt(lab: &'static Lab, cx: &RenderContext) -> Html {
-    let Some(source) = progress::completed_lessons().suggestion(lab) else { return html! {} };
-    let onclick = cx.on_click(LessonIntent::Open(source.id));
+/// Renders the lab's problem statement and a button for the first uncompleted lesson. The other lessons are listed on
+/// request, or at once if `lists_lessons` is set.
+fn introduction(lab: &'static Lab, lists_lessons: bool, cx: &RenderContext) -> Html {
     html! {
         <div class="intro">
+            <h2 tabindex="-1">{ lab.title.get(cx.lang) }</h2>
             <p class="narration">{ lab.problem.get(cx.lang) }</p>
-            <button type="button" class="btn primary" {onclick}>{ strings::BEGIN.get(cx.lang) }</button>
-            <p class="lesson-name">{ source.title.get(cx.lang) }</p>
+            if let Some(source) = progress::completed_lessons().suggestion(lab) {
+                <button type="button" class="btn primary" onclick={cx.on_click(LessonIntent::Open(source.id))}>{ strings::BEGIN.get(cx.lang) }</button>
+                <p class="lesson-name">{ source.title.get(cx.lang) }</p>
+            }
+            <details class="all-lessons" open={lists_lessons}>
+                <summary>{ strings::ALL_LESSONS.get(cx.lang) }{ icon(Icon::ChevronDown) }</summary>
+                { lesson_list(lab, cx) }
+            </details>
         </div>
     }
 }
@@ -299,7 +327,7 @@ fn challenge_buttons(lessons: &[&'static LessonSource], cx: &RenderContext) -> H
         let class = classes!("btn", (index == 0).then_some("primary"));
         html! { <button type="button" {class} data-lesson={lesson.id} {onclick}>{ lesson.title.get(cx.lang) }</button> }
     };
-    html! { <div class="btn-row challenges">{ for lessons.iter().enumerate().map(button) }</div> }
+    html! { <div class="btn-row">{ for lessons.iter().enumerate().map(button) }</div> }
 }
 
 /// Renders the list of the lab's experiments, if any.

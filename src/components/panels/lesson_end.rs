@@ -9,6 +9,8 @@ use super::PanelProps;
 use super::copy_field::CopyField;
 use super::course_links::next_lab_link;
 use crate::components::icons::icon;
+use crate::components::sentence::unbroken;
+use crate::platform::lab_views;
 use crate::prelude::*;
 use crate::state::progress;
 
@@ -31,11 +33,18 @@ pub(super) fn end_view(
     let uncompleted =
         following.clone().find(|lesson| !progress::completed_lessons().contains(lab, lesson.id));
     let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
+    // A lab's first skill needs only its first lesson.
+    let has_practice = current == Some(0) && !panel.handle.read().traits().has_editor && !host::is_embedded();
+    let handle = panel.handle.clone();
+    let practise = move |_: MouseEvent| lab_views::open_practice(&handle.read());
     html! {
         <>
             { summary(lesson, panel) }
             <div class="lesson-end">
-                { button("btn", LessonIntent::Leave, strings::LEAVE.get(lang), panel) }
+                { button("btn leave-lesson", LessonIntent::Leave, strings::ALL_LESSONS.get(lang), panel) }
+                if has_practice {
+                    <button type="button" class="btn practise-lesson" onclick={practise}>{ strings::PRACTISE_LESSON.get(lang) }</button>
+                }
                 if let Some(link) = next_lab_link(lab, &lesson.lesson().id, lang) {
                     { link }
                 } else if let Some(next) = next {
@@ -77,7 +86,7 @@ fn summary(lesson: &LessonProgress, panel: &PanelProps) -> Html {
                 <p class="narration">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
             } else {
                 <h2 tabindex="-1">{ strings::RECAP.get(lang) }</h2>
-                <ul class="recap">{ for recap.iter().map(|line| html! { <li class="narration">{ lesson.interpolate(line, lang) }</li> }) }</ul>
+                <ul class="recap">{ for recap.iter().map(|line| html! { <li class="narration">{ unbroken(&lesson.interpolate(line, lang)) }</li> }) }</ul>
             }
             if !lesson.predictions().is_empty() {
                 <div class="predictions">

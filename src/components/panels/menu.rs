@@ -28,9 +28,11 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     use_close_on_outside_click(&container, &is_open);
     let toggle = callback!([is_open], move |_: MouseEvent| is_open.set(!*is_open));
     let on_choose = callback!([is_open, container], move |event: MouseEvent| {
-        // Clicks on the padding between items do not close the menu.
+        // Clicks on the padding between items do not close the menu, nor do those on an item that cycles.
         let target = event.target_dyn_into::<Element>();
-        if target.is_some_and(|target| target.closest("button, a").ok().flatten().is_some()) {
+        if target
+            .is_some_and(|target| target.closest("button:not([data-keeps-menu]), a").ok().flatten().is_some())
+        {
             is_open.set(false);
             focus_button(&container);
         }

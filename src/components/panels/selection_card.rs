@@ -95,7 +95,6 @@ fn reset_buttons(session: &Session, id: NodeId, props: &PanelProps) -> Html {
             <li>
                 <button type="button" class="context-action reset-position" {onclick} aria-keyshortcuts={key}>
                     { icon(Icon::Undo) }<span>{ text.get(props.lang) }</span>
-                    <kbd aria-hidden="true">{ key }</kbd>
                 </button>
             </li>
         }

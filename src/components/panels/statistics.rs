@@ -1,8 +1,9 @@
 //! Run statistics up to the cursor: messages by kind, bytes, latency, availability, writes and timeouts.
 
 use faultscope_controller::panes::Pane;
-use faultscope_controller::view::panels::statistics::{bin_latencies, format_duration, format_percent};
+use faultscope_controller::view::panels::statistics::{bin_latencies, format_percent};
 use faultscope_framework::analysis::statistics::{MessageCounts, Statistics};
+use faultscope_framework::lab::units::format_duration;
 use faultscope_sim::LatencyHistogram;
 
 use super::PanelProps;

@@ -1,4 +1,4 @@
-//! The picker for a lab's correct and flawed variants on narrow screens.
+//! The picker for a lab's correct and flawed variants.
 
 use faultscope_framework::lab::{Correctness, Variant};
 
@@ -23,7 +23,7 @@ pub(crate) fn VariantsSheet(props: &PanelProps) -> Html {
 }
 
 /// Splits variants into correct and flawed ones.
-pub(crate) fn split_by_correctness(
+fn split_by_correctness(
     variants: &'static [&'static dyn Variant],
 ) -> (Vec<&'static dyn Variant>, Vec<&'static dyn Variant>) {
     variants.iter().copied().partition(|variant| variant.info().correctness == Correctness::Correct)
@@ -48,7 +48,7 @@ fn group(
 }
 
 /// Renders a variant's list item: its icon, title, and summary or flaw.
-pub(crate) fn variant_item(
+fn variant_item(
     variant: &'static dyn Variant,
     current_id: &str,
     lang: Lang,

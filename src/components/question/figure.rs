@@ -1,11 +1,12 @@
-//! A question's figure as SVG, with a toggle button over each choice.
+//! A question's figure as SVG, with a toggle button over each choice. The list of choices serves keyboards and
+//! screen readers, so these buttons are only for pointers.
 
 use faultscope_controller::practice::FittedPicture;
 use faultscope_practice::{ChoiceState, Question};
 use faultscope_scene::{Rect, SvgOptions, svg};
 use web_sys::HtmlElement;
 
-use super::feedback::{choice_name, is_pressed};
+use super::feedback::is_pressed;
 use crate::platform::size_observer::SizeObserver;
 use crate::platform::styles;
 use crate::prelude::*;
@@ -49,11 +50,11 @@ fn picture(props: &FigureProps, size: (f64, f64)) -> Html {
     let options =
         SvgOptions { background: None, use_css_variables: true, id_prefix: "figure-", language: lang.tag() };
     let button = |&(index, area): &(usize, Rect)| {
-        let (choice, state) = (props.question.answer.choices().get(index)?, *props.states.get(index)?);
+        let state = *props.states.get(index)?;
         Some(html! {
             <Positioned class="figure-choice" area={area.inflated(2.0)} {zoom}>
                 <button type="button" data-choice={index.to_string()} disabled={props.is_checked}
-                    aria-label={choice_name(choice.label.get(lang), state, lang)} aria-pressed={is_pressed(state).to_string()}
+                    tabindex="-1" aria-pressed={is_pressed(state).to_string()}
                     onclick={props.on_toggle.reform(move |_| index)} />
             </Positioned>
         })
@@ -61,7 +62,7 @@ fn picture(props: &FigureProps, size: (f64, f64)) -> Html {
     html! {
         <Positioned class="figure-picture" area={picture.scene.viewport()} {zoom}>
             <div aria-hidden="true">{ Html::from_html_unchecked(svg(&picture.scene, Theme::Light, &options).into()) }</div>
-            <div>{ for picture.choices.iter().filter_map(button) }</div>
+            <div aria-hidden="true">{ for picture.choices.iter().filter_map(button) }</div>
         </Positioned>
     }
 }

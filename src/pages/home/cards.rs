@@ -19,8 +19,7 @@ pub(super) fn lab_cells(labs: &[&'static LabSummary], lang: Lang, theme: ThemeCh
     labs.map(|(position, lab)| lab_cell(lab, position == 0, lang, theme)).collect()
 }
 
-/// Renders a card under its family's name. Only a family's first card marks the name as a heading and shows the
-/// family's question.
+/// Renders a card. A family's first card has the family's name and question above it.
 fn lab_cell(lab: &'static LabSummary, is_first: bool, lang: Lang, theme: ThemeChoice) -> Html {
     let (name, question) = lab.family.title_and_question();
     html! {
@@ -28,8 +27,6 @@ fn lab_cell(lab: &'static LabSummary, is_first: bool, lang: Lang, theme: ThemeCh
             <header>
                 if is_first {
                     <h2 class="label">{ name.get(lang) }</h2><em>{ question.get(lang) }</em>
-                } else {
-                    <span class="label" aria-hidden="true">{ name.get(lang) }</span>
                 }
             </header>
             { lab_card(lab, lang, theme) }

@@ -24,6 +24,15 @@ pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
         };
         lab_link(featured.lab, Destination::FirstLesson, "featured-run", content)
     };
-    let runs = FEATURED_RUNS.iter().filter(|run| !OMITTED_LABS.contains(&run.lab));
-    html! { <div class="featured">{ for runs.enumerate().map(link) }</div> }
+    html! { <div class="featured">{ for available_runs().enumerate().map(link) }</div> }
+}
+
+/// Renders the page's main button, which starts the lesson of the first featured run.
+pub(super) fn start_link(lang: Lang) -> Option<Html> {
+    let label = strings::START_FIRST_LESSON.get(lang);
+    Some(lab_link(available_runs().next()?.lab, Destination::FirstLesson, "btn primary", label.into()))
+}
+
+fn available_runs() -> impl Iterator<Item = &'static FeaturedRun> {
+    FEATURED_RUNS.iter().filter(|run| !OMITTED_LABS.contains(&run.lab))
 }

@@ -223,7 +223,7 @@ impl PreviewPlayer {
             is_playing: true,
             reduce_motion: false,
             motion_time_us: self.frame.borrow().is_some().then(|| self.played_us.get()),
-            hides_answer: false,
+            masked_parts: Vec::new(),
             picture_selection: Vec::new(),
             exercise_verbs: None,
             masked_nodes: Vec::new(),

@@ -97,7 +97,7 @@ impl Diagrams {
             is_playing: controller.playback().is_playing(),
             reduce_motion: listeners::prefers_reduced_motion(),
             motion_time_us: controller.motion_time_us(),
-            hides_answer: lesson.is_some_and(LessonProgress::is_question_open),
+            masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
             exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
             masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
             selection: if is_outlined { Selection::Nothing } else { selection.item },
@@ -128,6 +128,7 @@ impl LabPage {
             }
             GestureEvent::Hover(subject) => {
                 show_tooltip(canvas, subject, &self.controller.session().read(), ctx.props().lang);
+                self.paint(ctx);
                 None
             }
             GestureEvent::Dropped => canvas.take_dragged().map(Input::NodeDropped),

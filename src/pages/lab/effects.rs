@@ -8,7 +8,7 @@ use yew::Context;
 
 use super::{LabPage, LabState, Msg};
 use crate::components::split_panes;
-use crate::platform::{host, panic_screen, route};
+use crate::platform::{focus, host, panic_screen, route};
 use crate::state::progress;
 
 /// The maximum lag of the panels while scrubbing.
@@ -60,6 +60,7 @@ impl LabPage {
                 Effect::StorePrefersInspect(prefers_inspect) => {
                     progress::set_prefers_inspect(prefers_inspect);
                 }
+                Effect::FocusQuestion => focus::set_by_id("question"),
                 Effect::TogglePane(pane) => split_panes::toggle(pane),
                 Effect::HighlightSpacetime(highlight) => self.timeline.spacetime.set_highlight(highlight),
                 Effect::MarkSteps(steps, run) => self.timeline.spacetime.mark_steps(steps, *run),

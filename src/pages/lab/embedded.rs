@@ -6,11 +6,13 @@ use faultscope_labs::catalogue::ChunkLoadError;
 use gloo::events::EventListener;
 use wasm_split_helpers::wasm_split;
 
+use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
 use crate::components::error_card::LoadFailure;
 use crate::components::icons::icon;
 use crate::components::panels::{assumption_warning, legend_sheet};
-use crate::components::playback_controls::playback_bar_row;
+use crate::components::playback_controls::{play_button, playback_bar_row, tools_button};
+use crate::components::scrubber::Scrubber;
 use crate::platform::embed;
 use crate::prelude::*;
 
@@ -33,6 +35,7 @@ fn load_script_api() -> Result<&'static ScriptApi, ChunkLoadError> {
 /// The connection to the embedding page.
 pub(super) struct EmbedHost {
     pub(super) script_api: Option<&'static ScriptApi>,
+    scrubber: Scrubber,
     _commands: EventListener,
 }
 
@@ -49,29 +52,60 @@ impl EmbedHost {
             });
         });
         let commands = embed::listen_for_commands(ctx.link().callback(Msg::Command));
-        Self { script_api: None, _commands: commands }
+        Self { script_api: None, scrubber: Scrubber::default(), _commands: commands }
     }
 }
 
 impl LabPage {
-    /// Renders the content below or beside the diagram.
+    /// Renders the caption and controls of a clip.
     pub(super) fn view_embedded(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let lang = ctx.props().lang;
+        let (controls, shows_tools) = (self.playback_props(lang, on_intent), self.controller.shows_tools());
+        // A clip that loops would never stop talking.
+        let live = if self.controller.is_clip_looping() { "off" } else { "polite" };
+        let caption = self.controller.clip_caption().map(|sentence| {
+            let view = LazyView::Caption(self.panel_props(lang, on_intent), sentence);
+            html! { <div class="clip-caption" aria-live={live} aria-atomic="true"><LazyPanel {view} /></div> }
+        });
+        let bar = html! {
+            <div class="clip-bar">
+                if shows_tools {
+                    <div class="playback-bar">{ self.view_timeline(lang, on_intent) }{ playback_bar_row(&controls) }</div>
+                    <div class="clip-links">{ self.view_embed_links(lang, on_intent) }</div>
+                } else {
+                    <div class="playback-buttons">{ play_button(&controls) }</div>
+                    { for self.view_scrubber(lang, on_intent) }
+                }
+                { tools_button(shows_tools, lang, on_intent) }
+            </div>
+        };
+        html! { <>{ for caption }{ bar }</> }
+    }
+
+    /// Renders the scrubber.
+    fn view_scrubber(&self, lang: Lang, on_intent: &Callback<Intent>) -> Option<Html> {
+        let (span, at_us) = (self.controller.clip_span()?, self.controller.clip_time_us());
+        let divisions = self.controller.clip_divisions(span);
+        Some(self.embed.as_ref()?.scrubber.view(span, &divisions, at_us, lang, on_intent))
+    }
+
+    /// Moves the scrubber, if there is one, to the cursor.
+    pub(super) fn update_scrubber(&self) {
+        if let (Some(embed), Some(span)) = (&self.embed, self.controller.clip_span()) {
+            embed.scrubber.update(span.percent(self.controller.clip_time_us()));
+        }
+    }
+
+    /// Renders what an embed has in place of the page's header: warnings, the legend, a restart and the full page.
+    pub(super) fn view_embed_links(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let handle = self.controller.session().clone();
         html! {
             <>
-                if !matches!(self.controller.lesson_state(), LessonState::About) {
-                    <div class="lesson-pane">{ self.view_lesson(self.panel_props(lang, on_intent)) }</div>
-                }
-                <div class="playback-bar">
-                    { assumption_warning(&self.controller.session().read(), "", lang) }
-                    { self.view_timeline(lang, on_intent) }
-                    { playback_bar_row(&self.playback_props(lang, on_intent)) }
-                    if !self.controller.is_on_call() { { legend_sheet::open_button(lang, on_intent) } }
-                    <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}
-                        aria-label={strings::RESTART_EMBED.get(lang)} title={strings::RESTART_EMBED.get(lang)}>{ icon(Icon::Restart) }</button>
-                    { full_page_link(move || handle.read().link(), lang) }
-                </div>
+                { assumption_warning(&self.controller.session().read(), "", lang) }
+                if !self.controller.is_on_call() { { legend_sheet::open_button(lang, on_intent) } }
+                <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}
+                    aria-label={strings::RESTART_EMBED.get(lang)} title={strings::RESTART_EMBED.get(lang)}>{ icon(Icon::Restart) }</button>
+                { full_page_link(move || handle.read().link(), lang) }
             </>
         }
     }

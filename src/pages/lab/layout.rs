@@ -1,4 +1,5 @@
-//! The lab page's markup: a grid on desktops and tablets, and tabs on phones. The style sheet does the
+//! The lab page's markup. *Learn* and *Play* are *compact*: a side panel, the diagram, and tools on request. The open
+//! *Inspect* drawer is a grid of all panels on desktops and tablets, and tabs on phones. The style sheets do the
 //! positioning.
 
 use faultscope_controller::Input;
@@ -16,16 +17,16 @@ use faultscope_framework::run::lesson_progress::LessonProgress;
 use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
 use crate::components::diagram::accessible_list;
-use crate::components::direct_controls::DirectControls;
 use crate::components::icons::icon;
-use crate::components::panels::{LessonProps, PanelProps, fault_bar, legend_sheet, move_bar};
+use crate::components::panels::{DirectControls, LessonProps, PanelProps, PlayProps, fault_bar, move_bar};
 use crate::components::playback_controls::{
-    PlaybackControlsProps, fast_forward_badge, playback_bar_row, playback_controls, time_panel,
+    PlaybackControlsProps, fast_forward_badge, play_button, playback_bar_row, playback_controls, time_panel,
+    tools_button,
 };
 use crate::components::spacetime::SpaceTimeProps;
 use crate::components::split_panes::splitter;
 use crate::components::timeline::{TimelineProps, comparison_row, timeline};
-use crate::components::top_bar::{TopBarProps, top_bar};
+use crate::components::top_bar::top_bar;
 use crate::components::{notice, view_switch};
 use crate::prelude::*;
 
@@ -54,7 +55,8 @@ impl LabPage {
             self.is_compact().then_some("compact"),
             is_on_call.then_some("on-call"),
             (self.controller.layout().overlay == Some(Overlay::Settings)).then_some("beside-settings"),
-            self.controller.visible_mode().class()
+            self.controller.shows_tools().then_some("with-tools"),
+            self.controller.visible_mode().class().filter(|_| !self.is_clip())
         );
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
@@ -62,28 +64,28 @@ impl LabPage {
                 data-step={session.step().to_string()} data-now-us={session.now_us().to_string()}
                 data-playing={self.controller.playback().is_playing().to_string()}>
                 if !host::is_embedded() {
-                    { top_bar(&TopBarProps { handle: self.controller.session().clone(), lang, theme, view_mode: self.controller.layout().view_mode, has_legend: is_small && !is_on_call, on_intent: on_intent.clone() }) }
+                    { top_bar(&self.controller, theme, lang, &on_intent) }
                 }
                 { ctx.props().error_card.clone() }
                 if let Some(notice) = self.controller.notice() {
                     { notice::render(notice, lang, &on_intent, ctx.link().callback(|_: MouseEvent| Msg::Input(Input::DismissNotice))) }
                 }
-                <main class={classes} data-tab={tab_name(self.controller.visible_tab())}>
+                <main class={classes} data-tab={(!self.is_compact()).then(|| tab_name(self.controller.visible_tab()))}>
                     { self.view_diagram(summary.as_ref(), is_on_call, lang, &on_intent) }
-                    if host::is_embedded() {
+                    if self.is_clip() {
                         { self.view_embedded(ctx, &on_intent) }
+                    } else if self.is_compact() {
+                        { self.view_compact(lang, &on_intent) }
                     } else if let Some(summary) = &summary {
                         { self.view_comparison(summary, lang, &on_intent) }
-                    } else if self.controller.layout().view_mode == ViewMode::Play {
-                        { self.view_play(lang, &on_intent) }
                     } else if self.screen_class == ScreenClass::Phone {
                         { self.view_phone(ctx, &on_intent) }
-                    } else if self.is_compact() {
-                        <div class="lesson-pane">{ self.view_lesson(self.panel_props(lang, &on_intent)) }</div>
-                        <div class="time-pane">{ playback_controls(&self.playback_props(lang, &on_intent)) }{ self.view_timeline(lang, &on_intent) }</div>
                     } else {
                         { self.view_wide(ctx, &on_intent) }
                     }
+                    // These keep their place in the tree, and so the focus, when the drawer opens or closes.
+                    { self.view_inspect_handle(lang, &on_intent) }
+                    if self.is_compact() { { tools_button(self.controller.shows_tools(), lang, &on_intent) } }
                 </main>
                 { self.view_overlay(lang, &on_intent) }
                 <p class="visually-hidden" id="live-region" aria-live="polite">
@@ -94,18 +96,54 @@ impl LabPage {
         }
     }
 
-    /// Returns whether the playback controls and the timeline share one row.
-    fn is_compact(&self) -> bool {
-        self.controller.visible_mode() != ViewMode::Inspect && self.controller.comparison().is_none()
+    /// Returns whether the page is an embed of a run, or of a lesson's beats alone.
+    fn is_clip(&self) -> bool {
+        host::is_embedded() && *self.controller.lesson_state() == LessonState::About
     }
 
-    /// Renders the lab's direct controls. A lesson offers only those that a step hands over.
+    /// Returns whether the page has one side panel, and shows the tools only on request.
+    fn is_compact(&self) -> bool {
+        let is_comparing = self.controller.comparison().is_some() && !host::is_embedded();
+        self.controller.visible_mode() != ViewMode::Inspect && !is_comparing && !self.is_clip()
+    }
+
+    /// Renders the lab's direct controls below the diagram. A lesson offers only those that a step hands over, and
+    /// *Play* has them in its side panel.
     fn view_direct_controls(&self, panel: PanelProps) -> Html {
         match self.controller.lesson_state().active().map(LessonProgress::controls) {
-            None => html! { <DirectControls key="free" {panel} /> },
-            Some([]) => Html::default(),
+            None if self.controller.shows_tools() && !self.controller.shows_play_panel() => {
+                html! { <DirectControls key="free" {panel} queued={self.controller.queued_control()} /> }
+            }
+            None | Some([]) => Html::default(),
             Some(keys) => html! { <DirectControls key="step" {panel} only={keys.to_vec()} /> },
         }
+    }
+
+    /// Renders the fault toolbar, unless an exercise restricts the actions or hides the diagram.
+    fn view_faults(&self, panel: &PanelProps) -> Html {
+        if self.controller.is_on_call() || self.controller.exercise_view().is_some() {
+            return Html::default();
+        }
+        fault_bar(panel, self.controller.selection().tool)
+    }
+
+    /// Renders the drawer's handle, which *Learn* counts among the tools. A comparison has its own way to close.
+    fn view_inspect_handle(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        let (controller, mode) = (&self.controller, self.controller.visible_mode());
+        let is_offered = match mode {
+            ViewMode::Learn => controller.shows_tools() && !controller.is_on_call() && !host::is_embedded(),
+            ViewMode::Play | ViewMode::Inspect => controller.comparison().is_none(),
+            ViewMode::Presentation => false,
+        };
+        if !is_offered {
+            return Html::default();
+        }
+        view_switch::inspect_handle(
+            mode == ViewMode::Inspect,
+            controller.mode_without_drawer(),
+            lang,
+            on_intent,
+        )
     }
 
     fn view_diagram(
@@ -119,9 +157,12 @@ impl LabPage {
         let session = self.controller.session().read();
         let label = session.lab().title.get(lang);
         let (exercise, tool) = (self.controller.exercise_view(), self.controller.selection().tool);
+        // Seeking is one of the tools that *Learn* shows only on request.
+        let can_seek = self.controller.shows_tools() || self.controller.shows_play_panel();
+        let on_seek = can_seek.then_some(on_intent);
         html! {
             <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={tool.map(tool_name)}>
-                if !is_on_call && exercise.is_none() { { fault_bar(&panel, tool) } }
+                if self.controller.shows_tools() && !self.is_compact() { { self.view_faults(&panel) } }
                 <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
                     aria-label={fill!(strings::CANVAS_LABEL, lang, label)} />
                 <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
@@ -133,13 +174,15 @@ impl LabPage {
                     if let Some(passage) = self.controller.playback().fast_forward(&session) {
                         { fast_forward_badge(passage, lang) }
                     }
-                    { violation_list(violations::lines(&session, self.controller.lesson_state().active(), lang), on_intent) }
+                    { violation_list(violations::lines(&session, self.controller.lesson_state().active(), lang), on_seek) }
                     { self.view_direct_controls(panel.clone()) }
-                    // A small diagram has no free corner, so the top bar or the embed's playback bar has the button.
-                    if self.screen_class != ScreenClass::Phone { { legend_sheet::open_button(lang, on_intent) } }
-                    { view_switch::exit_button(self.controller.layout().view_mode, self.controller.layout().view_before_presentation, lang, on_intent) }
+                    if self.controller.visible_mode() == ViewMode::Presentation {
+                        { view_switch::exit_button(self.controller.layout().view_before_presentation, lang, on_intent) }
+                    }
                     { accessible_list(&panel, &self.diagrams.list_hotspots()) }
                 }
+                // The editor panel fills this with its report.
+                if session.traits().has_editor { <div class="diagram-report" /> }
                 if let Some(view) = &exercise { { move_bar(view, tool, lang, on_intent) } }
             </section>
         }
@@ -211,19 +254,44 @@ impl LabPage {
         }
     }
 
-    /// Renders the status line, which describes the latest step, and the playback controls.
-    fn view_play(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    /// Renders the side panel, and either the tools or the few controls that stand in for them.
+    fn view_compact(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        let panel = self.panel_props(lang, on_intent);
+        let (undo, can_undo) = (
+            on_intent.reform(|_: MouseEvent| Intent::Undo),
+            panel.handle.read().can_undo() || self.controller.queued_control().is_some(),
+        );
+        html! {
+            <>
+                <div class="lesson-pane">{ self.view_lesson(panel) }</div>
+                if self.controller.shows_tools() {
+                    { self.view_tools(lang, on_intent) }
+                } else if *self.controller.lesson_state() == LessonState::About {
+                    <div class="quick-controls">
+                        { play_button(&self.playback_props(lang, on_intent)) }
+                        if self.controller.shows_play_panel() {
+                            <button type="button" class="undo" disabled={!can_undo} aria-keyshortcuts="U" onclick={undo}>{ strings::UNDO.get(lang) }</button>
+                        }
+                    </div>
+                }
+            </>
+        }
+    }
+
+    /// Renders the open *Tools*.
+    fn view_tools(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let (controls, timeline) =
             (self.playback_props(lang, on_intent), self.view_timeline(lang, on_intent));
         html! {
-            <>
-                <p class="status-line">{ self.controller.live_region().status(&self.controller.session().read(), lang) }</p>
+            <div class="tools" role="group" aria-label={strings::TOOLS.get(lang)}>
                 if self.screen_class == ScreenClass::Phone {
                     <div class="playback-bar">{ timeline }{ playback_bar_row(&controls) }</div>
                 } else {
                     <div class="time-pane">{ playback_controls(&controls) }{ timeline }</div>
                 }
-            </>
+                { self.view_faults(&self.panel_props(lang, on_intent)) }
+                if host::is_embedded() { <div class="embed-links">{ self.view_embed_links(lang, on_intent) }</div> }
+            </div>
         }
     }
 
@@ -346,8 +414,10 @@ impl LabPage {
         }
     }
 
-    pub(super) fn view_lesson(&self, panel: PanelProps) -> Html {
-        let view = if self.controller.layout().is_recording
+    fn view_lesson(&self, panel: PanelProps) -> Html {
+        let view = if self.controller.shows_play_panel() {
+            LazyView::Play(PlayProps { panel, state: self.controller.play_state() })
+        } else if self.controller.layout().is_recording
             && *self.controller.lesson_state() == LessonState::About
         {
             LazyView::Recorder(panel)
@@ -375,7 +445,8 @@ impl LabPage {
 
     fn lesson_props(&self, panel: PanelProps) -> LessonProps {
         let (origin, exercise) = (self.controller.lesson_origin(), self.controller.exercise_view());
-        LessonProps { panel, lesson_state: self.controller.lesson_state().clone(), origin, exercise }
+        let lesson_state = self.controller.lesson_state().clone();
+        LessonProps { panel, lesson_state, origin, exercise, is_detailed: !self.is_compact() }
     }
 
     fn view_tab_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
@@ -407,11 +478,14 @@ impl LabPage {
     }
 }
 
-/// Renders violations below the diagram, where they are noticed during playback.
-fn violation_list(lines: Vec<ViolationLine>, on_intent: &Callback<Intent>) -> Html {
+/// Renders violations below the diagram, where they are noticed during playback. With `on_seek`, each leads to its
+/// step.
+fn violation_list(lines: Vec<ViolationLine>, on_seek: Option<&Callback<Intent>>) -> Html {
     let items = lines.into_iter().map(|ViolationLine { property, step, text }| {
-        let onclick = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
-        html! { <li key={property}><button type="button" {onclick}>{ icon(Icon::Cross) }<span>{ text }</span></button></li> }
+        let content = html! { <>{ icon(Icon::Cross) }<span>{ text }</span></> };
+        let Some(on_seek) = on_seek else { return html! { <li key={property}><p>{ content }</p></li> } };
+        let onclick = on_seek.reform(move |_: MouseEvent| Intent::SeekStep(step));
+        html! { <li key={property}><button type="button" {onclick}>{ content }</button></li> }
     });
     html! { <ul class="violations">{ for items }</ul> }
 }

@@ -3,6 +3,7 @@
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::intent::Tab;
 use faultscope_controller::panes::Pane;
+use faultscope_framework::run::lesson::sentence::Sentence;
 use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_split_helpers::wasm_split;
 
@@ -11,10 +12,11 @@ use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
     BranchSheet, CompareSheet, ConsolePanel, EventLog, ExperimentSheet, FaultSheet, Inspector, LegendSheet,
-    LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, Recorder, Rules, RunUntilSheet,
-    SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet, Verdicts,
-    cost_table, selection_popover, selection_sheet,
+    LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, PlayPanel, PlayProps, Recorder, Rules,
+    RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet,
+    Verdicts, cost_table, selection_popover, selection_sheet,
 };
+use crate::components::sentence::SentenceView;
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
 use crate::components::split_panes::splitter;
@@ -25,6 +27,10 @@ use crate::prelude::*;
 pub(crate) enum LazyView {
     /// The lesson, or the lab's introduction.
     Lesson(LessonProps),
+    /// The side panel of *Play*.
+    Play(PlayProps),
+    /// The current sentence of a clip.
+    Caption(PanelProps, Sentence),
     /// All side panels of the wide layout.
     Sidebar(PanelProps),
     /// The content of a tab on a phone.
@@ -98,6 +104,8 @@ impl LazyView {
             | Self::Share(LessonProps { panel, .. })
             | Self::Recorder(panel)
             | Self::Editor(panel)
+            | Self::Play(PlayProps { panel, .. })
+            | Self::Caption(panel, _)
             | Self::Sidebar(panel)
             | Self::Tab(_, panel)
             | Self::Console(panel)
@@ -180,6 +188,10 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
 fn render_panel(view: LazyView) -> Html {
     match view {
         LazyView::Lesson(props) => html! { <LessonPanel ..props /> },
+        LazyView::Play(props) => html! { <PlayPanel ..props /> },
+        LazyView::Caption(PanelProps { handle, lang, on_intent, .. }, sentence) => {
+            html! { <SentenceView {sentence} {handle} {lang} {on_intent} /> }
+        }
         LazyView::Sidebar(panel) => html! {
             <>
                 <Verdicts ..panel.clone() />

@@ -4,9 +4,7 @@ use faultscope_controller::url;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_labs::LabSummary;
 
-use crate::components::header_controls::{home_link, language_switch, theme_switch};
-use crate::components::icons::icon;
-use crate::components::panels::Menu;
+use crate::components::header_controls::{home_link, lab_toolbar};
 use crate::components::panels::copy_field::{CopyField, copy_to_clipboard};
 use crate::components::view_switch::view_switch;
 use crate::page_context::PageProps;
@@ -22,18 +20,12 @@ pub(super) fn top_bar(lab: Option<&'static LabSummary>, props: &PageProps) -> Ht
         });
         view_switch(None, true, lang, &on_select)
     });
-    let preferences =
-        || html! { <>{ language_switch(lang, on_intent) }{ theme_switch(props.theme, lang, on_intent) }</> };
     let title = lab.map_or(strings::VIEW_PRACTICE, |lab| lab.title);
     html! {
-        <header class="top-bar">
+        <header class="top-bar lab-bar">
             { home_link(lang) }
-            <div class="breadcrumb"><span class="separator" aria-hidden="true">{ "/" }</span><h1>{ title.get(lang) }</h1></div>
-            <div class="toolbar">
-                { views.clone() }
-                <div class="toolbar-wide">{ preferences() }</div>
-                <Menu class="toolbar-menu" trigger={icon(Icon::More)} name={strings::MENU.get(lang)}>{ views }{ preferences() }</Menu>
-            </div>
+            <div class="breadcrumb"><h1>{ title.get(lang) }</h1></div>
+            { lab_toolbar(views, Html::default(), props.theme, lang, on_intent) }
         </header>
     }
 }

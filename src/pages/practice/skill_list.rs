@@ -1,4 +1,4 @@
-//! The lab's skills with their streaks, and the links below them.
+//! The current streak, and the tools of the *Practice* page: the lab's skills and the links below them.
 
 use faultscope_controller::practice::{Round, Streak, Streaks};
 use faultscope_controller::url;
@@ -6,7 +6,7 @@ use faultscope_controller::view::lab_link::Destination;
 use faultscope_labs::LabSummary;
 use faultscope_practice::{ChoiceState, STREAK_TO_COMPLETE, Skill, text};
 
-use crate::components::icons::icon;
+use super::header::QuestionLink;
 use crate::components::lab_link::lab_link;
 use crate::components::question::state_badge;
 use crate::components::quiz_export::QuizExport;
@@ -28,12 +28,19 @@ pub(super) fn footer(
     html! {
         <>
             <div class="practice-status" role="status">{ status(round, &streaks, lang, &open) }</div>
-            <SkillList {lang} key={round.skill.id}>
-                for skill in faultscope_skills::skills(lab.id) {
-                    { skill_row(skill, streaks.get(lab.id, skill.id), skill.id == round.skill.id, lang, open(skill)) }
-                }
-            </SkillList>
-            <div class="practice-links">{ links(lab, round, lang) }</div>
+            <details class="practice-tools">
+                <summary>{ strings::PRACTICE_TOOLS.get(lang) }</summary>
+                <div class="skills-header">
+                    <h3 class="label">{ strings::PRACTICE_SKILLS.get(lang) }</h3>
+                    <span class="muted">{ text!(strings::PRACTICE_GOAL, total = STREAK_TO_COMPLETE).get(lang) }</span>
+                </div>
+                <ul>
+                    for skill in faultscope_skills::skills(lab.id) {
+                        { skill_row(skill, streaks.get(lab.id, skill.id), skill.id == round.skill.id, lang, open(skill)) }
+                    }
+                </ul>
+                <div class="practice-links">{ links(lab, round, lang) }</div>
+            </details>
         </>
     }
 }
@@ -65,32 +72,16 @@ fn status(
     }
 }
 
-#[derive(PartialEq, Properties)]
-struct SkillListProps {
-    lang: Lang,
-    children: Html,
+/// Renders the streak of the question's skill.
+pub(super) fn streak(round: &Round, lang: Lang) -> Html {
+    let count = progress::streaks().get(round.lab.id, round.skill.id).unwrap_or_default().count;
+    let label = text!(strings::PRACTICE_IN_A_ROW, count).get(lang).to_owned();
+    html! { <span class="streak" role="img" title={label.clone()} aria-label={label}>{ badges(count) }</span> }
 }
 
-/// The list of skills. A small screen shows only the current one until the list is expanded.
-#[component]
-fn SkillList(props: &SkillListProps) -> Html {
-    let (is_expanded, lang) = (use_state(|| false), props.lang);
-    let onclick = {
-        let is_expanded = is_expanded.clone();
-        move |_| is_expanded.set(!*is_expanded)
-    };
-    html! {
-        <section class="skills">
-            <div class="skills-header">
-                <h3 class="label">{ strings::PRACTICE_SKILLS.get(lang) }</h3>
-                <span class="muted">{ text!(strings::PRACTICE_GOAL, total = STREAK_TO_COMPLETE).get(lang) }</span>
-            </div>
-            <ul class={classes!(is_expanded.then_some("is-expanded"))}>{ props.children.clone() }</ul>
-            <button type="button" class="text-btn skills-toggle" aria-expanded={is_expanded.to_string()} {onclick}>
-                { strings::PRACTICE_ALL_SKILLS.get(lang) }{ icon(Icon::ChevronDown) }
-            </button>
-        </section>
-    }
+fn badges(count: u8) -> Html {
+    let badge = |index| state_badge(if index < count { ChoiceState::Right } else { ChoiceState::Unselected });
+    (0..STREAK_TO_COMPLETE).map(badge).collect()
 }
 
 fn skill_row(
@@ -106,12 +97,11 @@ fn skill_row(
         _ if is_complete => text!(strings::PRACTICE_DONE),
         _ => text!(strings::PRACTICE_STREAK, count, total = STREAK_TO_COMPLETE),
     };
-    let badge = |index| state_badge(if index < count { ChoiceState::Right } else { ChoiceState::Unselected });
     html! {
         <li>
             <button type="button" class="skill" data-skill={skill.id} aria-current={is_current.then_some("true")} {onclick}>
                 <span>{ skill.title.get(lang) }</span>
-                { for (0..STREAK_TO_COMPLETE).map(badge) }
+                { badges(count) }
                 <small class={classes!(is_complete.then_some("is-complete"))}>{ summary.get(lang) }</small>
             </button>
         </li>
@@ -132,11 +122,13 @@ fn links(lab: &'static LabSummary, round: &Round, lang: Lang) -> Html {
             lab_link(lab.id, to, "text-btn", label)
         }
     });
+    let link = round.link().to_string();
     html! {
         <>
             { for lesson }
+            <div><QuestionLink key={link.clone()} link={link.clone()} {lang} /></div>
             if host::is_embedded() {
-                { external(url::fragment(&round.link().to_string()), strings::OPEN_FULL_PAGE.get(lang).into()) }
+                { external(url::fragment(&link), strings::OPEN_FULL_PAGE.get(lang).into()) }
             } else {
                 <a class="text-btn" href="#assignments">{ strings::PRACTICE_ASSIGNMENTS.get(lang) }</a>
                 <QuizExport lab={round.lab} {lang} />

@@ -2,7 +2,7 @@
 
 addEventListener('faultscope-started', () => { window.programStarted = true; });
 
-// Mark the user as a returning visitor, who sees the full interface.
+// Mark the user as a returning visitor, who has left the Inspect drawer open. Links to lessons ignore this.
 try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame has no storage. */ }
 
 {
@@ -60,7 +60,7 @@ try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame h
         url: location.href.slice(0, 500),
         clock: this.describeClock(),
         app: app && JSON.stringify({ class: app.className, ...app.dataset }),
-        lesson: text('.lesson > h2, .step-header .label, .lesson-nav .primary, .goal-status').join(' | '),
+        lesson: text('.lesson h2, .step-label, .lesson-nav .primary, .goal-status').join(' | '),
         sheet: document.querySelector('.sheet')?.className,
         messages: text('.notice, [role=alert]').join(' | '),
         focus: document.activeElement?.cloneNode().outerHTML.slice(0, 200),

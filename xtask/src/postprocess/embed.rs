@@ -38,12 +38,12 @@ pub(super) fn write_scripts(site: &Path, home: &str) -> Result<String> {
     Ok(format!("{head}{links}\n{scripts}\n</head>\n{BODY}"))
 }
 
-/// Inserts the titles that `<fault-scope>` shows on its title card.
-pub(super) fn add_lab_titles(site: &Path, labs: &[Lab]) -> Result<()> {
+/// Inserts the titles that `<fault-scope>` shows on its title card. It requests first frames only for these labs.
+pub(super) fn add_lab_titles<'a>(site: &Path, labs: impl Iterator<Item = &'a Lab>) -> Result<()> {
     let path = site.join("fault-scope.js");
     let script = fs::read_to_string(&path)?;
     ensure!(script.contains(TITLES_PLACEHOLDER), "fault-scope.js lacks `{TITLES_PLACEHOLDER}`");
-    let titles = labs.iter().map(|lab| (lab.id.clone(), serde_json::json!([lab.title.en, lab.title.zh])));
+    let titles = labs.map(|lab| (lab.id.clone(), serde_json::json!([lab.title.en, lab.title.zh])));
     let titles = serde_json::Value::Object(titles.collect()).to_string();
     let script = script.replace(TITLES_PLACEHOLDER, &format!("const LAB_TITLES = {titles};"));
     // A host page may have another encoding, so the script must be ASCII.

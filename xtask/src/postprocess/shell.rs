@@ -44,13 +44,13 @@ pub(crate) fn with_labs(page: &str, labs: &[Lab]) -> Result<String> {
     Ok(page.replacen(PLACEHOLDER, &html, 1))
 }
 
-/// Renders a cell per lab. The first has the family's heading and question, and the others repeat its name.
+/// Renders a cell per lab. The first has the family's heading and question.
 fn render_family(labs: &[&Lab], labels: &Labels) -> Result<String> {
     let cell = |(position, lab): (usize, &&Lab)| {
         let name = render_bilingual(&lab.family);
         let header = match position {
             0 => format!("<h2 class=\"label\">{name}</h2><em>{}</em>", render_bilingual(&lab.question)),
-            _ => format!("<span class=\"label\" aria-hidden=\"true\">{name}</span>"),
+            _ => String::new(),
         };
         Ok(format!("<div class=\"lab-cell\"><header>{header}</header>{}</div>\n", render_card(lab, labels)?))
     };

@@ -1,21 +1,56 @@
-//! Checks that lessons exist in both English and Chinese, and that translations stay out
-//! of Rust code.
+//! Checks that lessons exist in both English and Chinese, that each term has one translation, and that translations
+//! stay out of Rust code.
 
 use super::Finding;
 use super::tokens::Token;
 use super::tree::SourceTree;
 
-/// Finds Chinese text in Rust code, and missing translations in lesson files.
+/// Lines of an English word or stem, its translation and the translations to avoid, separated by `|`.
+const CHINESE_TERMS: &str = include_str!("chinese_terms.txt");
+
+/// Finds Chinese text in Rust code, missing translations in lesson files, and non-standard translations of terms.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
     for file in tree.rust_files_in("") {
         findings.extend(chinese_literals(file.path, file.non_test_tokens()));
     }
     // The examples show that an author's lesson needs only one language.
-    for (path, text) in
-        tree.files().filter(|(path, _)| path.ends_with(".lesson") && !path.starts_with("examples/"))
-    {
+    for (path, text) in tree.files().filter(|(path, _)| is_script(path) && !path.starts_with("examples/")) {
         findings.extend(check_lesson(path, text));
+    }
+    for (path, text) in tree.files().filter(|(path, _)| is_script(path) || path.ends_with(".i18n")) {
+        findings.extend(check_terms(path, text));
+    }
+    findings
+}
+
+/// Returns whether a file is a lesson or a narrator, which share their syntax.
+fn is_script(path: &str) -> bool {
+    path.ends_with(".lesson") || path.ends_with(".narrator")
+}
+
+/// Finds texts whose English has a term, and whose Chinese has a rejected translation instead of the standard one.
+fn check_terms(path: &str, text: &str) -> Vec<Finding> {
+    let terms = CHINESE_TERMS.lines().filter(|line| !line.starts_with('#'));
+    let terms: Vec<Vec<&str>> = terms.map(|line| line.split(" | ").collect()).collect();
+    let (mut findings, mut line) = (Vec::new(), 1);
+    for block in text.split(" en:") {
+        let (english, chinese) = block.split_once("zh:").unwrap_or_default();
+        let english = english.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
+        for term in &terms {
+            if let [stem, standard, rejected] = term[..]
+                && english.contains(stem)
+                && !chinese.contains(standard)
+                && let Some(word) = rejected.split(' ').find(|word| chinese.contains(word))
+            {
+                findings.push(Finding::new(
+                    path,
+                    line,
+                    format!("translate “{stem}” as {standard}, not {word}"),
+                ));
+            }
+        }
+        line += block.matches('\n').count();
     }
     findings
 }
@@ -101,6 +136,14 @@ mod tests {
         assert_eq!(lesson("en: 2\nzh: 2"), [0; 0]);
         assert_eq!(lesson("en: One\nzh: one"), [2]);
         assert_eq!(lesson("en:\n One\nzh:\n 一"), [0; 0]);
+    }
+
+    #[test]
+    fn each_term_has_one_translation() {
+        assert!(CHINESE_TERMS.lines().all(|line| line.split(" | ").count() == 3));
+        let text = "text a\n  en: Consistency\n  zh: 一致性\ntext b  en: Agreement  zh: 一致性\n";
+        assert_eq!(flagged_lines("locales/a.i18n", text), [4]);
+        assert_eq!(flagged_lines("locales/a.i18n", "text b  en: Agreement  zh: 协定性\n"), [0; 0]);
     }
 
     #[test]

@@ -1,7 +1,9 @@
 //! Edits of the displayed run: actions, undo, branches, settings and the comparison.
 
+use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
 use faultscope_framework::run::session::{RandomFaults, Session};
 use faultscope_sim::{Action, ScheduledAction};
@@ -21,28 +23,32 @@ use crate::view_mode::ViewMode;
 
 impl Controller {
     /// Applies actions at the cursor as one edit, without pausing playback. In an exercise, also starts playback.
-    pub(super) fn apply_actions(&mut self, actions: &[Action]) {
+    /// `label` is that of the button that chose them, if any.
+    pub(super) fn apply_actions(&mut self, actions: &[Action], label: Option<LocalizedText>) {
         if self.refuses_actions(actions) {
             return;
         }
         self.selection.lesson_nodes.clear();
+        let mut kind = None;
         match self.run.edit(|session| session.apply_actions(actions)) {
             Ok(()) => {
+                kind = (!actions.is_empty())
+                    .then(|| MoveKind::latest_actions(actions.len(), label, &self.run.read()));
                 self.notice =
                     self.mirror_actions(actions).or_else(|| self.take_notifications()).map(Notice::from);
                 self.on_exercise_action();
             }
             Err(error) => self.report_rejection(&error),
         }
-        self.after_edit();
+        self.after_edit(kind);
     }
 
     /// Applies a direct control's actions and starts playback, unless one was rejected.
-    pub(super) fn act_and_play(&mut self, actions: &[Action]) {
+    pub(super) fn act_and_play(&mut self, actions: &[Action], label: Option<LocalizedText>) {
         // An exercise starts and stops playback itself.
         let is_exercise = self.exercise_rules().is_some();
         let before = self.run.read().spec_without_cursor();
-        self.apply_actions(actions);
+        self.apply_actions(actions, label);
         if !is_exercise && self.run.read().spec_without_cursor() != before {
             self.selection.shows_popover = false;
             self.play();
@@ -51,18 +57,20 @@ impl Controller {
 
     /// Replaces the run's actions. The old branch is kept if it is the opened one or has a name.
     pub(super) fn replace_actions(&mut self, actions: Vec<ScheduledAction>) {
+        let before = self.run.read().run().actions().to_vec();
         match self.run.edit(|session| session.rewrite(actions)) {
             Ok(()) => self.notice = self.take_notifications().map(Notice::from),
             Err(error) => self.report_rejection(&error),
         }
-        self.after_edit();
+        let kind = MoveKind::edit(&before, &self.run.read());
+        self.after_edit(kind);
     }
 
     pub(super) fn inject_random_faults(&mut self, faults: &RandomFaults) {
         let count = self.run.edit(|session| session.inject_random_faults(faults));
         self.notice =
             (count == 0).then(|| strings::NO_FAULTS_GENERATED.get(self.environment.lang).to_owned().into());
-        self.after_edit();
+        self.after_edit((count > 0).then_some(MoveKind::Reschedule));
     }
 
     pub(super) fn on_branch_intent(&mut self, intent: &BranchIntent) {
@@ -72,14 +80,16 @@ impl Controller {
             BranchIntent::Delete(id) => session.delete(*id),
         });
         self.player.stop();
-        self.after_edit();
+        self.after_edit(None);
     }
 
     pub(super) fn undo(&mut self) {
-        if self.run.edit(Session::undo) {
+        let before = self.run.read().run().actions().to_vec();
+        if !self.cancel_press() && self.run.edit(Session::undo) {
             self.comparison.iter_mut().for_each(ComparisonRun::undo);
             self.notice = None;
-            self.after_edit();
+            let has_changed_actions = before != self.run.read().run().actions();
+            self.after_edit(has_changed_actions.then_some(MoveKind::Undo));
         }
     }
 
@@ -87,12 +97,14 @@ impl Controller {
         if self.run.edit(Session::redo) {
             self.comparison.iter_mut().for_each(ComparisonRun::redo);
             self.notice = None;
-            self.after_edit();
+            self.after_edit(None);
         }
     }
 
-    /// Drops what playback knew about the run before it was edited, and announces the step at the cursor.
-    fn after_edit(&mut self) {
+    /// Drops what playback knew about the run before it was edited, records the move that edited it, if any, and
+    /// announces the step at the cursor.
+    fn after_edit(&mut self, kind: Option<MoveKind>) {
+        self.record_move(kind);
         if self.player.is_searching() {
             self.player.stop();
         }
@@ -138,7 +150,7 @@ impl Controller {
         self.lesson = CurrentLesson::default();
         self.push_run(session);
         self.start_loading(step.map_or(AfterLoading::Play, AfterLoading::Seek));
-        self.after_edit();
+        self.after_edit(None);
     }
 
     /// Plays the displayed run with another program, and reports the actions that no longer apply.
@@ -154,8 +166,12 @@ impl Controller {
     }
 
     /// Replaces the displayed run by a reopened one and returns to the same time. A slider does this many times a
-    /// second, so it adds no history entry.
-    pub(super) fn reopen_at_same_time(&mut self, reopened: Result<ReopenedRun, OpenError>) {
+    /// second, so it adds no history entry. `key` names what has changed.
+    pub(super) fn reopen_at_same_time(
+        &mut self,
+        reopened: Result<ReopenedRun, OpenError>,
+        key: &'static str,
+    ) {
         let now_us = match self.player.playback.target() {
             PlaybackTarget::Time(at_us) => *at_us,
             _ => self.run.read().now_us(),
@@ -165,16 +181,19 @@ impl Controller {
             self.player.playback.set_target(PlaybackTarget::Time(now_us));
         }
         session.set_custom_names(self.run.read().custom_names().to_vec());
+        let change = MoveKind::change(key, &self.run.read());
         self.run.edit(|current| *current = session);
         self.hide_future();
         self.live_region.reset();
         self.open_comparison();
-        self.after_edit();
+        self.after_edit(Some(change));
     }
 
-    /// Displays a reopened run, which plays if the displayed one did, or a notice if reopening failed.
-    pub(super) fn reopen(&mut self, reopened: Result<ReopenedRun, OpenError>) {
+    /// Displays a reopened run, which plays if the displayed one did, or a notice if reopening failed. `key` names the
+    /// setting that has changed, if any, or the variant.
+    pub(super) fn reopen(&mut self, reopened: Result<ReopenedRun, OpenError>, key: Option<&'static str>) {
         if let Some(session) = self.adopt_reopened(reopened) {
+            self.moves.carry_over(key.map(|key| MoveKind::change(key, &self.run.read())), &session);
             self.resumes_playback = self.player.is_continuous() && self.lesson.state.active().is_none();
             self.effects.push(Effect::ShowRun(SessionHandle::new(session)));
         }

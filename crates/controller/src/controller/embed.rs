@@ -7,9 +7,13 @@ use faultscope_sim::RunSpec;
 
 use super::Controller;
 use crate::intent::LessonIntent;
+use crate::view::embed::ClipSpan;
 
 /// The maximum number of new steps that one seek may simulate.
 pub(super) const MAX_SEEK_STEPS: u64 = 200_000;
+
+/// The least virtual time that the scrubber of a clip without an end covers, in microseconds.
+const MIN_OPEN_SPAN_US: u64 = 100_000;
 
 /// The run of an embed, and the part of it to play.
 pub(super) struct Clip {
@@ -31,12 +35,55 @@ impl Clip {
     fn rewind(&self, session: &mut Session) {
         match self.start_us {
             Some(start_us) => _ = session.advance(start_us, MAX_SEEK_STEPS),
-            None => session.seek_step(self.initial_run.cursor.unwrap_or(0).max(session.boot_steps())),
+            None => session.seek_step(self.initial_step(session)),
         }
+    }
+
+    /// Returns the step at which the author's link opens.
+    fn initial_step(&self, session: &Session) -> u64 {
+        self.initial_run.cursor.unwrap_or(0).max(session.boot_steps())
     }
 }
 
 impl Controller {
+    /// Returns the time that an embed's scrubber covers, or `None` on the full page.
+    ///
+    /// Without an end, it covers all that has been simulated, and doubles whenever playback passes that.
+    pub fn clip_span(&self) -> Option<ClipSpan> {
+        if let Some(transition) = self.beat_transition() {
+            return Some(ClipSpan { start_us: 0, end_us: transition.real_us() });
+        }
+        let (clip, session) = (self.clip.as_ref()?, self.run.read());
+        let start_us = clip.start_us.unwrap_or_else(|| {
+            let index = clip.initial_step(&session).min(session.len()).checked_sub(1);
+            index.and_then(|index| session.run().index().get(index as usize)).map_or(0, |step| step.at_us)
+        });
+        let simulated_us = session.end_us().saturating_sub(start_us).max(MIN_OPEN_SPAN_US);
+        let open_end_us = start_us.saturating_add(simulated_us.checked_next_power_of_two()?);
+        Some(ClipSpan { start_us, end_us: clip.end_us.unwrap_or(open_end_us) })
+    }
+
+    /// Returns the scrubber's position within the [span](Self::clip_span), in microseconds.
+    pub fn clip_time_us(&self) -> u64 {
+        self.beat_clip.as_ref().map_or_else(|| self.run.read().now_us(), |clip| clip.at_us)
+    }
+
+    /// Returns where the scrubber is divided, in percent of `span`: at a lesson's beats, or else at the run's actions.
+    pub fn clip_divisions(&self, span: ClipSpan) -> Vec<u64> {
+        let Some(transition) = self.beat_transition() else {
+            return span.divisions(self.run.read().run().actions().iter().map(|action| action.time.at_us));
+        };
+        span.divisions(transition.timings().into_iter().scan(0, |end_us, timing| {
+            *end_us += timing.read_us + timing.play_us + timing.hold_us;
+            Some(*end_us)
+        }))
+    }
+
+    /// Returns whether an embed starts again at its end.
+    pub fn is_clip_looping(&self) -> bool {
+        self.clip.as_ref().is_some_and(|clip| clip.is_looping)
+    }
+
     /// Returns the end of the clip if playback is approaching it.
     pub(super) fn upcoming_clip_end_us(&self) -> Option<u64> {
         let end_us = self.clip.as_ref()?.end_us?;
@@ -79,11 +126,15 @@ impl Controller {
         if self.lesson.state.lesson().is_some() {
             return self.on_lesson_intent(LessonIntent::GoTo(0));
         }
+        if self.beat_clip.is_some() {
+            return self.seek_beats(0, false);
+        }
         let Some(clip) = &self.clip else { return };
         let notice = match catalogue::open_spec(&clip.initial_run) {
             Ok(mut session) => {
                 clip.rewind(&mut session);
                 self.run.edit(|current| *current = session);
+                self.moves.reset();
                 None
             }
             Err(error) => Some(error.message(self.environment.lang).into()),

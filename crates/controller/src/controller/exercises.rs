@@ -9,7 +9,7 @@ use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_sim::Action;
 
 use super::Controller;
-use crate::intent::{Intent, LessonIntent, Overlay, Selection, Tool};
+use crate::intent::{Intent, Overlay, Selection, Tool};
 use crate::lesson::LessonState;
 use crate::strings;
 use crate::view::panels::exercise::{ExerciseRules, ExerciseView};
@@ -182,7 +182,6 @@ impl Controller {
     /// Pauses the effects of a move if the intent calls for it. Returns whether that is all that the intent does.
     pub(super) fn interrupt_effects(&mut self, intent: &Intent) -> bool {
         match intent {
-            Intent::Lesson(LessonIntent::Skip) => _ = self.skip_animation(),
             Intent::Select(Selection::Nothing)
             | Intent::Overlay(None)
             | Intent::Tool(None)
@@ -205,6 +204,13 @@ impl Controller {
         (self.selection.tool, self.selection.shows_popover) = (None, false);
         self.on_cursor_moved(None);
         self.highlight_step_nodes();
+    }
+
+    /// Returns to the start of the exercise, and makes a move there.
+    pub(super) fn retry_with(&mut self, action: Action) {
+        self.retry_exercise();
+        self.sync_lesson();
+        self.apply_actions(&[action], None);
     }
 
     pub(super) fn show_hint(&mut self) {

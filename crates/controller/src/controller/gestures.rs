@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_sim::{Action, NodePosition};
 
@@ -13,11 +14,13 @@ use crate::{actions, reopen, strings};
 
 impl Controller {
     pub(super) fn on_tap(&mut self, target: Selection) {
+        // Looking at something must not cost the reader the rest of the step.
+        let keeps_beats = self.are_beats_playing() && self.selection.tool.is_none();
         if self.is_playing_effects() {
             if target != Selection::Nothing {
                 self.pause_effects();
             }
-        } else if self.skip_animation() {
+        } else if !keeps_beats && self.skip_animation() {
             return;
         }
         let action =
@@ -28,6 +31,7 @@ impl Controller {
         // On small screens, the selection's card opens below the diagram.
         if self.environment.is_phone && matches!(self.layout.overlay, None | Some(Overlay::Actions)) {
             self.layout.overlay = (target != Selection::Nothing).then_some(Overlay::Actions);
+            self.cover_beats(self.layout.overlay.is_some());
         }
         self.selection.select(target, true);
     }
@@ -52,7 +56,7 @@ impl Controller {
             Interaction::Variant(id) => {
                 self.skip_animation();
                 let reopened = reopen::with_variant(&self.run.read(), id);
-                self.reopen_at_same_time(reopened);
+                self.reopen_at_same_time(reopened, VARIANT_KEY);
             }
             Interaction::Select(selection) => self.selection.in_picture = selection,
         }
@@ -68,7 +72,7 @@ impl Controller {
     /// Applies the tool's action and deselects it, since a tool applies only once.
     fn apply_tool(&mut self, action: Action) {
         self.selection.tool = None;
-        self.apply_actions(&[action]);
+        self.on_intent(Intent::Act(action));
     }
 
     /// Stores a node's position. Consecutive moves of one node by keyboard form one undo step.

@@ -1,16 +1,15 @@
 //! Dispatches intents, and handles those that move the cursor or change the view.
 
 use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::Session;
 
 use super::Controller;
 use crate::effect::Effect;
 use crate::highlight::ResolvedHighlight;
-use crate::intent::{Intent, LessonIntent, Tab};
-use crate::lesson::LessonState;
+use crate::intent::{Intent, LessonIntent};
 use crate::notice::Notice;
-use crate::view_mode::ViewMode;
 use crate::{reopen, speed, strings};
 
 impl Controller {
@@ -23,14 +22,16 @@ impl Controller {
         }
         match intent {
             Intent::TogglePlay if self.player.playback.is_playing() => self.pause(),
-            Intent::TogglePlay => match self.lesson.state.play_intent() {
-                Some(intent) => self.on_lesson_intent(intent),
-                None if self.let_time_pass() => {}
-                None => {
-                    self.rewind_ended_clip();
-                    self.play();
-                }
-            },
+            Intent::TogglePlay
+                if self.lesson.state.active().is_some_and(|lesson| !lesson.has_open_goal()) =>
+            {
+                self.on_lesson_intent(LessonIntent::Next);
+            }
+            Intent::TogglePlay if self.let_time_pass() => {}
+            Intent::TogglePlay => {
+                self.rewind_ended_clip();
+                self.play();
+            }
             Intent::Play if self.lesson.state.active().is_some() => {}
             Intent::Play => self.play(),
             Intent::Pause => self.pause(),
@@ -51,6 +52,8 @@ impl Controller {
                 self.player.playback.set_target(PlaybackTarget::Time(at_us));
                 self.advance_playback(0);
             }
+            Intent::SeekClip(at_us) if self.beat_clip.is_some() => self.seek_beats(at_us, false),
+            Intent::SeekClip(at_us) => self.on_intent(Intent::SeekTime(at_us)),
             Intent::RunTo(stop) => self.run_to(stop),
             Intent::RewindTo(stop) => {
                 let was_found = self.run.edit(|session| session.run_back(stop));
@@ -66,8 +69,10 @@ impl Controller {
                 (self.player.speed, self.player.is_speed_chosen) = (speed::DEFAULT_SPEED, false);
             }
 
-            Intent::Act(action) => self.apply_actions(&[action]),
-            Intent::ActAndPlay(actions) => self.act_and_play(&actions),
+            Intent::Act(action) => self.apply_actions(&[action], None),
+            Intent::ActAndPlay(actions) => self.act_and_play(&actions, None),
+            Intent::Press(index) => self.press(index),
+            Intent::RetryWith(action) => self.retry_with(action),
             Intent::Interact { interaction, keeps_selection } => self.interact(interaction, keeps_selection),
             Intent::PauseAndSelect(selection) => {
                 self.on_intent(Intent::Pause);
@@ -84,6 +89,7 @@ impl Controller {
             Intent::Redo => self.redo(),
             Intent::StartOver => {
                 self.replace_actions(Vec::new());
+                self.moves.reset();
                 self.run.edit(|session| session.seek_step(session.boot_steps()));
                 self.on_cursor_moved(None);
             }
@@ -91,19 +97,19 @@ impl Controller {
 
             Intent::Variant(id) => {
                 let reopened = reopen::with_variant(&self.run.read(), id);
-                self.reopen(reopened);
+                self.reopen(reopened, Some(VARIANT_KEY));
             }
             Intent::Setting(key, value) => {
                 let reopened = reopen::with_setting(&self.run.read(), key, &value);
-                self.reopen(reopened);
+                self.reopen(reopened, Some(key));
             }
             Intent::Seed(seed) => {
                 let reopened = reopen::with_seed(&self.run.read(), seed);
-                self.reopen(reopened);
+                self.reopen(reopened, None);
             }
             Intent::AdjustSetting(key, value) => {
                 let reopened = reopen::with_setting(&self.run.read(), key, &value);
-                self.reopen_at_same_time(reopened);
+                self.reopen_at_same_time(reopened, key);
             }
             Intent::OpenAndPlay(text) => self.open_and_play(&text),
             Intent::ShowRunAt(text, step) => self.show_spec(&text, step),
@@ -136,14 +142,16 @@ impl Controller {
             }
 
             Intent::SetViewMode(view_mode) => self.set_view_mode(view_mode),
+            Intent::ShowTools(is_open) => self.layout.is_tools_open = is_open,
             Intent::Overlay(overlay) => {
                 if overlay.is_some() {
                     // The overlay may have been opened from the notice.
                     self.notice = None;
                 }
                 self.layout.overlay = overlay;
+                self.cover_beats(overlay.is_some());
             }
-            Intent::Tab(tab) => self.layout.tab = tab,
+            Intent::Tab(tab) => self.open_tab(tab),
             Intent::TogglePane(pane) => self.effects.push(Effect::TogglePane(pane)),
             // The lanes are part of the link, but the space-time diagram owns them.
             Intent::ViewChanged => self.run.is_edited = true,
@@ -165,7 +173,7 @@ impl Controller {
     fn interrupt_animation(&mut self, intent: &Intent) -> bool {
         match intent {
             // These lead to other intents, which decide.
-            Intent::Interact { .. } | Intent::PauseAndSelect(_) => false,
+            Intent::Interact { .. } | Intent::PauseAndSelect(_) | Intent::SeekClip(_) => false,
             // These do not affect the run.
             Intent::PanelLoaded
             | Intent::Notify(_)
@@ -176,47 +184,48 @@ impl Controller {
             | Intent::Theme(_)
             | Intent::Highlight(_)
             | Intent::SetViewMode(_)
+            | Intent::ShowTools(_)
             | Intent::AutomaticSpeed
             | Intent::Lesson(LessonIntent::ShowHint)
             | Intent::Speed(_) => false,
+            Intent::TogglePlay if self.have_beats_ended() => {
+                self.seek_beats(0, true);
+                true
+            }
+            Intent::TogglePlay if self.is_in_beat_clip() => self.player.playback.toggle_transition(),
             _ if self.is_playing_effects() => self.interrupt_effects(intent),
+            Intent::Lesson(LessonIntent::Next) if self.is_step_playing() => self.hurry_step(),
+            // Looking at something must not cost the reader the rest of the step.
+            Intent::Select(_)
+            | Intent::SelectWithoutPopover(_)
+            | Intent::Tool(_)
+            | Intent::Overlay(_)
+            | Intent::Tab(_)
+            | Intent::TogglePane(_)
+            | Intent::ViewChanged
+                if self.are_beats_playing() =>
+            {
+                false
+            }
+            Intent::Pause if self.are_beats_playing() => {
+                if self.player.playback.is_playing() {
+                    self.player.playback.toggle_transition();
+                }
+                true
+            }
             Intent::TogglePlay
                 if self.lesson.state.active().is_some() && self.player.playback.toggle_transition() =>
             {
                 true
             }
             // An action applies at the displayed time, unless that is before the start of an exercise.
-            Intent::Act(_) | Intent::ActAndPlay(_)
+            Intent::Act(_) | Intent::ActAndPlay(_) | Intent::Press(_)
                 if !self.lesson.state.active().is_some_and(LessonProgress::has_open_goal) =>
             {
                 self.stop_animation();
                 false
             }
-            _ => {
-                self.skip_animation()
-                    && matches!(
-                        intent,
-                        Intent::TogglePlay | Intent::Pause | Intent::Lesson(LessonIntent::Skip)
-                    )
-            }
-        }
-    }
-
-    pub(super) fn set_view_mode(&mut self, view_mode: ViewMode) {
-        if view_mode != ViewMode::Presentation {
-            self.effects.push(Effect::StorePrefersInspect(view_mode == ViewMode::Inspect));
-        }
-        if self.layout.view_mode != ViewMode::Presentation {
-            self.layout.view_before_presentation = self.layout.view_mode;
-        }
-        self.layout.view_mode = view_mode;
-        if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {
-            // These views have neither tabs nor space for a comparison.
-            (self.layout.tab, self.comparison) = (Tab::Lesson, None);
-            self.run.edit(|session| session.set_comparison(None));
-        }
-        if view_mode == ViewMode::Play && self.lesson.state != LessonState::About {
-            self.on_intent(Intent::Lesson(LessonIntent::Leave));
+            _ => self.skip_animation() && matches!(intent, Intent::TogglePlay | Intent::Pause),
         }
     }
 }

@@ -9,8 +9,8 @@ use faultscope_framework::lab::i18n::unknown_name_message;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::lesson_progress::{self, LessonProgress};
-use faultscope_framework::run::playback::CursorTransition;
-use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
+use faultscope_framework::run::session::{CursorPosition, Session, SessionEvent};
 use faultscope_sim::RunSpec;
 
 use super::Controller;
@@ -24,6 +24,9 @@ use crate::view_mode::ViewMode;
 /// A placeholder source for a user's lesson while it loads.
 static USER_LESSON: LessonSource = LessonSource { id: "", title: strings::LESSON, is_core: false, text: "" };
 
+/// A move to another step of a lesson, which returns the transition to it.
+type Navigation = dyn Fn(&mut LessonProgress, &mut Session) -> Result<CursorTransition, LessonError>;
+
 /// The lesson on the page, and where it came from.
 #[derive(Default)]
 pub(super) struct CurrentLesson {
@@ -35,6 +38,8 @@ pub(super) struct CurrentLesson {
     /// The id and text of the lesson that is loading, if it needs no fetching.
     pub(super) available_text: Option<(&'static str, String)>,
     pub(super) exercise: Option<CurrentExercise>,
+    /// Whether an overlay has paused the step's beats.
+    is_paused_by_overlay: bool,
 }
 
 impl Controller {
@@ -48,13 +53,16 @@ impl Controller {
                     self.load_lesson(source, None);
                 }
             }
+            LessonIntent::Next if state.active().is_some_and(LessonProgress::is_question_open) => {
+                self.effects.push(Effect::FocusQuestion);
+            }
             LessonIntent::Next if state.lesson().is_some_and(|lesson| !lesson.has_next()) => {
                 self.end_lesson();
             }
             LessonIntent::Next => self.navigate_lesson(&LessonProgress::next),
-            LessonIntent::Replay => self.navigate_lesson(&LessonProgress::replay_step),
+            LessonIntent::Replay => self.replay_step(),
             LessonIntent::GoTo(index) => {
-                self.navigate_lesson(&|lesson, session| lesson.go_to_step(index, session));
+                self.navigate_lesson(&move |lesson, session| lesson.go_to_step(index, session));
             }
             LessonIntent::Solve => self.navigate_lesson(&LessonProgress::solve),
             LessonIntent::Wait => _ = self.let_time_pass(),
@@ -70,14 +78,89 @@ impl Controller {
             LessonIntent::Leave => self.leave_lesson(),
             LessonIntent::Choose(choice) => {
                 state.lesson_mut().into_iter().for_each(|lesson| lesson.choose(choice));
+                self.notice = None;
             }
-            LessonIntent::RevealAnswers => state.lesson_mut().into_iter().for_each(LessonProgress::reveal),
+            LessonIntent::RevealAnswers => {
+                state.lesson_mut().into_iter().for_each(LessonProgress::reveal);
+                self.notice = None;
+            }
             LessonIntent::RevealDiagram => {
                 state.lesson_mut().into_iter().for_each(LessonProgress::reveal_diagram);
             }
-            // The caller has already skipped the animation.
-            LessonIntent::Skip => {}
         }
+    }
+
+    /// Plays the current step again. Reduced motion, which skips to a step's end at first, now shows the last frame of
+    /// each beat in turn.
+    fn replay_step(&mut self) {
+        let stills_lang = self.environment.prefers_reduced_motion.then_some(self.environment.lang);
+        let Some(animation) = self.move_lesson(&LessonProgress::replay_step) else { return };
+        match stills_lang.and_then(|lang| animation.end_frames(lang)) {
+            Some(stills) => {
+                self.start_playback(PlaybackTarget::Transition(stills));
+                self.advance_playback(0);
+            }
+            None => self.play_animation(animation),
+        }
+    }
+
+    /// Returns whether the current step is playing, or is paused part-way.
+    pub(super) fn is_step_playing(&self) -> bool {
+        self.lesson.state.active().is_some_and(LessonProgress::is_in_transition)
+    }
+
+    /// Returns whether beats are playing, in a step or in a clip.
+    pub(super) fn are_beats_playing(&self) -> bool {
+        self.is_in_beat_clip()
+            || (self.is_step_playing() && self.lesson.state.active().is_some_and(LessonProgress::has_beats))
+    }
+
+    /// Pauses playing beats when an overlay opens, and resumes them when it closes, since *Learn* has no play button.
+    pub(super) fn cover_beats(&mut self, is_covered: bool) {
+        let is_playing = self.player.playback.is_playing();
+        let was_paused = std::mem::take(&mut self.lesson.is_paused_by_overlay);
+        if self.are_beats_playing() && (is_playing || was_paused) {
+            self.lesson.is_paused_by_overlay = is_covered;
+            if is_playing == is_covered {
+                self.player.playback.toggle_transition();
+            }
+        }
+    }
+
+    /// Skips to the playing step's next event or sentence, or else to its end. Returns whether that shows anything new.
+    pub(super) fn hurry_step(&mut self) -> bool {
+        self.player.playback.set_lang(self.environment.lang);
+        if self.player.playback.hurry() {
+            self.advance_playback(0);
+            return true;
+        }
+        let has_shown_all = self.player.playback.has_shown_all();
+        self.skip_animation();
+        !has_shown_all || self.lesson.state.active().is_some_and(LessonProgress::has_open_goal)
+    }
+
+    /// Brings the lesson's sentences and the diagram's focus up to date with playback. Returns whether a new sentence
+    /// has appeared.
+    pub(super) fn follow_beats(&mut self) -> bool {
+        let Some(lesson) = self.lesson.state.active() else { return false };
+        self.run.handle.write(|session| lesson.update_focus(session));
+        let new_beat = self.player.playback.beat().filter(|&beat| beat + 1 != lesson.played_beats());
+        if let Some(beat) = new_beat {
+            self.lesson.state.lesson_mut().into_iter().for_each(|lesson| lesson.set_beat(beat));
+        }
+        new_beat.is_some()
+    }
+
+    /// Takes the cursor back if it has moved on from `previous` past a question that awaits its answer, since what
+    /// happens next may be that answer. Returns whether it had.
+    pub(super) fn stop_at_question(&mut self, previous: CursorPosition) -> bool {
+        let limit =
+            self.lesson.state.active().and_then(|lesson| lesson.overshoot(&self.run.read(), previous));
+        if let Some(limit) = limit {
+            self.run.edit(|session| session.go_to(limit, 0));
+            self.on_cursor_moved(Some(strings::ANSWER_FIRST.get(self.environment.lang).to_owned().into()));
+        }
+        limit.is_some()
     }
 
     /// Looks up one of the lab's lessons, following redirects, or a walkthrough of the variant's counterexample.
@@ -145,14 +228,14 @@ impl Controller {
         if is_recording && (self.layout.view_mode == ViewMode::Play || self.comparison.is_some()) {
             self.set_view_mode(ViewMode::Learn);
         }
+        self.reset_tools();
     }
 
     /// Loads a lesson's source, which may be generated, compiled in or fetched from the site.
     fn load_lesson(&mut self, source: &'static LessonSource, step: Option<usize>) {
         (self.lesson.state, self.lesson.user_text) = (LessonState::Loading(source, step), None);
-        if self.layout.view_mode == ViewMode::Play {
-            self.layout.view_mode = ViewMode::Learn;
-        }
+        self.leave_play_to_teach();
+        self.reset_tools();
         let session = self.run.read();
         let generated = counterexample_lessons::lesson_text(session.lab(), session.variant(), source);
         match generated.or_else(|| Some(source.text.to_owned()).filter(|text| !text.is_empty())) {
@@ -205,18 +288,21 @@ impl Controller {
         self.lesson.state = LessonState::Open(Rc::new(progress.with_referee(referee)));
     }
 
-    fn navigate_lesson(
-        &mut self,
-        navigate: &dyn Fn(&mut LessonProgress, &mut Session) -> Result<CursorTransition, LessonError>,
-    ) {
-        let Some(lesson) = self.lesson.state.lesson_mut() else { return };
-        match self.run.edit(|session| navigate(lesson, session)) {
-            Ok(animation) => {
-                self.notice = None;
-                self.play_animation(animation);
-            }
+    fn navigate_lesson(&mut self, navigate: &Navigation) {
+        if let Some(animation) = self.move_lesson(navigate) {
+            self.play_animation(animation);
+        }
+    }
+
+    /// Moves the open lesson and returns the transition to play. If that fails, the panel shows why.
+    fn move_lesson(&mut self, navigate: &Navigation) -> Option<CursorTransition> {
+        let lesson = self.lesson.state.lesson_mut()?;
+        let result = self.run.edit(|session| navigate(lesson, session));
+        match &result {
+            Ok(_) => self.notice = None,
             Err(error) => self.lesson.state = LessonState::Failed(error.message(self.environment.lang)),
         }
+        result.ok()
     }
 
     /// Ends the lesson and, if no task was skipped, records it as completed.
@@ -247,7 +333,10 @@ impl Controller {
     fn leave_lesson(&mut self) {
         self.run.edit(|session| session.set_focus(Focus::default()));
         match std::mem::take(&mut self.lesson).recorded_run {
-            Some(recorded) => self.replace_run(*recorded),
+            Some(recorded) => {
+                self.replace_run(*recorded);
+                self.reset_tools();
+            }
             None => {
                 self.selection.lesson_nodes.clear();
                 self.run.edit(Session::play_initial_span);

@@ -1,6 +1,5 @@
 //! Playback: starting, pausing and animating the run, and advancing it in each frame.
 
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::{CursorTransition, Playback, PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
 
@@ -112,7 +111,7 @@ impl Controller {
     pub(super) fn play_animation(&mut self, animation: CursorTransition) {
         self.start_playback(PlaybackTarget::Transition(animation));
         // A lesson step's text is shown during the animation, so highlight the nodes that it refers to.
-        if self.lesson.state.active().is_some_and(LessonProgress::is_in_transition) {
+        if self.is_step_playing() {
             self.highlight_step_nodes();
         }
         if self.environment.prefers_reduced_motion {
@@ -120,7 +119,7 @@ impl Controller {
         }
     }
 
-    fn start_playback(&mut self, target: PlaybackTarget) {
+    pub(super) fn start_playback(&mut self, target: PlaybackTarget) {
         self.player.playback.set_target(target);
         self.selection.lesson_nodes.clear();
         self.live_region.on_playback_start(self.run.read().step());
@@ -133,9 +132,10 @@ impl Controller {
         self.player.stop();
     }
 
-    /// Jumps to the end of the current animation. Returns whether there was one.
+    /// Jumps to the end of the current animation. Returns whether there was one. A clip of beats is left where it
+    /// is instead.
     pub(super) fn skip_animation(&mut self) -> bool {
-        let was_animating = self.player.is_animating();
+        let was_animating = !self.leave_beat_clip() && self.player.is_animating();
         if was_animating {
             self.run.edit(|session| self.player.playback.finish(session));
             self.on_animation_end();
@@ -152,7 +152,10 @@ impl Controller {
     }
 
     fn on_animation_end(&mut self) {
-        self.announce_summary();
+        // The sentences of beats have already said what happened.
+        if !self.are_beats_playing() {
+            self.announce_summary();
+        }
         self.on_lesson_step_reached();
         // The intent that skipped the animation must see the state of the step's goal.
         self.sync_lesson();
@@ -171,6 +174,7 @@ impl Controller {
         let real_us = self.player.clock.tick(now_ms);
         let is_moving = self.player.playback.is_playing() && !self.environment.prefers_reduced_motion;
         self.player.motion.tick(real_us, is_moving);
+        self.moves.tick(real_us);
         if self.is_planning() && !self.player.playback.is_moving() {
             self.plan_attempt(real_us);
             return Cause::Frame { is_refresh_due: !self.is_planning() };
@@ -182,8 +186,9 @@ impl Controller {
             TickOutcome::Advanced => self.player.clock.should_refresh_panels(now_ms),
             TickOutcome::Idle => return Cause::IdleFrame,
         };
-        // Playback that the user did not start must not talk over a screen reader.
-        if is_refresh_due && self.player.playback.is_playing() && self.opening.is_none() {
+        // Playback that the user did not start must not talk over a screen reader, nor may any over a beat's sentence.
+        let is_silent = self.opening.is_some() || self.are_beats_playing();
+        if is_refresh_due && self.player.playback.is_playing() && !is_silent {
             self.live_region.announce_throttled(&self.run.read(), now_ms, self.environment.lang);
         }
         Cause::Frame { is_refresh_due }
@@ -197,7 +202,10 @@ impl Controller {
             PlaybackTarget::LinkCursor => self.player.after_loading,
             _ => AfterLoading::Stay,
         };
-        let follows_speed = was_animating && is_speed_chosen && self.lesson.state.active().is_some();
+        self.player.playback.set_lang(self.environment.lang);
+        let was_in_beat_clip = self.is_in_beat_clip();
+        let is_lesson = was_in_beat_clip || (was_animating && self.lesson.state.active().is_some());
+        let follows_speed = is_lesson && is_speed_chosen && !self.player.playback.is_reading();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
         self.player.playback.set_paced(self.player.is_paced());
         let clip_end_us = self.upcoming_clip_end_us();
@@ -219,6 +227,7 @@ impl Controller {
             return TickOutcome::ReachedTarget;
         }
         match outcome {
+            TickOutcome::ReachedTarget if was_in_beat_clip => self.on_beats_end(),
             TickOutcome::NotFound => self.on_search_end(false),
             TickOutcome::ReachedTarget if was_searching => self.on_search_end(true),
             TickOutcome::ReachedTarget if was_animating => self.on_animation_end(),
@@ -240,8 +249,8 @@ impl Controller {
             TickOutcome::RunEnded => {
                 self.announce_summary();
                 // Outside manual mode, running out of events is a normal ending, and a notice would cover the
-                // result.
-                if self.run.read().world().is_manual() {
+                // result. A lesson explains manual mode itself.
+                if self.run.read().world().is_manual() && self.lesson.state.active().is_none() {
                     self.notice = Some(Notice::run_ended(self.environment.lang, &self.run.read()));
                 }
             }

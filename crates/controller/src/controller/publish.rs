@@ -55,7 +55,7 @@ impl Controller {
             }
             Input::Intent(Intent::Highlight(item)) if *item == self.selection.highlight => Cause::Invisible,
             Input::Intent(Intent::TogglePane(_)) | Input::RefreshPanels => Cause::Refresh,
-            Input::Intent(Intent::SeekTime(_)) => Cause::Scrub,
+            Input::Intent(Intent::SeekTime(_) | Intent::SeekClip(_)) => Cause::Scrub,
             Input::LessonLoaded(_, Err(_)) | Input::ScriptApiFailed(_) => Cause::Load,
             _ => Cause::Request,
         }
@@ -81,6 +81,10 @@ impl Controller {
 
     /// Adds the effects that bring the page up to date with the state.
     pub(super) fn publish(&mut self, before: &Snapshot, cause: Cause) {
+        // A link may point anywhere.
+        let was_stopped =
+            cause != Cause::Load && !before.is_loading_link && self.stop_at_question(before.cursor);
+        let has_new_sentence = self.follow_beats() || self.follow_beat_clip();
         let is_edited = std::mem::take(&mut self.run.is_edited) || self.linked_panels() != before.panels;
         // Movements outlast playback only if it ends by itself.
         let is_interrupted = before.is_moving || self.run.read().cursor_position() != before.cursor;
@@ -88,6 +92,7 @@ impl Controller {
             self.player.motion.stop();
         }
         let refreshes = match cause {
+            _ if was_stopped || has_new_sentence => true,
             Cause::Request => is_edited || self.has_come_to_rest(before),
             Cause::Refresh | Cause::Load => true,
             Cause::Frame { is_refresh_due } => is_refresh_due,

@@ -23,6 +23,7 @@ use crate::strings;
 pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String>, Vec<Effect>) {
     let before = controller.snapshot();
     let result = run(controller, command);
+    controller.update_moves(false);
     controller.publish(&before, Cause::Request);
     (result, controller.take_effects())
 }
@@ -36,17 +37,28 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
     let intent = match verb {
         "play" | "pause" if controller.player.playback.is_playing() == (verb == "play") => return Ok(()),
         "play" | "pause" => Intent::TogglePlay,
-        "next" if step_count.is_some() => Intent::Lesson(LessonIntent::Next),
+        "next" if step_count.is_some() => {
+            // A script moves by whole steps.
+            controller.skip_animation();
+            if controller.lesson.state.active().is_some_and(LessonProgress::is_question_open) {
+                return Err(strings::ANSWER_FIRST.get(lang).to_owned());
+            }
+            Intent::Lesson(LessonIntent::Next)
+        }
         "previous" if step_count.is_some() => Intent::Lesson(LessonIntent::Back),
         "next" => Intent::StepForward,
         "previous" => Intent::StepBack,
         "reset" => Intent::Restart,
         "speed" => Intent::Speed(argument.parse().map_err(|_| invalid())?),
         "choose" => Intent::Lesson(LessonIntent::Choose(number()? as usize)),
+        "reveal" => Intent::Lesson(LessonIntent::RevealAnswers),
         "lesson-step" if (1..=step_count.unwrap_or(0)).contains(&number()?) => {
             Intent::Lesson(LessonIntent::GoTo(number()? as usize - 1))
         }
-        "skip" => Intent::Lesson(LessonIntent::Skip),
+        "skip" => {
+            controller.skip_animation();
+            return Ok(());
+        }
         "act" => {
             let action = Action::parse(argument).map_err(|kind| describe_syntax_error_kind(&kind, lang))?;
             // Try the action on a fork first, since `on_intent` would report a rejection only in a notice.
@@ -54,8 +66,8 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             Intent::Act(action)
         }
         "step" | "time" => {
-            let target = number()?;
-            return seek(controller, |session| {
+            let (target, previous) = (number()?, controller.run.read().cursor_position());
+            let result = seek(controller, |session| {
                 if verb == "time" {
                     return session.advance(target, MAX_SEEK_STEPS);
                 }
@@ -63,6 +75,8 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
                 session.seek_step(target);
                 session.step() == target
             });
+            let was_stopped = controller.stop_at_question(previous);
+            return if was_stopped { Err(strings::ANSWER_FIRST.get(lang).to_owned()) } else { result };
         }
         "restore" => {
             let (spec, position) = parse_position(argument).ok_or_else(invalid)?;
@@ -73,6 +87,8 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             }
             return seek(controller, |session| session.go_to(position, u64::MAX));
         }
+        "clip" => return controller.open_beat_clip(argument),
+        "clip-time" => Intent::SeekClip(number()?),
         "start" => return set_clip(controller, ClipOption::Start, number()?),
         "end" => return set_clip(controller, ClipOption::End, number()?),
         "loop" => return set_clip(controller, ClipOption::Loop, number()?),
@@ -129,7 +145,9 @@ fn set_clip(controller: &mut Controller, option: ClipOption, value: u64) -> Resu
         ClipOption::Loop => {
             clip.is_looping = value != 0;
             // Most runs never end, so loop over the span that opening simulates.
-            clip.end_us.get_or_insert(controller.run.read().end_us());
+            if controller.beat_clip.is_none() {
+                clip.end_us.get_or_insert(controller.run.read().end_us());
+            }
         }
     }
     Ok(())
@@ -141,13 +159,20 @@ pub fn state(controller: &Controller) -> String {
     let (session, lesson) = (controller.run.read(), controller.lesson.state.lesson());
     let is_run_over =
         session.step() == session.len() && !controller.player.playback.is_playing() && session.is_over();
+    let is_in_beat_clip = controller.is_in_beat_clip();
+    let has_clip_ended = if is_in_beat_clip {
+        controller.have_beats_ended()
+    } else {
+        is_run_over || controller.has_clip_ended()
+    };
     let verdicts = session.state().properties.iter().map(|property| verdict(&session, property, lang));
     json!({
         "run": session.spec_without_cursor().to_string(),
         "step": session.step(),
         "timeUs": session.now_us(),
         "paused": !controller.player.playback.is_playing(),
-        "ended": lesson.map_or_else(|| is_run_over || controller.has_clip_ended(), LessonProgress::has_ended),
+        "ended": lesson.map_or(has_clip_ended, LessonProgress::has_ended),
+        "clipUs": is_in_beat_clip.then(|| controller.clip_time_us()),
         "speed": controller.player.is_speed_chosen.then_some(controller.player.speed),
         "verdicts": verdicts.collect::<Value>(),
         "lesson": lesson.map(|lesson| json!({

@@ -18,15 +18,30 @@ const NUDGE_PX: f64 = 16.0;
 impl Controller {
     pub(super) fn on_shortcut(&mut self, shortcut: Shortcut) {
         // During an animation, all shortcuts but these only skip to its end.
-        let keeps_animation = matches!(
-            shortcut,
+        let keeps_animation = match shortcut {
             Shortcut::Presentation
-                | Shortcut::Help
-                | Shortcut::Slower
-                | Shortcut::Faster
-                | Shortcut::TogglePlay
-        );
-        if (!keeps_animation && !self.is_playing_effects() && self.skip_animation())
+            | Shortcut::Help
+            | Shortcut::Slower
+            | Shortcut::Faster
+            | Shortcut::TogglePlay => true,
+            _ if self.is_in_beat_clip() => true,
+            Shortcut::LessonNext => self.is_step_playing(),
+            Shortcut::LessonBack
+            | Shortcut::NextNode
+            | Shortcut::PreviousNode
+            | Shortcut::NextMessage
+            | Shortcut::PreviousMessage
+                if self.are_beats_playing() =>
+            {
+                true
+            }
+            Shortcut::Escape if self.are_beats_playing() => {
+                let has_popover = self.selection.shows_popover && self.selection.item != Selection::Nothing;
+                has_popover || self.layout.overlay.is_some()
+            }
+            _ => self.is_playing_effects(),
+        };
+        if (!keeps_animation && self.skip_animation())
             || (self.is_on_call() && !shortcut.is_available_on_call())
         {
             return;
@@ -92,8 +107,7 @@ impl Controller {
         let session = self.run.read();
         match self.lesson.state.active() {
             _ if !self.shows_lesson_panel() => None,
-            Some(_) if self.is_playing_effects() => Some(LessonIntent::Skip),
-            Some(_) => self.lesson.state.main_button().map(|button| button.intent),
+            Some(_) => (!self.is_playing_effects()).then_some(LessonIntent::Next),
             None => {
                 let shows_introduction = self.lesson.state == LessonState::About
                     && !self.layout.is_recording
@@ -109,7 +123,7 @@ impl Controller {
             return self.lesson.state != LessonState::About;
         }
         let is_behind_tab = self.environment.is_phone && self.visible_tab() != Tab::Lesson;
-        self.comparison.is_none() && self.layout.view_mode != ViewMode::Play && !is_behind_tab
+        self.comparison.is_none() && !self.shows_play_panel() && !is_behind_tab
     }
 
     /// Returns the intent that applies `tool` to the selection, or toggles the tool if it does not apply.

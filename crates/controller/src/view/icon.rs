@@ -85,6 +85,10 @@ pub enum Icon {
     More,
     /// A keyboard.
     Keyboard,
+    /// A question mark in a ring.
+    Help,
+    /// A globe.
+    Language,
     /// A die.
     Seed,
     /// An open book.

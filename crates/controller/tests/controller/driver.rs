@@ -126,7 +126,7 @@ impl Page {
         self.wait_until(|page| !page.session().is_loading());
     }
 
-    fn perform(&mut self, effects: Vec<Effect>) {
+    pub(crate) fn perform(&mut self, effects: Vec<Effect>) {
         let mut next_run = None;
         for effect in effects {
             match effect {
@@ -168,6 +168,14 @@ impl Page {
 
     pub(crate) fn send_lesson(&mut self, intent: LessonIntent) {
         self.send(Intent::Lesson(intent));
+    }
+
+    /// Answers the open question, if any, and goes on from a step that has played.
+    pub(crate) fn leave_step(&mut self) {
+        if self.lesson().is_question_open() {
+            self.send_lesson(LessonIntent::Choose(0));
+        }
+        self.send_lesson(LessonIntent::Next);
     }
 
     /// Presses a key without modifiers.

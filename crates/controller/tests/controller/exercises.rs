@@ -84,9 +84,9 @@ fn playback_stops_for_the_next_move_and_solving_is_recorded_at_once() {
         assert_eq!(view(&page).state, AttemptState::Ready);
         assert_eq!(act(&mut page, Action::Pause(LEADER)), AttemptState::Turn);
         let ExerciseView { report, budget, .. } = view(&page);
-        assert!(report.summary.contains("n2 changed to “Leader”"), "{report:?}");
+        assert!(report.summary.contains("n2 became leader"), "{report:?}");
         assert_eq!(report.reason, "You can resume n1, or let time pass.");
-        assert_eq!(budget[0], ("freezes".to_owned(), "1 of 1 used".to_owned()));
+        assert!(budget.is_empty(), "one move needs no budget: {budget:?}");
         assert_eq!(act(&mut page, Action::Resume(LEADER)), AttemptState::Solved);
         assert!(page.url().contains(&format!(";t{};", page.session().step())), "{}", page.url());
         assert!(
@@ -192,7 +192,7 @@ fn headline_names_the_crashed_node_whose_state_is_lost() {
          progress {n1} is {n1.role}",
     );
     assert_eq!(play(&mut page, Intent::Act(Action::parse("crash.n1").unwrap())), AttemptState::Missed);
-    assert_eq!(view(&page).report.headline, "Not yet: n1 is down");
+    assert_eq!(view(&page).report.headline, "That did not work: n1 is down");
 }
 
 #[test]
@@ -203,7 +203,7 @@ fn miss_offers_another_try_and_a_hint() {
     assert_eq!(play(&mut page, Intent::Act(Action::Pause(FOLLOWER))), AttemptState::Missed);
     let ExerciseView { report, hints, .. } = view(&page);
     assert!(
-        report.headline.starts_with("Not yet: ") && report.summary.starts_with("You froze n2."),
+        report.headline.starts_with("That did not work: ") && report.summary.starts_with("You froze n2."),
         "{report:?}"
     );
     assert!(report.reason.contains("n2") && hints.len() == 1, "{report:?}");
@@ -262,8 +262,66 @@ fn impossible_goal_is_a_miss_although_moves_are_left() {
         assert_eq!(play(&mut page, Intent::Act(Action::parse("crash.n1").unwrap())), AttemptState::Missed);
         let ExerciseView { report, groups, .. } = view(&page);
         assert!(report.reason.contains(". The moves that you have left"), "{report:?}");
-        assert!(groups.iter().flat_map(|group| &group.buttons).all(|button| button.refusal.is_some()));
+        let mut usable = groups.iter().flat_map(|group| &group.buttons).filter(|it| it.refusal.is_none());
+        assert!(usable.all(|button| matches!(button.intent, Intent::RetryWith(_))), "{groups:?}");
     }
+}
+
+#[test]
+fn after_a_miss_another_choice_starts_the_next_attempt() {
+    let mut page = user_exercise(
+        "reach n2.status = down; within 100ms; allow crash 1; solve do crash.n2; offer crash.n2 crash.n3\n      text: Crash",
+    );
+    let button = |page: &Page, index: usize| view(page).groups.remove(0).buttons.remove(index).intent;
+    let wrong = button(&page, 1);
+    assert_eq!(play(&mut page, wrong), AttemptState::Missed);
+    let right = button(&page, 0);
+    assert_eq!(play(&mut page, right), AttemptState::Solved);
+    assert!(page.controller.notice().is_none());
+}
+
+#[test]
+fn tool_says_that_the_attempt_is_over_once_the_solution_is_shown() {
+    let mut page = user_exercise("reach n2.status = down; allow crash 1; allow cut 1; solve do crash.n2");
+    assert_eq!(play(&mut page, Intent::Lesson(LessonIntent::Solve)), AttemptState::SolutionShown);
+    let mut buttons = view(&page).groups.into_iter().flat_map(|group| group.buttons);
+    let tool = buttons.find(|button| matches!(button.intent, Intent::Tool(_))).unwrap();
+    assert_eq!(tool.refusal.as_deref(), Some("This attempt is over. Select “Try again” to start another."));
+}
+
+#[test]
+fn budget_and_time_are_shown_only_when_they_matter() {
+    let mut page = user_exercise(
+        "reach n2.status = down and n3.status = down; within 1s; allow crash 2; solve do crash.n2; solve do crash.n3",
+    );
+    assert_eq!(view(&page).budget, [("crashes".to_owned(), "0 of 2 used".to_owned())]);
+    while view(&page).budget.len() == 1 {
+        assert!(play(&mut page, WAIT).can_wait());
+    }
+    assert_eq!(view(&page).budget[1].0, "simulated time left");
+}
+
+#[test]
+fn move_that_would_do_nothing_is_refused_with_the_reason() {
+    let mut page = open_exercise("isolation", "lost-update", Environment::default());
+    let refusal = |page: &Page, action: &str| {
+        let rules = page.controller.exercise_rules().unwrap();
+        rules.0.refusal(&Action::parse(action).unwrap(), &page.session(), Lang::En)
+    };
+    play(&mut page, Intent::Act(Action::parse("do.c1.next").unwrap()));
+    assert_eq!(refusal(&page, "do.c1.next").unwrap(), "The transaction of T1 has ended.");
+    assert!(refusal(&page, "do.c2.retry").unwrap().starts_with("T2 is still running."));
+    play(&mut page, Intent::Act(Action::parse("do.c2.abort").unwrap()));
+    assert_eq!(refusal(&page, "do.c2.retry"), None);
+
+    let mut page = user_exercise(
+        "reach n3.status = down; allow cut 2; allow pause 1; allow do 1; allow crash 1; solve do crash.n3",
+    );
+    for action in ["cut.n2", "pause.n2"] {
+        page.send(Intent::Act(Action::parse(action).unwrap()));
+    }
+    assert_eq!(refusal(&page, "cut.n2").unwrap(), "That link is already cut.");
+    assert_eq!(refusal(&page, "do.n2.read.x").unwrap(), "n2 is frozen. Resume it first.");
 }
 
 #[test]
@@ -311,7 +369,7 @@ fn lesson_without_offers_or_feedback_gets_buttons_and_a_reason() {
 
     let mut page = user_exercise("reach n2.term >= 2; allow crash 1; solve do crash.n1");
     assert_eq!(play(&mut page, Intent::Act(Action::parse("crash.c1").unwrap())), AttemptState::Missed);
-    assert_eq!(view(&page).report.headline, "Not yet: “term” of n2 is 1, and the goal needs >= 2");
+    assert_eq!(view(&page).report.headline, "That did not work: the term of n2 is 1, but must be at least 2");
 }
 
 #[test]
@@ -351,8 +409,8 @@ fn on_call_step_hides_the_fault_until_the_diagram_is_revealed() {
         .collect();
     assert!(!steps.is_empty(), "some lesson should have an on-call step");
     for (index, lesson) in steps {
-        let environment = Environment { prefers_inspect: true, ..Environment::default() };
-        let mut page = Page::open_in(&lesson_link(&lesson, index), None, environment);
+        let mut page = Page::open(&lesson_link(&lesson, index));
+        page.send(Intent::SetViewMode(ViewMode::Inspect));
         let url = page.url();
         assert!(url.contains(&format!("story_{}_{}", lesson.id, index + 1)) && !url.contains('@'), "{url}");
         assert!(page.controller.is_on_call() && page.controller.visible_mode() == ViewMode::Learn);

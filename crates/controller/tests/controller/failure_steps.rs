@@ -1,6 +1,7 @@
 //! The failure of each challenge's starter leads to the steps that caused it.
 
 use faultscope_controller::program::failure::Failure;
+use faultscope_controller::program::latest_call;
 use faultscope_controller::worker::handlers::handle_request;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::program::DEFAULT_SEEDS;
@@ -122,4 +123,13 @@ fn step_of_a_run_that_is_no_longer_shown_reopens_it() {
     page.settle();
     assert_eq!(page.session().step(), failure.steps[0].number);
     assert!(failure.is_shown(&page.session()), "the run should reach the failure");
+}
+
+#[test]
+fn latest_call_stays_while_a_client_acts() {
+    let mut session = faultscope_labs::open("playground:echo;r1;s1;t30").unwrap();
+    for _ in 0..20 {
+        session.step_forward();
+        assert!(latest_call(&session, Lang::En).is_some(), "step {}", session.step());
+    }
 }

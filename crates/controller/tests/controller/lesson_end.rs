@@ -10,16 +10,15 @@ fn first_response_to_a_question_is_kept_until_the_end() {
     let [right, wrong] = [true, false].map(|it| options.iter().position(|option| option.is_correct == it));
     for choice in [right, wrong, None] {
         let mut page = Page::open(&lesson_link(&lesson, index));
-        page.send_lesson(choice.map_or_else(
-            || page.controller.lesson_state().main_button().unwrap().intent,
-            LessonIntent::Choose,
-        ));
+        page.send_lesson(choice.map_or(LessonIntent::RevealAnswers, LessonIntent::Choose));
         assert!(page.lesson().position() == index && page.lesson().is_revealed());
-        assert_eq!(page.controller.lesson_state().main_button().unwrap().intent, LessonIntent::Next);
+        let button = page.controller.lesson_state().main_button().unwrap();
+        assert_eq!((button.label.get(Lang::En), button.is_enabled), ("Next", true));
 
         page.send_lesson(LessonIntent::GoTo(index));
         page.send_lesson(LessonIntent::Choose(right.unwrap()));
         page.send_lesson(LessonIntent::GoTo(usize::MAX));
+        page.settle();
         page.send_lesson(LessonIntent::Next);
         assert!(page.lesson().has_ended());
         let [prediction] = page.lesson().predictions() else { panic!("one question was shown") };
@@ -38,7 +37,7 @@ fn reload_during_a_transition_returns_to_its_step() {
             for index in 1..lesson.steps.len() {
                 let expected = Page::open(&lesson_link(&lesson, index));
                 let mut page = Page::open(&lesson_link(&lesson, index - 1));
-                page.send_lesson(LessonIntent::Next);
+                page.leave_step();
                 page.frame();
                 page.reload();
                 assert_eq!(page.lesson().position(), index, "{}", lesson.id);

@@ -24,7 +24,7 @@ fn open_lesson(lab: &Lab, environment: Environment) -> Page {
 /// milliseconds.
 fn measure_transition(page: &mut Page) -> (usize, f64) {
     let (start_ms, mut seen) = (page.now_ms, BTreeSet::new());
-    page.send_lesson(LessonIntent::Next);
+    page.leave_step();
     page.wait_until(|page| {
         seen.insert(page.session().now_us());
         !page.lesson().is_in_transition()
@@ -70,10 +70,7 @@ fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
             for index in 0..steps.len() {
                 page.settle();
                 assert_eq!(page.lesson().position(), index, "{}", source.id);
-                if page.lesson().is_question_open() {
-                    page.send_lesson(LessonIntent::Choose(0));
-                }
-                page.send_lesson(LessonIntent::Next);
+                page.leave_step();
             }
             assert!(page.lesson().has_ended(), "{}", source.id);
             let is_completed = page.controller.environment.completed_lessons.contains(lab, source.id);
@@ -87,6 +84,7 @@ fn skipped_lesson_is_not_marked_done() {
     let lab = LABS[0];
     let mut page = open_lesson(lab, reduced_motion());
     for _ in 0..page.lesson().lesson().steps.len() {
+        page.send_lesson(LessonIntent::RevealAnswers);
         page.send_lesson(LessonIntent::Next);
     }
     assert!(page.lesson().has_ended());
@@ -138,7 +136,7 @@ fn open_question_hides_revealing_verdicts() {
 fn url_records_lesson_and_step() {
     for lab in LABS {
         let mut page = open_lesson(lab, reduced_motion());
-        page.send_lesson(LessonIntent::Next);
+        page.leave_step();
         assert!(page.url().contains(&format!("story_{}_2", lab.lessons[0].id)), "{}", page.url());
         let before = (page.narration(), page.session().step());
         page.reload();
@@ -208,7 +206,7 @@ fn play_button_pauses_and_resumes_a_transition() {
 #[test]
 fn page_keys_start_and_drive_a_lesson() {
     let lab = LABS[0];
-    let mut page = Page::open_in(lab.opening, None, reduced_motion());
+    let mut page = Page::open_in(lab.id, None, reduced_motion());
     page.key("PageUp");
     assert!(!page.has_lesson());
     page.key("PageDown");
@@ -216,9 +214,9 @@ fn page_keys_start_and_drive_a_lesson() {
     let index = page.lesson().lesson().steps.iter().position(|step| step.question.is_some()).unwrap();
     (0..index).for_each(|_| page.key("PageDown"));
     assert!(page.lesson().is_question_open());
-    // The key reveals the answer before it advances.
+    // The key neither reveals the answer nor passes over the question.
     page.key("PageDown");
-    assert_eq!((page.lesson().position(), page.lesson().is_revealed()), (index, true));
+    assert_eq!((page.lesson().position(), page.lesson().is_revealed()), (index, false));
     (0..=index).for_each(|_| page.key("PageUp"));
     assert!(!page.has_lesson(), "going back from the first step should leave the lesson");
 

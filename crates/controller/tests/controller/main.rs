@@ -1,8 +1,10 @@
 //! Tests of the lab page's behaviour, which drive its controller on a virtual clock, without a browser.
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
+mod beats;
 mod binaries;
 mod branches;
+mod clips;
 mod driver;
 mod effects;
 mod every_lab;
@@ -13,6 +15,7 @@ mod hotspots;
 mod lesson_end;
 mod lessons;
 mod motion;
+mod narrator;
 mod opening;
 mod pacing;
 #[path = "../../../labs/tests/conformance/pacing_recording.rs"]
@@ -21,6 +24,7 @@ mod practice;
 mod prelude;
 mod undo;
 mod user_lessons;
+mod views;
 
 /// Simulations run 10 to 20% faster with this allocator than with glibc's.
 #[global_allocator]

@@ -9,10 +9,7 @@ fn play_step() -> Page {
     let mut page = Page::open(&lesson_link(&lessons_of(LABS[0]).next().unwrap(), 0));
     page.settle();
     while !page.is_playing() {
-        if page.lesson().is_question_open() {
-            page.send_lesson(LessonIntent::Choose(0));
-        }
-        page.send_lesson(LessonIntent::Next);
+        page.leave_step();
     }
     page.wait_until(|page| !page.is_playing());
     page

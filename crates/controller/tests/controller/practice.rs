@@ -42,6 +42,17 @@ fn three_in_a_row_complete_a_skill_and_a_mistake_resets_the_count() {
 }
 
 #[test]
+fn difficulty_rises_with_the_streak() {
+    let mut streaks = Streaks::default();
+    let transfers = [(); 3].map(|()| {
+        let count = open("practice:commit", &streaks).question.answer.choices().len();
+        answer("practice:commit", true, &mut streaks);
+        count
+    });
+    assert_eq!([transfers[0], transfers[2]], [2, 3]);
+}
+
+#[test]
 fn only_the_first_answer_to_a_seed_counts() {
     let mut streaks = Streaks::default();
     let counts = [(1, false), (1, true), (2, true), (2, true), (2, false)].map(|(seed, is_correct)| {

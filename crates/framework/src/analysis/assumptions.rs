@@ -10,7 +10,7 @@ use faultscope_sim::{Action, FaultKind, Latency, NodeAction, PropertyId, Schedul
 use crate::lab::config_builder::build_config;
 use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label, fill};
 use crate::lab::schema::{SettingValue, Settings, engine};
-use crate::lab::units::format_seconds;
+use crate::lab::units::format_duration;
 use crate::lab::{CommandConstraint, SettingConstraint, Variant};
 use crate::run::session::Session;
 use crate::strings;
@@ -84,7 +84,7 @@ impl AssumptionViolation {
                     0 => strings::ASSUMPTION_TOO_MANY_DOWN,
                     _ => strings::ASSUMPTION_TOO_MANY_RECOVERING,
                 };
-                let time = format_seconds(recovery_us);
+                let time = format_duration(recovery_us);
                 fill!(template, lang, down, max, time)
             }
         }

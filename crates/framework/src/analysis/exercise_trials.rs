@@ -61,6 +61,27 @@ pub struct TrialResult {
     pub is_undecided: bool,
     /// The flaw that the trial has shown, if any.
     pub flaw: Option<ExerciseFlaw>,
+    /// The accepted commands that changed nothing at their node, and sent nothing.
+    pub idle_commands: Vec<Action>,
+    /// The indices of the goal's `miss` lines whose predicates hold, if the trial has solved the exercise.
+    misses: Vec<usize>,
+}
+
+impl TrialResult {
+    fn move_count(&self) -> usize {
+        self.played.0.iter().filter(|input| **input != Input::Wait).count()
+    }
+}
+
+/// A sign that a trial has met the goal for another reason than the solution does. The author must judge it.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Doubt {
+    /// The trial has fewer moves than the solution.
+    #[error("this needs fewer moves than the solution")]
+    Shortcut,
+    /// The `miss` with this English text applies to the trial, but not to the solution.
+    #[error("the lesson calls this a mistake: {0}")]
+    Mistake(String),
 }
 
 /// A flaw in the design of an exercise.
@@ -174,6 +195,7 @@ impl Trials {
             session: self.session.fork(),
             attempt: Attempt::new(self.exercise.clone()),
             delay_us: 0,
+            idle_commands: Vec::new(),
         };
         let mut played = Vec::new();
         for input in &trial.0 {
@@ -201,7 +223,20 @@ impl Trials {
             report,
             delay_us: learner.delay_us,
             is_undecided: learner.attempt.is_undecided(),
+            misses: match state {
+                AttemptState::Solved => self.exercise.holding_misses(&learner.session),
+                _ => Vec::new(),
+            },
+            idle_commands: learner.idle_commands,
         }
+    }
+
+    /// Returns why `result` may have met the goal for the wrong reason, given the result of the solution.
+    pub fn doubt(&self, result: &TrialResult, solution: &TrialResult) -> Option<Doubt> {
+        let mistake = result.misses.iter().find(|index| !solution.misses.contains(index));
+        let mistake = mistake.map(|&index| self.exercise.goal.misses[index].text.get(Lang::En).to_owned());
+        let is_shorter = result.state == AttemptState::Solved && result.move_count() < solution.move_count();
+        mistake.map(Doubt::Mistake).or_else(|| is_shorter.then_some(Doubt::Shortcut))
     }
 
     /// Returns the flaws of the exercise.
@@ -252,6 +287,7 @@ struct Learner {
     session: Session,
     attempt: Attempt,
     delay_us: u64,
+    idle_commands: Vec<Action>,
 }
 
 impl Learner {
@@ -275,7 +311,7 @@ impl Learner {
             Input::Move(action) | Input::MoveEarly(action) => {
                 self.state().can_wait()
                     && self.attempt.exercise().permits(action, &self.session)
-                    && self.session.apply_action(action.clone()).is_ok()
+                    && self.apply(action)
             }
         };
         if is_accepted {
@@ -283,6 +319,24 @@ impl Learner {
         }
         self.follow();
         is_accepted
+    }
+
+    /// Applies a move, and records it if it is a command that changes nothing. Returns whether it was valid.
+    fn apply(&mut self, action: &Action) -> bool {
+        let state = |session: &Session| Some(session.variant().state(session.world().node(action.node()?)?));
+        let before = state(&self.session);
+        if self.session.apply_action(action.clone()).is_err() {
+            return false;
+        }
+        let mut is_idle = matches!(action, Action::Command { .. }) && state(&self.session) == before;
+        if is_idle {
+            let last = self.session.step();
+            self.session.run().replay(last, last, |_, step| {
+                is_idle = step.sent.is_empty() && step.notes.is_empty() && step.writes == 0;
+            });
+        }
+        self.idle_commands.extend(is_idle.then(|| action.clone()));
+        true
     }
 
     /// Plays to the next stop.

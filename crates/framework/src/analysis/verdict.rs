@@ -26,7 +26,7 @@ use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::obligation::waiting_since_us;
 use crate::lab::request_liveness::{self, StallReason};
 use crate::lab::schema::Settings;
-use crate::lab::units::format_seconds;
+use crate::lab::units::format_duration;
 use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
 use crate::strings;
@@ -242,7 +242,7 @@ impl PropertyVerdict {
     pub fn reason(&self, lang: Lang) -> Option<String> {
         Some(match self {
             Self::Unmet { quiet_us: Some(quiet_us) } => {
-                fill!(strings::REASON_STABLE, lang, time = format_seconds(*quiet_us))
+                fill!(strings::REASON_STABLE, lang, time = format_duration(*quiet_us))
             }
             Self::Unmet { quiet_us: None } => strings::REASON_QUIESCENT.get(lang).to_owned(),
             Self::Inconclusive(reason) => reason.describe(lang),
@@ -264,8 +264,8 @@ impl InconclusiveReason {
             Self::TooSoon { quiet_us, needed_us } => fill!(
                 strings::REASON_TOO_SOON,
                 lang,
-                quiet = format_seconds(quiet_us),
-                needed = format_seconds(needed_us)
+                quiet = format_duration(quiet_us),
+                needed = format_duration(needed_us)
             ),
             Self::Vacuous => strings::REASON_VACUOUS.get(lang).to_owned(),
             Self::NoRequests => strings::REASON_NO_COMMANDS.get(lang).to_owned(),

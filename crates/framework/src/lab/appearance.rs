@@ -5,13 +5,6 @@ use faultscope_scene::Point;
 
 use crate::lab::i18n::Lang;
 
-/// Returns every unordered pair of `ids`.
-pub fn all_pairs(ids: impl IntoIterator<Item = NodeId>) -> Vec<(NodeId, NodeId)> {
-    let ids: Vec<NodeId> = ids.into_iter().collect();
-    let after = |index: usize| ids[index + 1..].iter().copied();
-    ids.iter().enumerate().flat_map(|(index, &id)| after(index).map(move |other| (id, other))).collect()
-}
-
 /// The outline of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Outline {
@@ -100,6 +93,12 @@ pub enum LegendSymbol {
     Epoch,
     /// A thick ring.
     Thick,
+    /// A solid disc with a crown.
+    Crown,
+    /// A partition as a jagged line, beside the dashed one. It replaces the common entry for partitions.
+    Crack,
+    /// Seats that fill up to an outlined majority.
+    Seats,
     /// A dashed outline.
     Tentative,
     /// The arc around a disc.
@@ -141,8 +140,8 @@ impl LegendSymbol {
     pub fn appears_in(self, appearance: &NodeAppearance) -> bool {
         match self {
             Self::Epoch => appearance.epoch > 0,
-            Self::Thick => appearance.outline == Outline::Thick,
-            Self::Tentative => appearance.outline == Outline::Tentative,
+            Self::Thick | Self::Crown => appearance.outline == Outline::Thick,
+            Self::Tentative | Self::Seats => appearance.outline == Outline::Tentative,
             Self::Arc => appearance.timer_arc.is_some(),
             Self::Blocked => appearance.is_blocked,
             _ => true,
@@ -188,22 +187,24 @@ pub struct RenderOptions {
     pub lang: Lang,
     /// The virtual time to render, which may fall between two steps.
     pub now_us: u64,
-    /// Whether playback is paused, in which case messages get arrowheads.
+    /// Whether playback is paused, in which case a message that has just been lost is named.
     pub is_paused: bool,
     /// The selected node.
     pub selected: Option<NodeId>,
     /// The id of the selected message.
     pub selected_message: Option<u64>,
+    /// The id of the message under the pointer. Like the selected one, it is always labelled.
+    pub hovered_message: Option<u64>,
     /// What is selected within the lab's own picture, in numbers that its view defines.
     pub selection: Vec<u32>,
     /// The centre of the hotspot under the pointer, in CSS pixels.
     pub hovered: Option<Point>,
-    /// Whether a question is open. Counts beside nodes are then hidden, as they could reveal the answer.
-    pub is_question_open: bool,
     /// The verbs that the open exercise has a budget for, such as `crash`. `None` outside an exercise.
     pub exercise_verbs: Option<Vec<String>>,
     /// Nodes whose labels are hidden because they would reveal the answer.
     pub masked_nodes: Vec<NodeId>,
+    /// The [parts](crate::lab::diagram::parts) that are not painted because they would reveal the answer.
+    pub masked_parts: Vec<String>,
     /// Whether to show only what an operator can observe, for an on-call exercise. The lab then draws no nodes,
     /// and the renderer adds nothing.
     pub is_dashboard: bool,

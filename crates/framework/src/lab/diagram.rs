@@ -5,11 +5,13 @@
 //! shortens text and aggregates data instead, so disjoint rectangles give a diagram without overlaps. The
 //! renderer then moves dragged nodes and adds partitions and messages.
 //!
-//! During playback, marks move from one frame to the next. Widgets identify their own marks for that; a lab can add
-//! [`Chip::with_datum`], [`WidgetPainter::named`] and [`WidgetPainter::exact`].
+//! During playback, only what has an identity moves from one frame to the next, and anything else fades. Nodes and
+//! most widgets have one; a lab adds others with [`WidgetPainter::named`], [`WidgetPainter::nested`] and
+//! [`Chip::with_datum`].
 //!
 //! Lengths are pixels. The area is between [`MIN_SIZE`] and about [`MAX_SIZE`]; outside that range, and for
-//! previews, the renderer scales the finished picture.
+//! previews, the renderer scales the finished picture. Where there is room, it also lays the picture out up to 15%
+//! smaller and then enlarges it, so that the smallest font is shown at 13 px.
 
 mod chart;
 mod chip;
@@ -19,6 +21,9 @@ mod hotspot;
 mod lanes;
 pub mod layout;
 mod node;
+pub mod parts;
+mod seats;
+mod server_disc;
 mod stream;
 mod text;
 mod tint;
@@ -41,6 +46,8 @@ pub use self::gauge::{HashRingArc, Vote, VoteState};
 pub use self::lanes::Lanes;
 pub use self::node::{NodeShape, NodeStyle};
 pub(crate) use self::node::{draw_badge, draw_disc, draw_timer_arc};
+pub use self::seats::Seats;
+pub(crate) use self::server_disc::solid;
 pub use self::stream::RecentOutcomes;
 pub use self::text::{elide, font};
 pub use self::tint::Tint;
@@ -55,6 +62,8 @@ pub const MIN_SIZE: (f64, f64) = (344.0, 320.0);
 pub const MIN_DASHBOARD_SIZE: (f64, f64) = (344.0, 220.0);
 /// The size beyond which the picture is enlarged. Only one of the two dimensions can exceed it.
 pub const MAX_SIZE: (f64, f64) = (1_000.0, 600.0);
+/// The width from which there is space for side panels.
+pub(crate) const MIN_WIDE_WIDTH: f64 = 620.0;
 /// The margin around [`Diagram::area`], which leaves space for badges and selection marks.
 const MARGIN: f64 = 12.0;
 
@@ -69,6 +78,8 @@ pub struct MessageStyle {
     /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot. A
     /// request with a payload is a larger one, so that a stream shows each request.
     pub is_background: bool,
+    /// The colour of the message, such as that of its term. If it is neutral, the payload's is used.
+    pub tint: Tint,
 }
 
 impl MessageStyle {
@@ -86,6 +97,12 @@ impl MessageStyle {
     #[must_use]
     pub fn with_payload(self, payload: Chip) -> Self {
         Self { payload: Some(payload), ..self }
+    }
+
+    /// Sets the colour.
+    #[must_use]
+    pub fn with_tint(self, tint: Tint) -> Self {
+        Self { tint, ..self }
     }
 }
 
@@ -111,6 +128,13 @@ pub(crate) struct DiagramInputs<'a> {
     pub(crate) name: &'a dyn Fn(&Node) -> String,
     pub(crate) custom_names: &'a [(NodeId, &'a str)],
     pub(crate) appearance: &'a dyn Fn(&Node) -> NodeAppearance,
+    /// The names of all parts. The index of each is its bit in the groups of a mark.
+    pub(crate) parts: &'a [&'static str],
+    /// Whether a beat lights anything, so that the rest is dimmed.
+    pub(crate) has_focus: bool,
+    pub(crate) lit_nodes: &'a [NodeId],
+    pub(crate) lit_parts: &'a [String],
+    pub(crate) hidden_parts: &'a [String],
 }
 
 /// A diagram being drawn.
@@ -121,7 +145,8 @@ pub struct Diagram<'a> {
     pub(crate) scene: Scene,
     /// The nodes drawn so far. The renderer sorts them by id when the lab has finished.
     pub(crate) placements: Vec<NodePlacement>,
-    pub(crate) links: Vec<(NodeId, NodeId, Style)>,
+    /// The links that the lab has chosen, each with the bits of its parts.
+    pub(crate) links: Vec<(NodeId, NodeId, Style, u32)>,
     /// The paths that the lab has chosen, by sender and receiver. The points run from the lower id to the higher.
     pub(crate) routes: Vec<((NodeId, NodeId), [Point; 4])>,
     /// The straight paths that the lab has chosen for single messages, by message id.
@@ -134,6 +159,8 @@ pub struct Diagram<'a> {
     pub(crate) occupied: Vec<(Rect, Option<NodeId>)>,
     /// The areas set aside for nodes' captions and data, whether or not they are in use.
     pub(crate) panels: Vec<(Rect, NodeId)>,
+    /// The bounds of the ellipse on which the servers stand, if the lab has drawn one.
+    pub(crate) backdrop: Option<Rect>,
     /// The lab's name for each node that has one, computed on first use.
     names: OnceCell<Vec<(NodeId, String)>>,
 }
@@ -153,6 +180,7 @@ impl<'a> Diagram<'a> {
             unanswered: Vec::new(),
             occupied: Vec::new(),
             panels: Vec::new(),
+            backdrop: None,
             names: OnceCell::new(),
         }
     }
@@ -164,7 +192,7 @@ impl<'a> Diagram<'a> {
 
     /// Returns whether there is space for side panels: at least 620 px.
     pub fn is_wide(&self) -> bool {
-        self.options.width >= 620.0
+        self.options.width >= MIN_WIDE_WIDTH
     }
 
     /// Returns whether height is scarce: less than 420 px.
@@ -212,7 +240,7 @@ impl<'a> Diagram<'a> {
         let id = property.as_str();
         let found = self.source.properties.iter().find(|known| known.id == id && known.is_violated())?;
         match &found.status {
-            MonitorStatus::Triggered { at_us, evidence, .. } if !self.options.is_question_open => {
+            MonitorStatus::Triggered { at_us, evidence, .. } if !self.is_masked(parts::VERDICTS) => {
                 Some((*at_us, evidence))
             }
             _ => None,
@@ -224,14 +252,22 @@ impl<'a> Diagram<'a> {
         self.placements.iter().find(|placement| placement.id == id).copied()
     }
 
-    /// Joins two nodes by a faint line, along the path that their messages take.
+    /// Returns the mean of the centres of the nodes drawn so far.
+    pub(crate) fn middle_of_nodes(&self) -> Point {
+        let sum =
+            self.placements.iter().fold(Point::default(), |sum, placement| sum + placement.bounds.center());
+        sum * (1.0 / self.placements.len().max(1) as f64)
+    }
+
+    /// Joins two nodes by a faint line, along the path that their messages take. Use it only for a link that means
+    /// something, such as which primary a replica follows. The renderer itself draws those that an action has altered.
     pub fn link(&mut self, from: NodeId, to: NodeId) {
         self.styled_link(from, to, Style::stroke(ColorToken::Link, 1.25));
     }
 
     /// Joins two nodes by a line with the given stroke, such as a wide one for a stream of requests.
     pub fn styled_link(&mut self, from: NodeId, to: NodeId, style: Style) {
-        self.links.push((from, to, style));
+        self.links.push((from, to, style, self.scene.groups));
     }
 
     /// Makes the message with this id travel in a straight line, as between two timelines, instead of between its
@@ -302,11 +338,22 @@ impl<'a> WidgetPainter<'a> {
         Self { layer: Layer::Links, ..self }
     }
 
-    /// Names what is drawn next, so that it moves to its new place and size however much those change. Widgets
-    /// under different names are never mistaken for each other. A name need only be unique for its owner.
+    /// Makes one object of all that this painter draws. During playback it moves as one piece: its first mark goes to
+    /// its new place and size, and carries the others. Widgets that move by themselves, such as chips, tallies, bars
+    /// and arrows, are told apart from those under other names.
+    ///
+    /// `name` must say which thing it is, such as an event's id, and never where it is, such as its index on the
+    /// screen. It need only be unique for the owner.
     #[must_use]
     pub fn named(self, name: impl Hash) -> Self {
-        Self { identity: Identity { name: digest(name), ..self.identity }, ..self }
+        Self { identity: Identity { name: digest((self.identity.name, name)), ..self.identity }, ..self }
+    }
+
+    /// Returns a painter for another object, as [`named`](Self::named) does, but leaves this one usable. `name` need
+    /// only be unique within this painter's name.
+    #[must_use]
+    pub fn nested(&mut self, name: impl Hash) -> WidgetPainter<'_> {
+        self.part(digest(name), 0, MarkRole::Plain)
     }
 
     /// Draws marks that are never interpolated: those that move with virtual time, and crowds of dots.
@@ -352,9 +399,16 @@ impl<'a> WidgetPainter<'a> {
     /// Draws a straight arrow.
     pub fn arrow(&mut self, from: Point, to: Point, color: ColorToken) {
         if from.distance(to) >= 8.0 {
-            let mut pen = self.pen();
-            pen.line(from, to.towards(from, 6.0), Style::stroke(color, 1.5));
-            pen.arrowhead(from, to, 8.0, 7.0, Style::fill(color));
+            self.line_part(0).pen().line(from, to.towards(from, 6.0), Style::stroke(color, 1.5));
+            self.line_part(1).pen().arrowhead(from, to, 8.0, 7.0, Style::fill(color));
+        }
+    }
+
+    /// Returns a painter for one stroke of an arrow. Under a name it moves by itself, so that the arrow can turn.
+    fn line_part(&mut self, index: u32) -> WidgetPainter<'_> {
+        match self.identity.name {
+            0 => WidgetPainter { scene: self.scene, occupied: self.occupied, ..*self },
+            _ => self.part(index, 0, MarkRole::Line),
         }
     }
 

@@ -8,6 +8,7 @@ use faultscope_sim::{
 };
 
 pub use crate::fill;
+use crate::lab::units::format_duration;
 use crate::strings;
 
 /// A user interface language.
@@ -318,21 +319,31 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         Action::Automatic => strings::ACTION_AUTOMATIC.get(lang).to_owned(),
         Action::Load(_) => strings::ACTION_LOAD.get(lang).to_owned(),
         Action::StepClock { by_us, .. } => {
-            fill!(strings::ACTION_STEP_CLOCK, lang, by = by_us)
+            fill!(strings::ACTION_STEP_CLOCK, lang, by = format_offset(*by_us))
         }
         Action::Processor { high_us: 0, .. } => strings::ACTION_RESET_PROCESSOR.get(lang).to_owned(),
         Action::Processor { low_us, high_us, .. } => {
-            fill!(strings::ACTION_PROCESSOR, lang, low = low_us, high = high_us)
+            fill!(
+                strings::ACTION_PROCESSOR,
+                lang,
+                low = format_duration(*low_us),
+                high = format_duration(*high_us)
+            )
         }
         Action::Delay { message, by_us } => {
-            fill!(strings::ACTION_DELAY, lang, name = message, by = by_us)
+            fill!(strings::ACTION_DELAY, lang, name = message, by = format_duration(*by_us))
         }
         Action::Disk { low_us, high_us, .. } => {
-            fill!(strings::ACTION_DISK, lang, low = low_us, high = high_us)
+            fill!(
+                strings::ACTION_DISK,
+                lang,
+                low = format_duration(*low_us),
+                high = format_duration(*high_us)
+            )
         }
         Action::Wipe(_) => strings::ACTION_WIPE.get(lang).to_owned(),
         Action::Clock { offset_us, rate_ppm, .. } => {
-            fill!(strings::ACTION_CLOCK, lang, offset = offset_us, rate = rate_ppm)
+            fill!(strings::ACTION_CLOCK, lang, offset = format_offset(*offset_us), rate = rate_ppm)
         }
         Action::Drop(name) => fill!(strings::ACTION_DROP, lang, name),
         Action::Hold(name) => fill!(strings::ACTION_HOLD, lang, name),
@@ -353,6 +364,10 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
     }
 }
 
+fn format_offset(us: i64) -> String {
+    format!("{}{}", if us < 0 { "−" } else { "" }, format_duration(us.unsigned_abs()))
+}
+
 fn links_label(links: LinkSelector, lang: Lang) -> String {
     match links {
         LinkSelector::All => strings::ALL_LINKS.get(lang).to_owned(),
@@ -362,14 +377,14 @@ fn links_label(links: LinkSelector, lang: Lang) -> String {
 }
 
 /// Formats parts per million as an exact percentage.
-fn format_percent(parts_ppm: u32) -> String {
+pub(crate) fn format_percent(parts_ppm: u32) -> String {
     let decimals = format!("{:04}", parts_ppm % 10_000);
     let decimals = decimals.trim_end_matches('0');
     let dot = if decimals.is_empty() { "" } else { "." };
     format!("{}{dot}{decimals} %", parts_ppm / 10_000)
 }
 
-/// Describes a latency distribution, such as `exponential, min 1000 µs, mean 4000 µs`.
+/// Describes a latency distribution, such as `exponential, min 1 ms, mean 4 ms`.
 fn describe_latency(latency: &Latency, lang: Lang) -> String {
     let (low_us, high_us) = (latency.range_us.start, latency.range_us.end);
     let text = match (latency.distribution, low_us == high_us) {
@@ -378,7 +393,7 @@ fn describe_latency(latency: &Latency, lang: Lang) -> String {
         (LatencyDistribution::Exponential, _) => strings::LATENCY_EXPONENTIAL,
         (LatencyDistribution::HeavyTailed, _) => strings::LATENCY_HEAVY_TAILED,
     };
-    fill!(text, lang, low = low_us, high = high_us)
+    fill!(text, lang, low = format_duration(low_us), high = format_duration(high_us))
 }
 
 fn describe_zone_action(zone: u16, fault: NodeAction, lang: Lang) -> String {

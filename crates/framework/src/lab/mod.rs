@@ -157,6 +157,9 @@ pub struct Lab {
     /// without faults or a cursor. Early commands may start its load. Its settings are explicit, so that it can
     /// change without affecting defaults or links that name a run.
     pub opening: &'static str,
+    /// The id of each variant that the opening's settings would spoil, with the keys of those settings. For example, its
+    /// timeouts may be shorter than the opening's latency. See [`crate::run::opening::with_variant`].
+    pub opening_exceptions: &'static [(&'static str, &'static [&'static str])],
 }
 
 /// Creates the properties checked in a run: the variant's own, plus request liveness.
@@ -673,6 +676,13 @@ pub trait Variant: Sync {
     /// Creates the recorder of the history that the diagram needs, if any.
     fn recorder(&self) -> Option<Box<dyn Recorder>>;
 
+    /// Returns the names of the standard parts, followed by the others of [`LabView::PARTS`] and
+    /// [`LabView::ANSWER_PARTS`].
+    fn parts(&self) -> Vec<&'static str>;
+
+    /// Returns what `mask answers` stands for: the verdicts, the counts beside nodes and [`LabView::ANSWER_PARTS`].
+    fn answer_parts(&self) -> Vec<String>;
+
     /// See [`LabView::draw`].
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>);
 
@@ -681,6 +691,9 @@ pub trait Variant: Sync {
 
     /// See [`LabView::controls`].
     fn controls(&self, world: &World, settings: &Settings) -> Vec<Control>;
+
+    /// See [`LabView::command_obstacle`].
+    fn command_obstacle(&self, world: &World, node: &Node, command: &Payload) -> Option<LocalizedText>;
 
     /// See [`LabView::timeline_epoch`].
     fn timeline_epoch(&self, world: &World) -> u64;

@@ -15,7 +15,7 @@ use faultscope_sim::{
 
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::schema::Settings;
-use crate::lab::units::format_seconds;
+use crate::lab::units::format_duration;
 use crate::lab::{Lab, PropertyStrings, Variant, liveness_timeout_us};
 use crate::strings;
 
@@ -111,7 +111,7 @@ pub fn stall_reason(variant: &dyn Variant, settings: &Settings, world: &World) -
         } else if others().all(|server| server.status != Status::Up) && others().count() > 0 {
             StallReason::unchecked(strings::LIVENESS_NO_SERVER, &[])
         } else {
-            let waited = format_seconds(world.now_us().saturating_sub(requested_us));
+            let waited = format_duration(world.now_us().saturating_sub(requested_us));
             StallReason::unchecked(strings::LIVENESS_WAITING, &[("node", &id), ("time", &waited)])
         })
     })

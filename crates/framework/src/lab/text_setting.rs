@@ -92,6 +92,11 @@ pub fn intern(normalized: String) -> &'static str {
     normalized
 }
 
+/// Returns normalised text for a field with one line, which would drop its line breaks and so join words.
+pub fn on_one_line(normalized: &str) -> String {
+    normalized.replace('\n', " ")
+}
+
 /// Returns the length of the longest word, in UTF-16 code units.
 pub fn longest_word_len(normalized: &str) -> usize {
     normalized.split_whitespace().map(|word| word.encode_utf16().count()).max().unwrap_or(0)
@@ -186,6 +191,11 @@ mod tests {
         ] {
             assert_eq!(parse(text, false), normalized);
         }
+    }
+
+    #[test]
+    fn words_stay_apart_on_one_line() {
+        assert_eq!(on_one_line("sea shells\nby the sea"), "sea shells by the sea");
     }
 
     #[test]

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use crate::lab::appearance::NodeAppearance;
 use crate::lab::coding_task::CodingTask;
 use crate::lab::control::Control;
-use crate::lab::diagram::{Diagram, MessageStyle};
+use crate::lab::diagram::{Diagram, MessageStyle, parts};
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::impact::ImpactMeter;
 use crate::lab::model::{LabAssumptions, VariantRow};
@@ -152,6 +152,14 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         TypedRecorder::<M::History, M::Machine>::boxed()
     }
 
+    fn parts(&self) -> Vec<&'static str> {
+        parts::with_standard(&[M::PARTS, M::ANSWER_PARTS].concat())
+    }
+
+    fn answer_parts(&self) -> Vec<String> {
+        parts::answers(M::ANSWER_PARTS)
+    }
+
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>) {
         let empty = M::History::default();
         self.model.draw((&state.world).into(), recorded_history(state).unwrap_or(&empty), diagram);
@@ -169,6 +177,10 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
 
     fn controls(&self, world: &World, settings: &Settings) -> Vec<Control> {
         self.model.controls(world.into(), settings)
+    }
+
+    fn command_obstacle(&self, world: &World, node: &Node, command: &Payload) -> Option<LocalizedText> {
+        self.model.command_obstacle(world.into(), node.into(), command.get()?)
     }
 
     fn timeline_epoch(&self, world: &World) -> u64 {

@@ -43,6 +43,18 @@ pub fn format_seconds(us: u64) -> String {
     format!("{} s", format_scaled(us, 6))
 }
 
+/// Formats a duration for a sentence, with about three digits: `842 µs`, `4.2 ms`, `154 ms`, `1.35 s`, `11.5 s`.
+pub fn format_duration(us: u64) -> String {
+    let rounded = |unit_us: u64| us.saturating_add(unit_us / 2) / unit_us * unit_us;
+    match us {
+        1..1_000 => format!("{us} µs"),
+        0 | 1_000..10_000 => format_millis(us),
+        10_000..999_500 => format_millis(rounded(1_000)),
+        999_500..10_000_000 => format_seconds(rounded(10_000)),
+        _ => format_seconds(rounded(100_000)),
+    }
+}
+
 /// Formats a time in milliseconds with one decimal and no unit, such as `1,256.0`.
 pub fn format_log_time(at_us: u64) -> String {
     format!("{}.{}", format_thousands(at_us / 1000), at_us % 1000 / 100)
@@ -110,6 +122,13 @@ mod tests {
         for (at_us, expected) in [(0, "0 s"), (1_500_000, "1.5 s"), (20, "0.00002 s")] {
             assert_eq!(format_seconds(at_us), expected);
         }
+    }
+
+    #[test]
+    fn durations_have_about_three_digits() {
+        let durations_us = [0, 842, 4_260, 41_983, 999_600, 1_346_000, 11_452_958, 60_000_000];
+        let expected = ["0 ms", "842 µs", "4.2 ms", "42 ms", "1 s", "1.35 s", "11.5 s", "60 s"];
+        assert_eq!(durations_us.map(format_duration), expected);
     }
 
     #[test]

@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 use crate::lab::appearance::NodeAppearance;
 use crate::lab::control::Control;
 use crate::lab::diagram::{Diagram, MessageStyle};
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::model::LabModel;
 use crate::lab::on_call_console::OnCallConsole;
 use crate::lab::schema::Settings;
@@ -63,6 +63,11 @@ pub trait LabView: LabModel {
     const STATE: StateFn<Self::Machine>;
     /// The function that labels an epoch of [`LabView::timeline_epoch`], such as `T3`.
     const EPOCH_LABEL: fn(u64) -> String = |_| String::new();
+    /// The names that [`LabView::draw`] gives to [`Diagram::part`], in lower case. Lessons can also name the
+    /// [standard parts](crate::lab::diagram::parts::STANDARD).
+    const PARTS: &'static [&'static str] = &[];
+    /// Further parts, which are likely to give away the answer to a question. A lesson masks them all as `answers`.
+    const ANSWER_PARTS: &'static [&'static str] = &[];
 
     /// Returns a part of [`LabView::STATE`] that includes the field `key`, if the node has it.
     ///
@@ -112,8 +117,8 @@ pub trait LabView: LabModel {
         lang: Lang,
     ) -> NodeAppearance;
 
-    /// Returns whether the entry at `index` in a node's log is committed, even if that node does not know it. The
-    /// log table draws such an entry solid, as the diagram does.
+    /// Returns whether the log table draws the entry at `index` in a node's log solid although its
+    /// [`LabView::appearance`] cannot tell, such as one that a crashed node knew to be committed.
     fn is_committed(
         &self,
         world: TypedWorld<'_, Self::Machine>,
@@ -147,6 +152,19 @@ pub trait LabView: LabModel {
     fn controls(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Vec<Control> {
         let _ = (world, settings);
         Vec::new()
+    }
+
+    /// Returns why `command` would do nothing at the running `node`, as a sentence that may contain `{node}`. An
+    /// exercise disables the move with this reason. Return `None` for a refusal from which a learner should learn,
+    /// such as a follower's.
+    fn command_obstacle(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        node: TypedNode<'_, Self::Machine>,
+        command: &<Self::Machine as Protocol>::Command,
+    ) -> Option<LocalizedText> {
+        let _ = (world, node, command);
+        None
     }
 
     /// Returns the term, ballot or view that tints the timeline, or 0 before the first.

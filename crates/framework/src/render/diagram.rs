@@ -1,13 +1,20 @@
 //! Renders the main diagram. The lab draws its nodes and data with [`crate::lab::diagram`]; this module moves
-//! dragged nodes, adds links, partitions, messages and the selection, and scales the result.
+//! dragged nodes, adds links and partitions, applies a lesson's focus, adds its note, the messages and the selection,
+//! and scales the result.
 
+mod crack;
+mod dimming;
 mod drag;
 mod enclosure;
+mod labels;
 mod legend;
+mod links;
 mod messages;
 mod motion;
+mod note;
 mod partitions;
 mod pills;
+mod places;
 mod route;
 #[cfg(test)]
 mod tests;
@@ -15,13 +22,12 @@ mod tests;
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Shape, Style};
-use faultscope_sim::{Node, SimState, World};
+use faultscope_sim::SimState;
 pub use legend::{LegendEntry, legend};
 pub use motion::{MOVEMENT_US, Motion, SETTLING_US};
 
-use self::route::Route;
 use crate::lab::appearance::{RenderOptions, ScreenClass};
-use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE};
+use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE, MIN_WIDE_WIDTH};
 use crate::lab::interaction::PlacedHotspot;
 use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant};
@@ -41,7 +47,7 @@ pub struct Frame<'a> {
     pub state: &'a SimState,
     /// The names that a lesson's author gave to nodes.
     pub custom_names: &'a [NodeName],
-    /// The messages that a lesson step moves to the foreground or the background.
+    /// What a lesson lights, hides and annotates, and the messages that it moves to the foreground or background.
     pub focus: &'a Focus,
 }
 
@@ -59,7 +65,12 @@ impl<'a> From<&'a Session> for Frame<'a> {
 }
 
 /// The size at which a preview is laid out before it is scaled down.
-const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
+pub(super) const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
+
+/// The factor that enlarges the smallest font to 13 px.
+const LEGIBLE_ZOOM: f64 = 1.182;
+/// The smallest sizes to which a wide and a narrow layout are reduced for the sake of larger text.
+const ROOMY_SIZES: [(f64, f64); 2] = [(730.0, 520.0), (MIN_SIZE.0, 400.0)];
 
 /// The distance from a node or message to the middle of its outline, in pixels.
 const OUTLINE_OFFSET_PX: f64 = 4.0;
@@ -104,21 +115,33 @@ pub fn render_with_hotspots(
         name: &|node| variant.node_name(world, node, lang),
         custom_names: &custom_names,
         appearance: &|node| variant.appearance(world, node, lang),
+        parts: &variant.parts(),
+        has_focus: focus.dims(),
+        lit_nodes: &focus.lit_nodes,
+        lit_parts: &focus.lit_parts,
+        hidden_parts: &focus.hidden_parts,
     };
     let mut diagram = Diagram::new(scene, source, &layout);
     variant.draw(state, &mut diagram);
     sort_by_key(&mut diagram.placements, |placement| placement.id);
     diagram.add_badges_of_small_discs();
+    let mut barriers = Vec::new();
     if !options.is_dashboard {
         diagram.add_missing_names();
         drag::apply(&mut diagram);
-        draw_links(&mut diagram, world);
-        let barriers = partitions::draw(&mut diagram, world);
+        links::draw(&mut diagram, world);
+        barriers = partitions::draw(&mut diagram, world);
+    }
+    dimming::conceal(&mut diagram, focus);
+    dimming::dim(&mut diagram, focus);
+    if let Some(note) = &focus.note {
+        note::draw(&mut diagram, note);
+    }
+    if !options.is_dashboard {
         messages::draw(&mut diagram, variant, focus, world, &barriers);
         draw_selection(&mut diagram);
     }
     let Diagram { mut scene, mut hotspots, .. } = diagram;
-    hide_masked_data(&mut scene, &options.masked_nodes);
     scene.remove_overlapping_texts();
     if zoom != 1.0 {
         scene.marks_mut().for_each(|mark| mark.transform(zoom, Point::default()));
@@ -157,48 +180,11 @@ pub fn node_body_style(session: &Session, id: NodeId) -> Option<Style> {
 /// Returns the factor by which the picture is scaled after layout.
 fn zoom(options: &RenderOptions) -> f64 {
     let ratio = |(width, height): (f64, f64)| (options.width / width).min(options.height / height).max(0.01);
-    match options.class {
-        ScreenClass::Miniature => ratio(PREVIEW_LAYOUT_SIZE),
-        _ => ratio(if options.is_dashboard { MIN_DASHBOARD_SIZE } else { MIN_SIZE })
-            .min(ratio(MAX_SIZE).max(1.0)),
+    if options.class == ScreenClass::Miniature {
+        return ratio(PREVIEW_LAYOUT_SIZE);
     }
-}
-
-/// Removes the text of masked nodes, except for their names.
-fn hide_masked_data(scene: &mut Scene, masked: &[NodeId]) {
-    for target in masked.iter().map(|id| HitTarget::Node(id.code())) {
-        scene.retain(&|mark| {
-            mark.hit_target != target || mark.layer == Layer::Nodes || !matches!(mark.shape, Shape::Text(_))
-        });
-    }
-}
-
-fn draw_links(diagram: &mut Diagram<'_>, world: &World) {
-    for (from, to, style) in std::mem::take(&mut diagram.links) {
-        let Some(route) = Route::between(diagram, from, to) else { continue };
-        let is_marked = style.width < 3.0 && is_altered(world, from, to);
-        let style = if is_marked { Style::stroke(ColorToken::Warn, 1.0).dashed(2.0, 4.0) } else { style };
-        let mut pen = diagram.scene.pen(Layer::Links, HitTarget::Link(from.code(), to.code()));
-        // With a name, a link that takes the place of another swings over even if its colour changes.
-        route.draw(pen.identify(Identity::named("link")), 0.0..1.0, style);
-    }
-    for (from, to) in std::mem::take(&mut diagram.unanswered) {
-        // Requests across a partition end at its line, which needs no further mark.
-        let route = Route::between(diagram, from, to).filter(|_| !world.is_partitioned(from, to));
-        let Some(route) = route else { continue };
-        let at = Rect::from_center(route.at(1.0), 18.0, 18.0).moved_into(diagram.scene.viewport()).center();
-        messages::paint_cross(&mut diagram.scene.pen(Layer::Labels, HitTarget::None), at, 1.0);
-    }
-}
-
-/// Returns whether either direction of a link differs from the run's settings.
-fn is_altered(world: &World, from: NodeId, to: NodeId) -> bool {
-    let network = &world.config().network;
-    let is_overridden = |from: NodeId, to: NodeId| {
-        let mut overrides = world.node(from).into_iter().flat_map(Node::link_overrides);
-        overrides.any(|(end, config)| end == to && config.differs_from(network))
-    };
-    world.network() != network || is_overridden(from, to) || is_overridden(to, from)
+    let legible = ratio(ROOMY_SIZES[usize::from(options.width < MIN_WIDE_WIDTH)]).clamp(1.0, LEGIBLE_ZOOM);
+    ratio(if options.is_dashboard { MIN_DASHBOARD_SIZE } else { MIN_SIZE }).min(ratio(MAX_SIZE).max(legible))
 }
 
 /// Draws brackets at the corners of the selected node.

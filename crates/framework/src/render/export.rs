@@ -37,7 +37,7 @@ use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_sim::{
     Payload, Property, PropertyKind, REVISION, RunSpec, SentMessage, SimState, Step, StepKind,
 };
-pub use film_strip::film_strip;
+pub use film_strip::{film_strip, lesson_film_strip};
 pub use handout::{Answers, lesson_handout};
 pub use mermaid::{MAX_MERMAID_LEN, ending as mermaid_ending, mermaid};
 use serde_json::{Map, Value, json};

@@ -3,6 +3,8 @@
 pub mod diagram;
 pub mod eventlog;
 pub mod export;
+pub mod lesson_review;
 pub mod log_table;
 pub mod metrics;
+mod sentence;
 pub mod spacetime;

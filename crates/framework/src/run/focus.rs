@@ -5,9 +5,10 @@ use faultscope_sim::{InFlightMessage, World};
 
 use crate::lab::Variant;
 use crate::lab::diagram::MessageStyle;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, LocalizedString};
 
-/// Overrides of a lab's division into foreground and background. The default overrides nothing.
+/// Overrides of a lab's division into foreground and background, and what a beat lights, hides and annotates. The
+/// default overrides nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Focus {
     /// The message types that are foreground even where the lab draws them as background.
@@ -18,6 +19,32 @@ pub struct Focus {
     pub ignored_nodes: Vec<NodeId>,
     /// The nodes at which every visible change is foreground, whatever caused it.
     pub highlighted_nodes: Vec<NodeId>,
+    /// The lit nodes. If any node, part or message type is lit, everything else is dimmed.
+    pub lit_nodes: Vec<NodeId>,
+    /// The lit [parts](crate::lab::diagram::parts). If nodes are lit too, those of other nodes stay dimmed.
+    pub lit_parts: Vec<String>,
+    /// The lit message types, which are foreground. One message of each is labelled.
+    pub lit_types: Vec<String>,
+    /// The nodes that are not painted, nor are their messages. Nothing else moves.
+    pub hidden_nodes: Vec<NodeId>,
+    /// The parts that are not painted. Nothing else moves.
+    pub hidden_parts: Vec<String>,
+    /// The note in the diagram.
+    pub note: Option<FocusNote>,
+    /// Whether a message that is not lit appears only once it has moved, so that the frame of an event does not show its
+    /// consequences.
+    pub withholds_departures: bool,
+}
+
+/// A few words in the diagram, with a line to a node, to a part, or to one node's share of a part.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FocusNote {
+    /// The node that the note is about.
+    pub node: Option<NodeId>,
+    /// The part that the note is about.
+    pub part: Option<String>,
+    /// The words.
+    pub text: LocalizedString,
 }
 
 impl Focus {
@@ -27,7 +54,38 @@ impl Focus {
         ignored_types: Vec::new(),
         ignored_nodes: Vec::new(),
         highlighted_nodes: Vec::new(),
+        lit_nodes: Vec::new(),
+        lit_parts: Vec::new(),
+        lit_types: Vec::new(),
+        hidden_nodes: Vec::new(),
+        hidden_parts: Vec::new(),
+        note: None,
+        withholds_departures: false,
     };
+
+    /// Returns whether anything is lit, so that the rest of the diagram is dimmed.
+    pub fn dims(&self) -> bool {
+        !(self.lit_nodes.is_empty() && self.lit_parts.is_empty() && self.lit_types.is_empty())
+    }
+
+    /// Returns whether pacing may spend time on a node's changes: it is not hidden, and it or its parts are not dimmed.
+    pub fn follows_node(&self, id: NodeId) -> bool {
+        let has_lit_parts = self.lit_nodes.is_empty() && !self.lit_parts.is_empty();
+        (!self.dims() || has_lit_parts || self.lit_nodes.contains(&id)) && !self.hidden_nodes.contains(&id)
+    }
+
+    /// Returns whether pacing may spend time on a message: it is neither hidden nor dimmed.
+    pub fn follows_message(&self, message: &InFlightMessage) -> bool {
+        let is_hidden = [message.from, message.to].iter().any(|end| self.hidden_nodes.contains(end));
+        !is_hidden && (!self.dims() || self.lights(message.body.name()))
+    }
+
+    /// Returns whether a message is [withheld](Self::withholds_departures) at the virtual time `now_us`.
+    pub fn withholds(&self, world: &World, message: &InFlightMessage, now_us: u64) -> bool {
+        // Under manual scheduling no time passes, so no message would ever move.
+        let is_departing = self.withholds_departures && message.sent_us >= now_us && !world.is_manual();
+        is_departing && !self.lights(message.body.name())
+    }
 
     /// Returns whether a message of type `name` between the two nodes is ignored.
     pub fn ignores(&self, name: &str, ends: [NodeId; 2]) -> bool {
@@ -35,9 +93,14 @@ impl Focus {
             || ends.iter().any(|end| self.ignored_nodes.contains(end))
     }
 
-    /// Returns whether messages of type `name` are watched.
+    /// Returns whether messages of type `name` are lit.
+    pub fn lights(&self, name: &str) -> bool {
+        self.lit_types.iter().any(|lit| lit == name)
+    }
+
+    /// Returns whether messages of type `name` are watched or lit.
     pub fn watches(&self, name: &str) -> bool {
-        self.watched_types.iter().any(|watched| watched == name)
+        self.watched_types.iter().any(|watched| watched == name) || self.lights(name)
     }
 
     /// Returns the lab's presentation of a message, with the overrides applied.

@@ -61,10 +61,16 @@
 //! - `step`: continues from the end of the previous step. Its directives execute in order: `until PREDICATE`
 //!   plays until a [predicate](crate::run::predicate) holds, which may be immediately; `do ACTION` applies an
 //!   action in run spec syntax; `assert PREDICATE` fails the lesson unless the predicate holds.
+//! - `beat`: one sentence of a step, with the directives of the event that it describes. `focus` names the nodes,
+//!   parts and message types that stay lit, `note` annotates a node or part, and `hold` lengthens the pause after the
+//!   event. In the sentence, `*words*` are emphasised and `[label]` names a datum. Directives before the first beat are
+//!   applied without being played. A step without `beat` has its own text, and plays as a whole.
+//! - `hide c1 logs`: nodes and parts that appear only when a `focus` first names them, or in an exercise.
 //! - `highlight n3`: highlights one or more space-separated nodes.
 //! - `watch TYPE…` and `ignore TYPE_OR_NODE…`: move messages to the foreground or the background. See
 //!   [`Focus`](crate::run::focus::Focus).
-//! - `mask n1`: hides a node's labels until the step's question is answered.
+//! - `mask n1 logs verdicts`: hides nodes' labels, [parts](crate::lab::diagram::parts) and verdicts until the step's
+//!   question is answered. A step without `beat` that masks only nodes, or has no `mask`, also masks `answers`.
 //! - `pace slow`, `pace quick` or `pace instant`: adjusts the time that [pacing](crate::run::pacing) gives the
 //!   step.
 //! - `as NAME`: binds the node that satisfied a predicate. Refer to it as `$NAME` in later predicates,
@@ -92,16 +98,19 @@
 //! `veil` for `mask`, `dark` for `hide-diagram`, `right` for `correct`, `why` for `explanation` and
 //! `pace cut` for `pace instant`.
 
+mod beat_parser;
 mod directive;
 mod draft;
 mod exercise;
 mod goal_parser;
 mod miss;
 mod model;
+pub mod narrator;
 mod numerals;
 mod parser;
 mod placeholders;
 mod player;
+pub mod sentence;
 mod step_focus;
 mod syntax;
 
@@ -119,7 +128,7 @@ pub(crate) use exercise::{SolutionMove, has_effect};
 pub use miss::Miss;
 pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Offer, Question, Referee};
 pub use numerals::{UncheckedNumeral, unchecked_numerals};
-pub use player::Player;
+pub use player::{LessonClip, PlayedBeat, Player};
 
 /// The maximum size of a lesson file, in bytes.
 pub const MAX_LESSON_BYTES: usize = 128 * 1024;
@@ -174,9 +183,19 @@ pub enum LessonErrorKind {
     UnknownProperty(String, Vec<&'static str>),
     /// An unknown message type, and the lab's message types.
     UnknownMessageType(String, Vec<&'static str>),
+    /// An unknown part of the diagram, and the names that are valid there.
+    UnknownPart(String, Vec<&'static str>),
+    /// An unknown name under `focus`, and the lab's parts and message types.
+    UnknownFocus(String, Vec<&'static str>),
+    /// A line with this keyword belongs in a beat, or cannot be combined with beats.
+    OutsideBeat(String),
+    /// An emphasis or a datum in a beat's sentence is not closed.
+    Markup,
+    /// The text of a `note` exceeds this limit, in characters.
+    NoteTooLong(usize),
     /// A predicate uses the former name of a state key or value.
     RenamedField(RenamedField),
-    /// A placeholder names a field that has no value at the end of its step.
+    /// A placeholder names a field that has no value at the end of its step or beat.
     NoValue(String),
     /// A setting that has no slider or text field, and the settings that have one.
     UnknownControl(String, Vec<&'static str>),
@@ -248,6 +267,15 @@ impl LessonErrorKind {
             Self::UnknownMessageType(word, known) => {
                 unknown_name_message(strings::LESSON_UNKNOWN_MESSAGE_TYPE, word, known, lang)
             }
+            Self::UnknownPart(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_PART, word, known, lang)
+            }
+            Self::UnknownFocus(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_FOCUS, word, known, lang)
+            }
+            Self::OutsideBeat(word) => fill!(strings::LESSON_OUTSIDE_BEAT, lang, word),
+            Self::NoteTooLong(limit) => fill!(strings::LESSON_NOTE_TOO_LONG, lang, limit),
+            Self::Markup => strings::LESSON_MARKUP.get(lang).to_owned(),
             Self::RenamedField(field) => field.message(lang),
             Self::ControlInExercise => strings::LESSON_CONTROL_IN_EXERCISE.get(lang).to_owned(),
             Self::NoValue(key) => fill!(strings::LESSON_NO_VALUE, lang, key),

@@ -8,10 +8,11 @@ use faultscope_core::NodeId;
 use faultscope_sim::RunSpec;
 
 use crate::lab::Lab;
+use crate::lab::diagram::parts;
 use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::lesson::{Exercise, Goal, GoalStatus, Lesson, LessonError, Player, Question, Referee};
 use crate::run::playback::{CursorTransition, Pace};
-use crate::run::session::Session;
+use crate::run::session::{CursorPosition, Session};
 
 /// The prefix of the link token that names a lesson and step, as in `story_first-election_2`.
 const LINK_TOKEN_PREFIX: &str = "story_";
@@ -22,6 +23,10 @@ pub struct LessonProgress {
     player: Player,
     /// Whether the transition to this step is still playing. Questions and goals wait until it ends.
     is_in_transition: bool,
+    /// The zero-based index of the beat that the transition has reached.
+    beat: usize,
+    /// The number of beats whose sentence has been the current one.
+    played_beats: usize,
     choice: Option<usize>,
     is_revealed: bool,
     /// The latest goal status. An achieved goal stays achieved when the reader seeks backwards.
@@ -36,6 +41,8 @@ pub struct LessonProgress {
     /// The questions not yet answered and the goals not yet solved, from the step at which the lesson opened.
     open_tasks: Vec<LessonTask>,
     predictions: Vec<Prediction>,
+    /// The index of each step whose answer has been revealed, and of the chosen option, if any.
+    choices: Vec<(usize, Option<usize>)>,
 }
 
 /// A question whose answer the reader has seen, with its texts as they were shown.
@@ -71,7 +78,10 @@ impl LessonProgress {
             player,
             open_tasks,
             predictions: Vec::new(),
+            choices: Vec::new(),
             is_in_transition: true,
+            beat: 0,
+            played_beats: 0,
             choice: None,
             is_revealed: false,
             goal_status: None,
@@ -82,9 +92,16 @@ impl LessonProgress {
         }
     }
 
-    /// Clears the state that belongs to a single step.
+    /// Clears the state that belongs to a single step. An answer that has been revealed stays so, since its
+    /// question would otherwise block the way again.
     fn reset_step(&mut self) {
+        let chosen = self.choices.iter().rfind(|(step, _)| *step == self.position());
+        let choice = chosen.and_then(|&(_, choice)| choice);
+        let is_revealed = chosen.is_some();
         *self = Self {
+            choice,
+            is_revealed,
+            choices: std::mem::take(&mut self.choices),
             open_tasks: std::mem::take(&mut self.open_tasks),
             predictions: std::mem::take(&mut self.predictions),
             ..Self::new(self.player.clone())
@@ -160,7 +177,8 @@ impl LessonProgress {
         Ok(self.player.transition(session).with_lead_in())
     }
 
-    /// Moves to the step with this zero-based index, or to the last, and returns the transition to it.
+    /// Moves to the step with this zero-based index, or to the last, and returns the transition to it. Every question is
+    /// open again.
     ///
     /// # Errors
     /// Returns [`LessonError`] if a step cannot be played.
@@ -171,17 +189,19 @@ impl LessonProgress {
     ) -> Result<CursorTransition, LessonError> {
         while self.position() > index && self.player.back(session)? {}
         while self.position() < index && self.player.next(session)? {}
+        self.choices.clear();
         self.reset_step();
-        self.replay_step(session)
+        let transition = self.replay_step(session)?;
+        Ok(if self.has_beats() { transition.with_lead_in() } else { transition })
     }
 
-    /// Restarts the current step and returns the transition to it.
+    /// Restarts the current step and returns the transition to it, which has no pauses for reading.
     ///
     /// # Errors
     /// Returns [`LessonError`] if the run cannot be restored.
     pub fn replay_step(&mut self, session: &mut Session) -> Result<CursorTransition, LessonError> {
         self.player.restore(session)?;
-        self.is_in_transition = true;
+        (self.is_in_transition, self.beat, self.played_beats) = (true, 0, 0);
         self.is_diagram_revealed = false;
         if std::mem::take(&mut self.is_solution_shown) {
             self.goal_status = None;
@@ -229,12 +249,49 @@ impl LessonProgress {
         self.player.back(session)?;
         session.discard_future();
         self.reset_step();
+        self.beat = self.player.beats().len().saturating_sub(1);
         Ok(CursorTransition::new(session, session.cursor_position(), &[], Pace::Instant))
     }
 
     /// Records that the transition has ended or was interrupted.
     pub const fn finish_transition(&mut self) {
         self.is_in_transition = false;
+    }
+
+    /// Records that the transition has reached the beat with this zero-based index.
+    pub const fn set_beat(&mut self, index: usize) {
+        (self.beat, self.played_beats) = (index, index + 1);
+    }
+
+    /// Returns the number of beats that have been played. If the step was skipped to its end, the sentences of the others
+    /// appeared all at once.
+    pub const fn played_beats(&self) -> usize {
+        self.played_beats
+    }
+
+    /// Returns the zero-based index of the latest beat whose sentence is shown, and the number of beats in the step.
+    pub fn beat_position(&self) -> (usize, usize) {
+        let count = self.player.beats().len().max(1);
+        (if self.is_in_transition { self.beat.min(count - 1) } else { count - 1 }, count)
+    }
+
+    /// Returns whether the current step is written with `beat`.
+    pub fn has_beats(&self) -> bool {
+        self.player.step().is_some_and(|step| step.has_beats)
+    }
+
+    /// Adapts the session's focus to its cursor and actions once the step has played. Away from the step's end, nothing
+    /// is dimmed.
+    pub fn update_focus(&self, session: &mut Session) {
+        if !self.is_in_transition
+            && let Some(focus) = self.player.focus_at(session)
+        {
+            session.set_focus(focus);
+        }
+    }
+
+    pub(crate) const fn player(&self) -> &Player {
+        &self.player
     }
 
     /// Marks the lesson as finished.
@@ -257,6 +314,27 @@ impl LessonProgress {
         !self.is_revealed && self.player.question().is_some()
     }
 
+    /// Returns whether the step has played and its question is open, so that the lesson cannot go on.
+    pub fn is_awaiting_answer(&self) -> bool {
+        self.is_question_open() && !self.is_in_transition
+    }
+
+    /// Returns the position to go back to if the cursor has moved on from `previous` past a question that awaits its
+    /// answer.
+    pub fn overshoot(&self, session: &Session, previous: CursorPosition) -> Option<CursorPosition> {
+        self.is_awaiting_answer().then(|| self.player.overshoot(session, previous))?
+    }
+
+    /// Returns the [parts] that are hidden while the question is open.
+    pub fn masked_parts(&self) -> Vec<String> {
+        if self.is_question_open() { self.player.masked_parts() } else { Vec::new() }
+    }
+
+    /// Returns whether the open question, if any, hides the verdicts.
+    pub fn masks_verdicts(&self) -> bool {
+        self.masked_parts().iter().any(|part| part == parts::VERDICTS)
+    }
+
     /// Returns the nodes whose labels are hidden while the question is open.
     pub fn masked_nodes(&self) -> Vec<NodeId> {
         if self.is_question_open() { self.player.masked_nodes() } else { Vec::new() }
@@ -268,17 +346,22 @@ impl LessonProgress {
         Some(goal.allowed.iter().filter(|(_, count)| *count > 0).map(|(verb, _)| verb.clone()).collect())
     }
 
-    /// Selects an answer by index and reveals whether it is correct.
+    /// Selects an answer by index and reveals whether it is correct. It does not count towards [`Self::is_solved`] if the
+    /// reader has had the answer shown before.
     pub fn choose(&mut self, choice: usize) {
         self.choice = Some(choice);
         self.reveal();
-        self.complete_task(LessonTask::Question(self.position()));
+        let step = self.position();
+        if self.predictions.iter().any(|first| first.step == step && first.choice.is_some()) {
+            self.complete_task(LessonTask::Question(step));
+        }
     }
 
     /// Reveals the correct answer. The first time for a question, also records the reader's prediction.
     pub fn reveal(&mut self) {
         self.is_revealed = true;
         let step = self.position();
+        self.choices.push((step, self.choice));
         if self.predictions.iter().all(|prediction| prediction.step != step) {
             let earlier = self.predictions.iter().filter(|prediction| prediction.step < step).count();
             if let Some(prediction) = self.prediction() {
@@ -338,9 +421,9 @@ impl LessonProgress {
         self.player.has_next()
     }
 
-    /// Returns the current step's narration, which is shown from the start of its transition.
+    /// Returns all sentences of the current step, without markup.
     pub fn narration(&self, lang: Lang) -> Option<String> {
-        self.lesson().steps.get(self.position()).map(|step| self.interpolate(&step.narration, lang))
+        self.player.step().map(|_| self.player.narration(lang))
     }
 
     /// Substitutes bound node names into lesson text.
@@ -549,6 +632,18 @@ mod tests {
             assert!(!progress.has_open_goal());
             assert_eq!(progress.is_solved(), answers && !watches_solution);
         }
+    }
+
+    #[test]
+    fn shown_answer_stays_shown_and_cannot_be_claimed() {
+        let (mut session, mut progress) = at_first_step();
+        progress.reveal();
+        progress.next(&mut session).unwrap();
+        progress.back(&mut session).unwrap();
+        assert!(!progress.is_question_open() && progress.choice().is_none());
+        progress.go_to_step(0, &mut session).unwrap();
+        progress.choose(0);
+        assert!(progress.open_tasks.contains(&LessonTask::Question(0)));
     }
 
     #[test]

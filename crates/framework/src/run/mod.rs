@@ -3,6 +3,7 @@
 //! This layer does no rendering and no catalogue lookup. The caller supplies the lab.
 
 pub mod attempt;
+pub mod buttons;
 pub mod comparison;
 pub mod focus;
 pub mod import;
@@ -11,6 +12,7 @@ pub mod lesson_link;
 pub mod lesson_progress;
 pub mod link;
 pub mod link_recovery;
+pub mod move_log;
 pub mod opening;
 pub mod pacing;
 pub mod playback;

@@ -3,6 +3,9 @@
 //! At the start of a run nothing has happened: there is no leader, logs are empty and queues have no load. The page
 //! therefore skips a warm-up. The moment is an ordinary step of the run, so it can be linked to and rewound from.
 
+use faultscope_sim::RunSpec;
+
+use crate::lab::Lab;
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
@@ -45,6 +48,18 @@ pub fn seek_start(session: &mut Session) {
         }
     }
     session.seek_step(best.1);
+}
+
+/// Returns `spec` with another variant. It does not inherit the settings that [`Lab::opening_exceptions`] lists for it,
+/// unless the user has changed one of them.
+pub fn with_variant(lab: &Lab, mut spec: RunSpec, variant: &str) -> RunSpec {
+    let mut inherited = lab.opening.parse::<RunSpec>().map(|opening| opening.settings).unwrap_or_default();
+    let spoiling = lab.opening_exceptions.iter().find(|(id, _)| *id == variant);
+    inherited.retain(|(key, _)| spoiling.is_some_and(|(_, keys)| keys.contains(&key.as_str())));
+    if inherited.iter().all(|it| spec.settings.contains(it)) {
+        spec.settings.retain(|it| !inherited.contains(it));
+    }
+    RunSpec { variant: variant.to_owned(), ..spec }
 }
 
 /// Returns the traffic at the cursor.

@@ -13,6 +13,11 @@
 //! the lab's choice of foreground messages, for the planner and the diagram alike. If there is time to spare, a
 //! transition pauses while a deciding vote moves to its place.
 //!
+//! # Beats
+//!
+//! A step that is written as beats is one transition too. Each beat is a pause for reading, an event and a hold. Only
+//! what its focus names has cues, and they are scaled so that the event takes 1 to 2.5 s, unless they need longer.
+//!
 //! # Long transitions
 //!
 //! If a transition would exceed 20 s, the planner first stops pausing for message arrivals and counter changes. If that
@@ -34,11 +39,14 @@ mod transition;
 pub use lookahead::last_effect;
 pub(super) use lookahead::next_passage;
 pub use schedule::Subject;
-pub use transition::{CursorTransition, FastForward};
+pub(crate) use transition::BeatPlan;
+pub use transition::{BeatTiming, CursorTransition, FastForward};
 
 /// The least real time for which a foreground message is in flight or a visible change stays, in microseconds.
 pub const MIN_CUE_US: u64 = 700_000;
-/// The longest real time that a transition takes, including a lead-in, in microseconds.
+/// The real time beyond which a beat's event is too long for one sentence, in microseconds.
+pub const MAX_EVENT_US: u64 = 6_000_000;
+/// The longest real time that a transition without beats takes, including a lead-in, in microseconds.
 pub const MAX_TRANSITION_US: u64 = 20_000_000;
 /// The maximum number of new steps simulated per frame, to keep the page responsive.
 pub const MAX_STEPS_PER_FRAME: u64 = 4_000;

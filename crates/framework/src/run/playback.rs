@@ -3,7 +3,8 @@
 //! Every automatic cursor movement is a target here: continuous play, loading a link, scrubbing, running to a
 //! condition and an animated [`CursorTransition`]. The caller supplies elapsed time, so no clock is read.
 
-use crate::run::pacing::{self, FastForward};
+use crate::lab::i18n::Lang;
+use crate::run::pacing::{self, FastForward, Subject};
 pub use crate::run::pacing::{CursorTransition, MAX_STEPS_PER_FRAME, Pace};
 use crate::run::session::{CursorPosition, ForwardSearch, Session};
 
@@ -103,6 +104,57 @@ impl Playback {
         is_transition
     }
 
+    /// Returns the real time for which the current transition has played, in microseconds.
+    pub const fn elapsed_us(&self) -> u64 {
+        self.elapsed_us
+    }
+
+    /// Makes the current transition continue from `elapsed_us` of real time after its start.
+    pub const fn set_elapsed_us(&mut self, elapsed_us: u64) {
+        self.elapsed_us = elapsed_us;
+    }
+
+    /// Returns the transition that is playing or paused, if any.
+    pub const fn transition(&self) -> Option<&CursorTransition> {
+        match &self.target {
+            PlaybackTarget::Transition(transition) => Some(transition),
+            _ => None,
+        }
+    }
+
+    /// Returns the zero-based index of the lesson's beat that is playing or paused, if any.
+    pub fn beat(&self) -> Option<usize> {
+        self.transition()?.beat_at(self.elapsed_us)
+    }
+
+    /// Returns whether the picture stands still while a beat's sentence is read.
+    pub fn is_reading(&self) -> bool {
+        self.beat().is_some()
+            && self.transition().and_then(|it| it.subject_at(self.elapsed_us)) == Some(Subject::LeadIn)
+    }
+
+    /// Returns whether the current transition, if any, has nothing left to show.
+    pub fn has_shown_all(&self) -> bool {
+        self.transition().is_none_or(|transition| transition.has_shown_all(self.elapsed_us))
+    }
+
+    /// Sets the language in which the beats of the current transition are read.
+    pub fn set_lang(&mut self, lang: Lang) {
+        if let PlaybackTarget::Transition(transition) = &mut self.target {
+            self.elapsed_us = transition.set_lang(lang, self.elapsed_us);
+        }
+    }
+
+    /// Skips to the event that is being read about, or else to the next beat, and plays from there. Returns `false`, and
+    /// does nothing, if there is neither.
+    pub fn hurry(&mut self) -> bool {
+        let Some(start_us) = self.transition().and_then(|it| it.next_start_us(self.elapsed_us)) else {
+            return false;
+        };
+        (self.elapsed_us, self.is_suspended) = (start_us, false);
+        true
+    }
+
     /// Replaces the current target.
     pub fn set_target(&mut self, target: PlaybackTarget) {
         *self =
@@ -148,7 +200,9 @@ impl Playback {
     /// Skips to the end of the current transition. Returns whether there was one.
     pub fn finish(&mut self, session: &mut Session) -> bool {
         let PlaybackTarget::Transition(transition) = &self.target else { return false };
+        // Seeking alone simulates a bounded number of steps.
         session.go_to(transition.end(), u64::MAX);
+        transition.seek(session, u64::MAX);
         self.set_target(PlaybackTarget::Paused);
         true
     }

@@ -8,6 +8,7 @@
 //! n3.role = leader              a state field, with = != < <= > >=; `status` is up, paused, down or absent
 //! any.log.len >= 2              a path of keys, zero-based indices, `last` and `len`
 //! run.missing_keys = 0          a figure of the whole run; see [`LabView::summary`](crate::lab::view::LabView::summary)
+//! setting.servers >= 5          the value of a setting
 //! count role = leader >= 2      the number of servers whose field matches
 //! time >= 500ms                 virtual time in us, ms, s or bare microseconds
 //! idle                          nothing more happens without an action
@@ -37,13 +38,15 @@ use serde_json::{Map, Value};
 
 pub(crate) use self::query::Query;
 use crate::lab::i18n::Lang;
-use crate::lab::schema::Settings;
+use crate::lab::schema::{SettingValue, Settings};
 use crate::lab::units::parse_duration_us;
 use crate::lab::{Lab, Variant, liveness_timeout_us, obligation};
 use crate::strings;
 
 /// The word that selects the lab's summary instead of a node.
 const RUN: &str = "run";
+/// The word that selects the run's settings instead of a node.
+const SETTING: &str = "setting";
 
 /// What a predicate needs, besides a state, to read the state's fields.
 pub trait RunDefinition {
@@ -118,6 +121,7 @@ enum ConditionKind {
     Connected(NodeId, NodeSelector),
     Field { selector: NodeSelector, field: FieldTest },
     Summary(FieldTest),
+    Setting(FieldTest),
     Count { field: FieldTest, op: CompareOp, number: u64 },
     Note { name: String, at: NodeSelector },
     Message { event: MessageEvent, name: String, from: NodeSelector, to: NodeSelector },
@@ -211,6 +215,14 @@ impl Predicate {
         self.conditions.iter().any(is_test)
     }
 
+    /// Returns whether every condition tests a step, such as a note, and so none needs a state.
+    pub(crate) fn tests_only_steps(&self) -> bool {
+        use ConditionKind::{Event, Message, Note, Reply};
+        self.conditions
+            .iter()
+            .all(|it| matches!(it.kind, Event { .. } | Message { .. } | Note { .. } | Reply { .. }))
+    }
+
     /// Parses a predicate.
     ///
     /// # Errors
@@ -274,6 +286,7 @@ impl Predicate {
             ConditionKind::Time(_)
             | ConditionKind::Idle
             | ConditionKind::Summary(_)
+            | ConditionKind::Setting(_)
             | ConditionKind::Count { .. }
             | ConditionKind::Property { .. } => [None, None],
         });
@@ -406,6 +419,9 @@ impl EvalContext<'_> {
             ConditionKind::Summary(field) => {
                 let value = value_at(&self.variant.summary(self.sim_state, self.settings), &field.path);
                 (value.is_some_and(|value| field.matches(&value)), None)
+            }
+            ConditionKind::Setting(field) => {
+                (setting_value(self.settings, &field.path).is_some_and(|value| field.matches(&value)), None)
             }
             ConditionKind::Count { field, op, number } => {
                 let count =
@@ -576,6 +592,16 @@ impl CompareOp {
     }
 }
 
+/// Returns the setting whose key is the only part of `path`: a number, the text as typed, or else its form in a link.
+fn setting_value(settings: &Settings, path: &[String]) -> Option<Value> {
+    let [key] = path else { return None };
+    Some(match settings.get(key)? {
+        SettingValue::Number(number) => number.into(),
+        SettingValue::FreeText(text) => text.into(),
+        other => other.to_string().into(),
+    })
+}
+
 /// Resolves a path of keys, indices, `last` and `len` in a node's state.
 pub(crate) fn value_at(state: &Map<String, Value>, path: &[String]) -> Option<Value> {
     let (first, rest) = path.split_first()?;
@@ -679,6 +705,7 @@ fn parse_condition_kind(first: &Token, rest: &[Token]) -> Result<ConditionKind, 
         "seen" => parse_property(PropertyTest::Seen, rest),
         other => match other.split_once('.') {
             Some((RUN, path)) if !first.is_quoted => Ok(ConditionKind::Summary(parse_field(path, rest)?)),
+            Some((SETTING, key)) if !first.is_quoted => Ok(ConditionKind::Setting(parse_field(key, rest)?)),
             Some((selector, path)) if !first.is_quoted => {
                 let selector = parse_selector(selector)?;
                 let field = parse_field(path, rest)?;
@@ -819,6 +846,7 @@ mod tests {
             "all.status != down",
             "count role = leader >= 2",
             "time >= 500ms",
+            "setting.servers >= 5",
             "note \"became leader\" at n3",
             "note elected",
             "message RequestVote from n1 to n3",

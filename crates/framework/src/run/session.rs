@@ -6,6 +6,7 @@
 mod alignment;
 mod branch_state;
 mod branches;
+mod moves;
 mod node_names;
 mod node_roles;
 mod random_faults;
@@ -23,6 +24,7 @@ use faultscope_core::NodeId;
 use faultscope_sim::{
     MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
+pub(crate) use moves::join_moves;
 pub(crate) use node_names::push_name;
 pub use node_names::{NodeName, node_name, with_display_ids};
 pub use node_roles::NodeRoles;

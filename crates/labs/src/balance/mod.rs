@@ -44,6 +44,17 @@ pub static LAB: Lab = Lab {
         @10000do.c2.rate.40;@700000crash.n3;@2000000restart.n3",
     opening: "balance:round-robin;r1;s1;requests=0;workers=6;service_us=100000;latency_us=40000-50000;check_timeout_us=110000;\
         server_timeout_us=450000;client_timeout_us=1500000;@1000do.c1.rate.30;@17000do.c2.rate.30",
+    opening_exceptions: &[(
+        "retry-storm",
+        &[
+            "workers",
+            "service_us",
+            "latency_us",
+            "check_timeout_us",
+            "server_timeout_us",
+            "client_timeout_us",
+        ],
+    )],
     ..strings::LAB
 };
 

@@ -33,8 +33,9 @@ pub static LAB: Lab = Lab {
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "broadcast:causal;r1;s1;automatic=off;@1000latency.n1-n3.45000;@10000do.n1.broadcast;\
         @25000do.n2.broadcast;@60000do.n3.broadcast",
-    // With this seed, Bob's answer is about to overtake Alice's question on the way to Carol.
-    opening: "broadcast:causal;r1;s186;interval_us=500000-1300000;retry_us=10000000;latency_us=60000-700000",
+    // With this seed, Bob's answer is about to overtake Alice's question on the way to Carol. The retry
+    // interval just exceeds the longest round trip, so only a lost message is sent again.
+    opening: "broadcast:causal;r1;s186;interval_us=500000-1300000;retry_us=1500000;latency_us=60000-700000",
     ..strings::LAB
 };
 

@@ -29,8 +29,9 @@ pub static LAB: Lab = Lab {
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "clocks:vector;r1;s1;automatic=off;@10000do.n1.event;@15000do.n3.event;@20000do.n1.send.n2;\
         @35000do.n1.event;@40000do.n2.send.n3;@55000do.n3.send.n1",
-    // Events are rare enough that timestamps still have one digit when the opening starts.
-    opening: "clocks:vector;r1;s1;interval_us=200000-500000;latency_us=100000-100000",
+    // Events are rare enough that timestamps still have one digit when the opening starts. The latency is left
+    // alone, because a switch of variant keeps it, and NTP and commit wait need their own.
+    opening: "clocks:vector;r1;s1;interval_us=200000-500000",
     ..strings::LAB
 };
 

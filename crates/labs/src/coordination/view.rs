@@ -212,11 +212,11 @@ impl Ensemble<'_> {
             };
             let label = if font::CAPTION.width_of(&full) <= bounds.width { full } else { owner };
             let state = if index == 0 { ChipState::Emphasized } else { ChipState::Pending };
-            widgets.chip(bounds, &Chip::new(label, tint).with_state(state));
+            widgets.nested(&entry.path).chip(bounds, &Chip::new(label, tint).with_state(state));
             let key = entry.znode.owner.map(self.session_timer);
             if let Some((_, timer)) = timers.iter().find(|(value, _)| Some(value) == key.as_ref()) {
                 let bar = Rect { x: bounds.x, width: bounds.width, ..sessions };
-                widgets.bar(bar, time_left(timer, now_us).1, 0.0, tint);
+                widgets.nested(&entry.path).bar(bar, time_left(timer, now_us).1, 0.0, tint);
             }
             let client = self.clients.iter().find(|(id, _)| *id == entry.owner);
             for (_, watch) in client.into_iter().flat_map(|(_, client)| client.watches.iter()) {

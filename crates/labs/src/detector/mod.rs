@@ -39,6 +39,16 @@ pub static LAB: Lab = Lab {
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",
     opening: "detector:heartbeat;r1;s1;latency_us=40000-50000",
+    opening_exceptions: &[
+        ("ping", &["latency_us"]),
+        ("swim", &["latency_us"]),
+        ("tcp-check", &["latency_us"]),
+        ("n-in-a-row", &["latency_us"]),
+        ("scrape", &["latency_us"]),
+        ("locate-by-trace", &["latency_us"]),
+        ("suspicion", &["latency_us"]),
+        ("locate-by-count", &["latency_us"]),
+    ],
     ..strings::LAB
 };
 

@@ -131,7 +131,7 @@ fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Ob
     }
     let answered_us =
         times.answered_us.values().copied().filter(|&at_us| at_us <= detected_us).max().unwrap_or(0);
-    let elapsed = |from_us: u64, until_us: u64| format_seconds(until_us.saturating_sub(from_us));
+    let elapsed = |from_us: u64, until_us: u64| format_duration(until_us.saturating_sub(from_us));
     Observation::witnessed(evidence::ServiceBack {
         total: &elapsed(answered_us, step.at_us),
         noticed: &elapsed(answered_us, detected_us),

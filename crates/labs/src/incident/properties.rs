@@ -185,7 +185,7 @@ fn blamed_outside_model(tracker: &mut FaultModelTracker, world: World<'_>, step:
     tracker.observe(world, step);
     match blamed_healthy_host(world, step).filter(|_| !tracker.is_within_model(world)) {
         Some(host) => {
-            let fault = format_seconds(tracker.last_fault_us.unwrap_or(0));
+            let fault = format_duration(tracker.last_fault_us.unwrap_or(0));
             Observation::witnessed(evidence::WronglyBlamed { host: &host, fault: &fault })
         }
         None => Observation::NotApplicable,
@@ -238,7 +238,7 @@ fn repaired(times: &mut IncidentTimes, _: World<'_>, step: Step<'_>) -> Observat
             Note::Recovered => times.milestones_us[2] = step.at_us,
             Note::Whole => {
                 let [alerted_us, located_us, recovered_us] = times.milestones_us;
-                let elapsed = |from_us: u64, until_us: u64| format_seconds(until_us.saturating_sub(from_us));
+                let elapsed = |from_us: u64, until_us: u64| format_duration(until_us.saturating_sub(from_us));
                 return Observation::witnessed(evidence::Repaired {
                     total: &elapsed(times.began_us, step.at_us),
                     detected: &elapsed(times.began_us, alerted_us),

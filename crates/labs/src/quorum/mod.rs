@@ -35,8 +35,12 @@ pub static LAB: Lab = Lab {
         @120000latency.n2-c2.30000-30000;@130000do.c2.read.1;@250000restart.n1;@300000do.c1.write.1.9;\
         @400000do.c2.read.1;@500000crash.n4;@550000do.c1.write.1.3;@650000restart.n4;@700000do.c2.read.1;t70",
     opening: "quorum:strict;r1;s1;servers=5;replicas=5;read_quorum=3;write_quorum=3;think_us=100000-200000",
+    opening_exceptions: &[("weak", OPENING_KEYS), ("sloppy", OPENING_KEYS)],
     ..strings::LAB
 };
+
+/// The keys of all the opening's settings.
+const OPENING_KEYS: &[&str] = &["servers", "replicas", "read_quorum", "write_quorum", "think_us"];
 
 /// Counterexample: only n1 has the second write, and n2 answers the read first.
 const DISJOINT_QUORUMS: &str = "quorum:weak;r1;s1;commands=0;@10000do.c1.write.1.1;\

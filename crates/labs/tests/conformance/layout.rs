@@ -188,7 +188,7 @@ const MAIN_VALUES: [(&str, u64, &str, &[&str]); 15] = [
     ("queue:work-queue;r1;s1", 1_500_000, " done", &[" done"]),
     ("balance:weighted;r1;s1;clients=3", 1_500_000, "% of traffic", &["%"]),
     ("balance:weighted;r1;s1;clients=3", 1_500_000, " OK", &[" OK"]),
-    ("raft:basic;r1;s1", 500_000, " committed", &[" committed"]),
+    ("raft:basic;r1;s1;clients=0;@300000do.n1.write.x.7", 500_000, "x=7", &["x=7"]),
     ("raft:fixed-timeout;r1;s1", 3_000_000, "term ", &["term ", "T"]),
     ("paxos:multi;r1;s1;acceptors=5", 1_500_000, ".n", &[".n"]),
     ("replication:quorum-ack;r1;s1;standbys=3", 700_000, "epoch ", &["epoch ", "E"]),
@@ -419,14 +419,18 @@ fn find_overlapping_nodes(scene: &Scene, bodies: &[(NodeId, Rect)]) -> Option<St
     overlap.map(|((one, _), (other, _))| format!("{one} overlaps {other}"))
 }
 
+/// Returns the nodes that no lesson hides.
+fn shown_nodes(session: &Session) -> impl Iterator<Item = NodeId> {
+    session.world().nodes().map(|node| node.id).filter(|id| !session.focus().hidden_nodes.contains(id))
+}
+
 /// Describes the first missing node, overlap or clipped mark. These are errors under any settings.
 fn find_overlap(session: &Session, scene: &Scene) -> Option<String> {
     let mut bodies = Vec::new();
-    for node in session.world().nodes() {
-        match scene.body_of(HitTarget::Node(node.id.code())).filter(|body| body.width.min(body.height) >= 1.0)
-        {
-            Some(body) => bodies.push((node.id, body)),
-            None => return Some(format!("{} is not drawn", node.id)),
+    for id in shown_nodes(session) {
+        match scene.body_of(HitTarget::Node(id.code())).filter(|body| body.width.min(body.height) >= 1.0) {
+            Some(body) => bodies.push((id, body)),
+            None => return Some(format!("{id} is not drawn")),
         }
     }
     if scene.hidden_texts > 0 {
@@ -446,7 +450,6 @@ fn find_layout_problem(session: &Session, frame: &RenderOptions, scene: &Scene) 
             scene.layer(Layer::Nodes).iter().filter(|mark| mark.hit_target == HitTarget::Node(id.code()));
         marks.any(|mark| matches!(mark.shape, Shape::Text(_)))
     };
-    let nameless =
-        session.world().nodes().find(|node| frame.class != ScreenClass::Miniature && !is_named(node.id));
-    find_overlap(session, scene).or_else(|| nameless.map(|node| format!("{} has no name", node.id)))
+    let nameless = shown_nodes(session).find(|&id| frame.class != ScreenClass::Miniature && !is_named(id));
+    find_overlap(session, scene).or_else(|| nameless.map(|id| format!("{id} has no name")))
 }

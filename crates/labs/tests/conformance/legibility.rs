@@ -13,7 +13,7 @@ const FRAME_US: u64 = 50_000;
 /// The sizes of the diagram during a lesson, on a laptop and on a phone.
 const SIZES: [(f64, f64); 2] = [(870.0, 511.0), (390.0, 354.0)];
 
-/// For how long the viewer could see one foreground message. Times are real, in microseconds.
+/// For how long the viewer could see one foreground message that is not dimmed. Times are real, in microseconds.
 #[derive(Default)]
 struct Sighting {
     name: &'static str,
@@ -55,7 +55,7 @@ impl Viewing {
         let mut types: BTreeMap<&str, (bool, bool)> = BTreeMap::new();
         for message in world.messages_in_flight().filter(|message| !message.waiting) {
             let style = focus.message_style(session.variant(), world, message, Lang::En);
-            if style.is_background {
+            if style.is_background || !focus.follows_message(message) {
                 continue;
             }
             let marks = || picture.marks().filter(|mark| mark.hit_target == HitTarget::Message(message.id));

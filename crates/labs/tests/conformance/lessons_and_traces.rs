@@ -6,8 +6,8 @@ use std::path::Path;
 use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::render::diagram::render;
-use faultscope_framework::render::export;
-use faultscope_framework::run::lesson::{LessonErrorKind, unchecked_numerals};
+use faultscope_framework::render::{export, lesson_review};
+use faultscope_framework::run::lesson::{LessonErrorKind, PlayedBeat, unchecked_numerals};
 use faultscope_framework::run::predicate::RenamedField;
 use faultscope_framework::run::session::PredicateError;
 
@@ -17,6 +17,7 @@ use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(every_lesson_passes),
+    per_lab!(core_lessons_are_written_as_beats),
     per_lab!(lessons_have_a_recap_and_no_unchecked_numerals),
     per_lab!(handouts_have_every_placeholder_filled),
     once!(lesson_player_checks_claims_and_goals),
@@ -85,6 +86,16 @@ fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
     }
 }
 
+/// [`every_lesson_passes`] checks the number and length of the beats.
+fn core_lessons_are_written_as_beats(lab: &'static Lab) {
+    let mut missing = Vec::new();
+    for (source, lesson) in lessons(lab).filter(|(source, _)| source.is_core) {
+        let steps = lesson.steps.iter().filter(|step| !step.has_beats);
+        missing.extend(steps.map(|step| format!("{}, line {}", source.id, step.line)));
+    }
+    assert!(missing.is_empty(), "these steps have no beats: {missing:#?}");
+}
+
 fn every_lesson_passes(lab: &'static Lab) {
     let mut problems = Vec::new();
     for source in lab.lessons {
@@ -114,24 +125,17 @@ fn verify_lesson(
     let mut positions = vec![(session.step(), session.world().fingerprint())];
     while player.next(&mut session)? {
         player.verify_goal(&session)?;
-        for lang in Lang::ALL {
-            let sentence = player.narration(lang);
-            assert!(!sentence.is_empty() && !sentence.contains(['{', '}']), "{}/{id}: {sentence:?}", lab.id);
-            let missing = mentioned_nodes(&sentence).find(|node| session.world().node(*node).is_none());
-            assert_eq!(missing, None, "{}/{id} mentions a nonexistent node: {sentence:?}", lab.id);
-        }
-        // Every node must be visible, named and unobscured, since the narration may refer to it.
-        let hidden = layout_problems(&session, session.now_us(), true);
-        problems.extend(hidden.iter().map(|(frame, problem)| {
-            format!("{}/{id}, step {:?}, {frame}: {problem}", lab.id, player.position())
-        }));
-        for lang in Lang::ALL {
-            let sentence = player.narration(lang);
-            let hidden = mentioned_writes(&sentence).filter(|value| !is_visible_on_phone(&session, value));
-            problems.extend(hidden.map(|value| {
-                let step = player.position();
-                format!("{}/{id}, step {step:?}: a phone does not show {value} ({lang:?})", lab.id)
-            }));
+        let warnings = lesson_review::warnings(&player, &session);
+        problems
+            .extend(warnings.iter().map(|warning| format!("{}/{id}: {}", lab.id, warning.message(Lang::En))));
+        let mut shown = session.fork();
+        for beat in player.beats() {
+            beat.show(&mut shown, beat.end);
+            problems.extend(
+                beat_problems(beat, &shown)
+                    .iter()
+                    .map(|it| format!("{}/{id}, line {}, {it}", lab.id, beat.line)),
+            );
         }
         positions.push((session.step(), session.world().fingerprint()));
     }
@@ -147,6 +151,28 @@ fn verify_lesson(
     }
     assert_eq!(positions.len(), 1);
     Ok(())
+}
+
+/// Compares a beat's sentence with its last frame, at which the session must be.
+fn beat_problems(beat: &PlayedBeat, session: &Session) -> Vec<String> {
+    // Every node must be visible, named and unobscured, since the narration may refer to it.
+    let layout = layout_problems(session, session.now_us(), true);
+    let mut problems: Vec<String> =
+        layout.iter().map(|(frame, problem)| format!("{frame}: {problem}")).collect();
+    for lang in Lang::ALL {
+        let sentence = beat.text(lang);
+        if sentence.is_empty() || sentence.contains(['{', '}']) {
+            problems.push(format!("the text is incomplete: {sentence:?}"));
+        }
+        let is_absent =
+            |id: &NodeId| session.world().node(*id).is_none() || beat.focus.hidden_nodes.contains(id);
+        problems.extend(
+            mentioned_nodes(&sentence).filter(is_absent).map(|id| format!("{id} is absent ({lang:?})")),
+        );
+        let hidden = mentioned_writes(&sentence).filter(|value| !is_visible_on_phone(session, value));
+        problems.extend(hidden.map(|value| format!("a phone does not show {value} ({lang:?})")));
+    }
+    problems
 }
 
 /// Returns the node ids mentioned in a sentence.

@@ -12,6 +12,7 @@ mod explain;
 mod exports;
 mod faults;
 mod first_write;
+mod focus;
 mod fuzz;
 mod goals;
 mod golden;
@@ -19,6 +20,7 @@ mod harness;
 mod layout;
 mod legibility;
 mod lessons_and_traces;
+mod narrator;
 mod opening;
 mod pacing;
 mod pacing_recording;
@@ -36,6 +38,7 @@ mod stability;
 mod statistics;
 mod time_travel;
 mod timers;
+mod transitions;
 mod translations;
 
 use std::process::ExitCode;
@@ -68,6 +71,7 @@ fn main() -> ExitCode {
         layout::CHECKS,
         legibility::CHECKS,
         lessons_and_traces::CHECKS,
+        narrator::CHECKS,
         pacing::CHECKS,
         opening::CHECKS,
         #[cfg(all_labs)]
@@ -83,6 +87,8 @@ fn main() -> ExitCode {
         statistics::CHECKS,
         time_travel::CHECKS,
         timers::CHECKS,
+        transitions::CHECKS,
+        focus::CHECKS,
         translations::CHECKS,
     ])
 }

@@ -24,6 +24,7 @@ pub(crate) const CHECKS: &[Check] = &[
     once!(failing_program_reaches_its_verdict),
     once!(exported_animation_can_be_followed),
     once!(hurried_step_is_rejected),
+    once!(election_in_beats_can_be_followed),
     once!(still_step_is_rejected),
     once!(released_message_is_seen_before_it_arrives),
     once!(text_and_directives_select_the_foreground),
@@ -80,6 +81,40 @@ fn standstill(recording: &Recording, session: &Session) -> Option<String> {
     Some(format!("the picture stands still for {} ms", still_us / 1_000))
 }
 
+/// Plays the beats of the player's step. Returns what is wrong with each, after its one-based number.
+fn beat_faults(player: &Player, session: &mut Session) -> Vec<(usize, String)> {
+    let is_dashboard = player.step().is_some_and(|step| step.hides_diagram);
+    let (transition, mut start_us, mut faults) = (player.transition(session).with_lead_in(), 0, Vec::new());
+    for ((beat, timing), number) in player.beats().iter().zip(transition.timings()).zip(1..) {
+        let event_us = start_us + timing.read_us;
+        for elapsed_us in (start_us..event_us).step_by(SAMPLE_US as usize) {
+            transition.seek(session, elapsed_us);
+            assert_eq!(
+                (session.cursor_position(), session.focus()),
+                (beat.start, &beat.focus),
+                "line {}",
+                beat.line
+            );
+        }
+        start_us = event_us + timing.play_us + timing.hold_us;
+        beat.show(session, beat.start);
+        let mut recording = Recording::new(session, FRAME_US);
+        for elapsed_us in (event_us..start_us).step_by(FRAME_US as usize) {
+            transition.seek(session, elapsed_us);
+            let passage = transition.fast_forward(session, elapsed_us);
+            recording.add_frame(session, passage.is_some_and(|it| it.count_label().is_some()));
+        }
+        assert_eq!(session.cursor_position(), beat.end, "line {}", beat.line);
+        // The dashboard shows no messages. One sentence announces an event, so one showing of it suffices.
+        if !is_dashboard {
+            let hurried = recording.hurried(session, 1);
+            recording.frames.truncate((timing.play_us / FRAME_US) as usize);
+            faults.extend(hurried.or_else(|| standstill(&recording, session)).map(|fault| (number, fault)));
+        }
+    }
+    faults
+}
+
 /// Plays a lesson as the page does, and describes what is wrong with each step.
 fn lesson_faults(lab: &'static Lab, text: &str) -> Vec<String> {
     let lesson = Lesson::parse(text).expect("the lesson should parse");
@@ -87,6 +122,11 @@ fn lesson_faults(lab: &'static Lab, text: &str) -> Vec<String> {
     let mut faults = Vec::new();
     for (step, number) in lesson.steps.iter().zip(1..) {
         player.next(&mut session).expect("the step should play");
+        if step.has_beats {
+            let place = |(beat, fault)| format!("{}/{} beat {number}.{beat}: {fault}", lab.id, lesson.id);
+            faults.extend(beat_faults(&player, &mut session).into_iter().map(place));
+            continue;
+        }
         let transition = player.transition(&mut session);
         let is_compressed = transition.overrun_us() > 0;
         let recording = record_transition(&mut session, transition);
@@ -214,6 +254,18 @@ fn hurried_step_is_rejected() {
     assert_eq!(lesson_faults(crate::reference_lab(), ELECTION), [""; 0]);
     let faults = lesson_faults(crate::reference_lab(), &format!("{ELECTION}  pace quick\n"));
     assert!(faults.iter().any(|fault| fault.contains("RequestVote")), "{faults:?}");
+}
+
+fn election_in_beats_can_be_followed() {
+    let beat =
+        |until: &str, focus: &str| format!("  beat\n    text: Look.\n    until {until}\n    focus {focus}\n");
+    let beats = [
+        beat("any.role = candidate as C", "$C"),
+        beat("any.role = leader", "$C RequestVote"),
+        beat("all.leader = $C", "AppendEntries timers"),
+    ];
+    let text = format!("run raft:basic;r1;s1;clients=0\nstep\n{}", beats.concat());
+    assert_eq!(lesson_faults(crate::reference_lab(), &text), [""; 0]);
 }
 
 fn still_step_is_rejected() {

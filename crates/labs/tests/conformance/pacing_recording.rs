@@ -73,8 +73,9 @@ impl Recording {
             let style = |message: &InFlightMessage| {
                 self.focus.message_style(session.variant(), world, message, Lang::En)
             };
-            let new =
-                world.messages_in_flight().filter(|message| is_new(message) && !style(message).is_background);
+            let new = world.messages_in_flight().filter(|message| {
+                is_new(message) && self.focus.follows_message(message) && !style(message).is_background
+            });
             new.map(|it| (it.id, (it.body.name().to_owned(), world.steps(), it.sent_us, it.arrives_us)))
                 .collect()
         };
@@ -130,7 +131,8 @@ impl Recording {
         let mut events = Vec::new();
         session.run().replay(self.start.step + 1, self.end_step, |state, step| {
             let nodes = state.world.nodes().filter(|node| is_exhaustive || step.node == Some(node.id));
-            for node in nodes.filter(|node| !self.focus.ignored_nodes.contains(&node.id)) {
+            let is_followed = |id| self.focus.follows_node(id) && !self.focus.ignored_nodes.contains(&id);
+            for node in nodes.filter(|node| is_followed(node.id)) {
                 let now = look(&state.world, node);
                 if latest.get(&node.id).is_none_or(|(before, _)| *before != now)
                     && let Some((before, Some(since))) = latest.insert(node.id, (now, Some(step.number)))

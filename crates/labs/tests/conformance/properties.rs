@@ -333,7 +333,7 @@ fn search_finds_violations_of_naive_variants(lab: &'static Lab) {
     assert!(!is_reference(lab) || count > 0);
 }
 
-/// *Watch it break* reaches its violation, and the goal of *Break it yourself* is met by the stored run but
+/// *Watch it fail* reaches its violation, and the goal of *Break it yourself* is met by the stored run but
 /// not by waiting.
 fn generated_challenge_lessons_pass(lab: &'static Lab) {
     let mut failures = Vec::new();

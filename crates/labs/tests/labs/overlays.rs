@@ -1,9 +1,124 @@
 //! Tests of the messages, links and partitions that the renderer adds to the labs' diagrams.
 
-use faultscope_framework::render::diagram::{MOVEMENT_US, Motion};
-use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene, Shape};
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
+use faultscope_framework::run::focus::Focus;
+use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Scene, Shape};
 
-use crate::testing::{DESKTOP, diagram_at, session_at};
+use crate::testing::{DESKTOP, diagram_at, marks_of, render_options, session_at, texts_of};
+
+/// An election of five servers, whose requests leave at 10 ms and take 5 to 15 ms.
+const ELECTION: &str =
+    "raft:basic;r1;s1;servers=5;clients=0;latency_us=5000-15000;disk_us=0-0;@10000fire.n1.0";
+
+fn message_marks(scene: &Scene) -> impl Iterator<Item = &Mark> {
+    scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_)))
+}
+
+/// Returns the messages that are labelled `label`.
+fn labeled(scene: &Scene, label: &str) -> Vec<HitTarget> {
+    let is_label = |mark: &&Mark| matches!(&mark.shape, Shape::Text(text) if text.content == label);
+    message_marks(scene).filter(is_label).map(|mark| mark.hit_target).collect()
+}
+
+fn count_tails(scene: &Scene) -> usize {
+    scene.layer(Layer::Messages).iter().filter(|mark| mark.style.fill.is_some()).count()
+}
+
+#[test]
+fn broadcast_has_one_label_that_stays_with_its_message() {
+    let mut session = session_at(ELECTION, 11_000);
+    let scene = diagram_at(&session, DESKTOP);
+    let bearers = labeled(&scene, "RequestVote");
+    let [HitTarget::Message(id)] = bearers[..] else { panic!("{bearers:?}") };
+    assert_eq!(count_tails(&scene), 4);
+    for now_us in (11_000..session.world().message_in_flight(id).unwrap().arrives_us).step_by(500) {
+        session.advance(now_us, 1_000);
+        let scene = diagram_at(&session, DESKTOP);
+        assert_eq!(labeled(&scene, "RequestVote"), bearers, "at {now_us} µs");
+        assert!(labeled(&scene, "vote").len() <= 1, "at {now_us} µs");
+    }
+}
+
+#[test]
+fn duplicate_is_drawn_apart_from_its_original_and_shares_its_label() {
+    let duplicates = ["n2", "n3", "n4", "n5"].map(|to| format!(";@11000duplicate.n1-{to}.1")).concat();
+    let scene = diagram_at(&session_at(&format!("{ELECTION}{duplicates}"), 13_000), DESKTOP);
+    let dots = message_marks(&scene).filter(|mark| matches!(mark.shape, Shape::Circle { .. })).count();
+    assert_eq!((labeled(&scene, "RequestVote").len(), dots, scene.hidden_texts), (1, 7, 0));
+}
+
+#[test]
+fn beat_labels_only_its_type() {
+    let mut session = session_at(ELECTION, 13_000);
+    for (name, labels, tails) in [("RequestVote", 1, 4), ("AppendEntries", 0, 0)] {
+        session.set_focus(Focus { lit_types: vec![name.to_owned()], ..Focus::default() });
+        let scene = diagram_at(&session, DESKTOP);
+        assert_eq!((texts_of(message_marks(&scene)).len(), count_tails(&scene)), (labels, tails), "{name}");
+    }
+}
+
+#[test]
+fn beat_shows_no_message_before_it_has_left() {
+    for (now_us, dots) in [(10_000, 0), (11_000, 4)] {
+        let mut session = session_at(ELECTION, now_us);
+        let lit_nodes = vec![NodeId::server(1)];
+        session.set_focus(Focus { lit_nodes, withholds_departures: true, ..Focus::default() });
+        assert_eq!(session.world().messages_in_flight().count(), 4);
+        assert_eq!(message_marks(&diagram_at(&session, DESKTOP)).count(), dots, "at {now_us} µs");
+    }
+}
+
+#[test]
+fn pointing_labels_a_message_without_moving_it() {
+    let session = session_at(ELECTION, 13_000);
+    let (options, plain) = (render_options(&session, DESKTOP), diagram_at(&session, DESKTOP));
+    for message in session.world().messages_in_flight() {
+        let (id, target) = (Some(message.id), HitTarget::Message(message.id));
+        let hovered = RenderOptions { hovered_message: id, ..options.clone() };
+        for options in [hovered, RenderOptions { selected_message: id, ..options.clone() }] {
+            let scene = render(&session, &options);
+            assert!(labeled(&scene, "RequestVote").contains(&target), "{target}");
+            assert_eq!((scene.body_of(target), scene.hidden_texts), (plain.body_of(target), 0), "{target}");
+        }
+    }
+}
+
+#[test]
+fn dimmed_node_keeps_only_its_name_and_its_fault() {
+    let mut session = session_at(&format!("{ELECTION};@12000crash.n3"), 13_000);
+    let [lit, dimmed, crashed] = [1, 2, 3].map(NodeId::server);
+    session.set_focus(Focus { lit_nodes: vec![lit], ..Focus::default() });
+    let scene = diagram_at(&session, DESKTOP);
+    assert!(texts_of(marks_of(&scene, lit)).contains(&"term 1".to_owned()));
+    assert_eq!(texts_of(marks_of(&scene, dimmed)), ["n2"]);
+    let is_badge = |mark: &Mark| mark.layer == Layer::Labels && !mark.style.is_dimmed();
+    assert!(marks_of(&scene, crashed).any(is_badge));
+}
+
+#[test]
+fn lit_part_stays_dimmed_at_other_nodes() {
+    let mut session = session_at(ELECTION, 5_000);
+    for (lit_nodes, count) in [(Vec::new(), 5), (vec![NodeId::server(2)], 1)] {
+        session.set_focus(Focus { lit_nodes, lit_parts: vec!["timers".to_owned()], ..Focus::default() });
+        let is_lit_arc = |mark: &&Mark| matches!(mark.shape, Shape::Arc { .. }) && !mark.style.is_dimmed();
+        assert_eq!(diagram_at(&session, DESKTOP).marks().filter(is_lit_arc).count(), count);
+    }
+}
+
+#[test]
+fn only_an_altered_link_is_drawn() {
+    for lab in ["raft", "commit", "paxos", "saga"] {
+        let lab = faultscope_labs::all_labs().find(|it| it.id == lab).unwrap();
+        let spec = format!("{};@20000latency.n1-n2.90000-95000", lab.opening);
+        for (now_us, expected) in [(10_000, &[][..]), (30_000, &[Some(ColorToken::Warn)])] {
+            let scene = diagram_at(&session_at(&spec, now_us), DESKTOP);
+            let links = scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Link(..)));
+            assert_eq!(Vec::from_iter(links.map(|mark| mark.style.stroke)), expected, "{spec}");
+        }
+    }
+}
 
 #[test]
 fn side_of_a_partition_is_one_outline() {
@@ -26,20 +141,32 @@ fn message_is_named_where_its_route_has_no_room() {
         let (mut session, mut seen) = (session_at(spec, 0), 0);
         for now_us in (500..120_000).step_by(500) {
             session.advance(now_us, 1_000);
-            for message in session.world().messages_in_flight().filter(|it| it.body.name() == name) {
-                let is_label = |mark: &Mark| {
-                    mark.hit_target == HitTarget::Message(message.id) && matches!(mark.shape, Shape::Text(_))
+            if session.world().messages_in_flight().any(|message| message.body.name() == name) {
+                let scene = diagram_at(&session, size);
+                let is_label = |mark: &Mark| match (mark.hit_target, &mark.shape) {
+                    (HitTarget::Message(id), Shape::Text(_)) => {
+                        session.world().message_in_flight(id).unwrap().body.name() == name
+                    }
+                    _ => false,
                 };
-                assert!(
-                    diagram_at(&session, size).marks().any(is_label),
-                    "{name} to {} at {now_us}",
-                    message.to
-                );
+                assert!(scene.marks().any(is_label), "{name} at {now_us}");
                 seen += 1;
             }
         }
         assert!(seen > 0, "no {name} was sent");
     }
+}
+
+#[test]
+fn partition_of_neighbors_cracks_the_disc_and_stops_their_messages_there() {
+    let spec = "raft:basic;r1;s1;clients=1;latency_us=10000-10000;disk_us=0-0;@1000cut.n5;@10000fire.n5.0";
+    let scene = diagram_at(&session_at(spec, 15_500), DESKTOP);
+    let [crack] = scene.layer(Layer::Partitions) else { panic!("there should be one shape") };
+    assert_eq!(crack.style.dash, None);
+    let is_cross = |mark: &&Mark| matches!(mark.shape, Shape::Glyph { .. });
+    let crosses = scene.layer(Layer::Labels).iter().filter(is_cross);
+    let distances: Vec<f64> = crosses.map(|cross| crack.distance(cross.bounds().center())).collect();
+    assert!(distances.len() == 4 && distances.iter().all(|&distance| distance < 8.0), "{distances:?}");
 }
 
 #[test]

@@ -266,3 +266,13 @@ fn read_shows_what_a_crash_erased() {
     let session = crate::testing::session_at(spec, 600_000);
     crate::testing::assert_shows(&session, faultscope_core::NodeId::server(2), "read: lacks 2");
 }
+
+#[test]
+fn diagram_shows_each_servers_state() {
+    let spec = "playground:broadcast;r1;s2;servers=3;clients=1;think_us=1000000-1000000;update_window=1;\
+        @300000crash.n2;@310000restart.n2";
+    let session = crate::testing::session_at(spec, 400_000);
+    for (server, label) in [(1, "messages (1)"), (1, "2"), (2, "messages = []")] {
+        crate::testing::assert_shows(&session, faultscope_core::NodeId::server(server), label);
+    }
+}

@@ -1,6 +1,6 @@
 # How this lab compares with the products that it names. See "Naming a product" in docs/adding-a-lab.md.
 
-- items: [lesson vector-clocks]
+- items: [lesson timestamps-from-the-future]
   product: vectorclock 0.0.0 (npm)
   behavior: >-
     `compare` returns 0 for both equal and concurrent clocks. Sorting with it leaves `{a:2}` before `{a:1}` if `{b:1}`
@@ -8,9 +8,9 @@
   sources: [measured, findings/vectorclock-sort-puts-stale-version-first.sh]
   model: A comparison has four results, and a missing entry counts as zero.
   tests: [labs/clocks/logical.rs::comparison_has_four_results_and_missing_entries_are_zero]
-  difference: The lesson asks about this sort, but does not run it.
+  difference: The lesson mentions this sort, but does not run it.
 
-- items: [lesson vector-clocks]
+- items: [lesson timestamps-from-the-future]
   product: vectorclock 0.5.3 (PyPI)
   behavior: Its tie-break is cyclic, so any of three versions can win, depending on the order of arrival.
   sources: [measured, findings/python-vectorclock-tie-break-is-cyclic.sh]

@@ -10,20 +10,20 @@
   tests: [labs/crdt/libraries.rs::random_histories_match_automerge_only_with_the_same_semantics]
   difference: A run has one object and keeps no full history. Registers and counters send states, not operations.
 
-- items: [lesson collaborative-text]
+- items: [lesson libraries]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: >-
     Words typed forwards stay whole. Typed backwards, they interleave in Automerge, and can in Yjs if a client id
     changes. All three duplicate a concurrent correction. Only Loro's movable list does not duplicate an item that two
     replicas move.
   sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
-  model: Gives the same texts as Automerge.
+  model: The text variant gives the same texts as Automerge.
   tests:
     - labs/crdt/libraries.rs::each_scenario_matches_exactly_these_libraries
     - labs/crdt/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
   difference: The algorithms of Yjs and Loro are not modelled, and there is no move operation.
 
-- items: [lesson registers]
+- items: [lesson libraries]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: >-
     Of two writes to a key, the higher client id wins in Yjs, and the higher document-wide Lamport time in the others.
@@ -37,7 +37,7 @@
   difference: >-
     There are no maps. The lesson asks about unrelated edits, nested maps and the missing key, but does not run them.
 
-- items: [lesson observed-remove-set, lesson registers]
+- items: [lesson libraries]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: >-
     A write survives a concurrent deletion in Yjs and Automerge, but only Automerge always keeps it against a write
@@ -49,7 +49,7 @@
     - labs/crdt/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
   difference: The libraries were measured on the keys of a map, whereas items here have no values.
 
-- items: [lesson counters]
+- items: [lesson libraries]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: If two replicas share an id, Yjs diverges silently, and Automerge and Loro raise an error.
   sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]

@@ -9,16 +9,16 @@ use faultscope_protocol::balance::Balance;
 
 pub(crate) const SKILLS: &[Skill] = &[
     Skill {
-        id: "least-connections",
-        title: strings::LEAST_TITLE,
-        lesson: "least-connections",
-        propose: least_connections::propose,
-    },
-    Skill {
         id: "health-checks",
         title: strings::HEALTH_TITLE,
         lesson: "health-checks",
         propose: health_checks::propose,
+    },
+    Skill {
+        id: "least-connections",
+        title: strings::LEAST_TITLE,
+        lesson: "least-connections",
+        propose: least_connections::propose,
     },
 ];
 

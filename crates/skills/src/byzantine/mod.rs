@@ -3,8 +3,10 @@
 mod decisions;
 mod messages;
 mod strings;
+mod two_generals;
 mod votes;
 
 use faultscope_practice::Skill;
 
-pub(crate) const SKILLS: &[Skill] = &[decisions::ORAL, decisions::SIGNED, votes::SKILL, messages::SKILL];
+pub(crate) const SKILLS: &[Skill] =
+    &[two_generals::SKILL, decisions::ORAL, decisions::SIGNED, votes::SKILL, messages::SKILL];

@@ -14,6 +14,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         0 => (strings::PREPARED_PROMPT, Stage::Prepared, 20_000..32_000),
         _ => (strings::EXECUTE_PROMPT, Stage::Committed, 32_000..46_000),
     };
+    generator.rate(generator.case(2) == 1);
     let replicas = if generator.case(3) == 0 { 7 } else { 4 };
     let mut run: Run =
         generator.simulate(&format!("pbft;automatic=off;replicas={replicas};latency_us=3000-15000"))?;

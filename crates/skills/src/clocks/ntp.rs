@@ -27,6 +27,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         [t1_us, t2_us, t3_us, t4_us, found.sample.delay_us(), found.offset_us]
             .map(|time_us| time_us as u64 / 1_000);
     let sum = format!("δ = ({t4} − {t1}) − ({t3} − {t2}) = {delay}");
+    generator.rate(generator.case(2) == 1);
     let (prompt, value, explanation, mistakes) = if generator.case(2) == 0 {
         let mistakes =
             vec![(t4 - t1, text!(strings::NTP_PROCESSING)), (delay / 2, text!(strings::NTP_ONE_WAY))];

@@ -12,6 +12,7 @@ pub(super) const SKILL: Skill =
 fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let case = generator.case(6);
     let (is_cooperative, is_partitioned) = (case > 0, case > 2);
+    generator.rate(is_partitioned);
     let banks = bank_ids(generator.in_range(4..6));
     let (left, right) = banks.split_at(if is_partitioned { generator.in_range(2..4) as usize } else { 0 });
     // The banks that could end the others' doubt crash on one side, which is empty in cases 0 and 1.

@@ -60,6 +60,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         headings: vec![strings::PARTICIPANT.to_text(), first, second],
         rows: banks.iter().filter(is_involved).map(row).collect(),
     };
+    generator.rate(generator.case(2) == 1);
     let (prompt, assumptions, answer) = match generator.case(2) {
         0 => (strings::MESSAGES_PROMPT, strings::MESSAGES_ASSUMPTIONS, messages(&traffic)),
         _ => (strings::WRITES_PROMPT, strings::WRITES_ASSUMPTIONS, writes(&forced, &traffic)),

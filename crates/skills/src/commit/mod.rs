@@ -6,11 +6,13 @@ mod log;
 mod outcome;
 mod restart;
 mod strings;
+mod transfers;
 
 use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Commit, TransactionId};
 
-pub(crate) const SKILLS: &[Skill] = &[cost::SKILL, restart::SKILL, outcome::SKILL, blocked::SKILL];
+pub(crate) const SKILLS: &[Skill] =
+    &[transfers::SKILL, cost::SKILL, restart::SKILL, outcome::SKILL, blocked::SKILL];
 
 type Run = Simulation<Commit>;
 

@@ -5,7 +5,7 @@ use faultscope_practice::prelude::*;
 use super::{OBSERVER, Simulation, new_suspects, start_round, strings};
 
 pub(super) const SKILL: Skill =
-    Skill { id: "heartbeat-timeout", title: strings::TIMEOUT_TITLE, lesson: "false-positives", propose };
+    Skill { id: "heartbeat-timeout", title: strings::TIMEOUT_TITLE, lesson: "heartbeats", propose };
 
 const SECOND_US: u64 = 1_000_000;
 const INTERVAL_S: u64 = 3;

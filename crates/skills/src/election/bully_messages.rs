@@ -6,7 +6,7 @@ use faultscope_protocol::election::{Message, Note};
 use super::{ELECTION_US, LATENCY_US, boot, strings};
 
 pub(super) const SKILL: Skill =
-    Skill { id: "bully-messages", title: strings::BULLY_TITLE, lesson: "bully-message-complexity", propose };
+    Skill { id: "bully-messages", title: strings::BULLY_TITLE, lesson: "bully-election", propose };
 
 /// The sender and the receiver of a message.
 type Route = (NodeId, NodeId);

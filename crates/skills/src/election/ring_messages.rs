@@ -15,6 +15,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let mut starters = nodes.clone();
     generator.shuffle(&mut starters);
     starters.truncate([1, 2, 3, nodes.len()][generator.case(4) as usize]);
+    generator.rate(starters.len() > 1);
     sort(&mut starters);
 
     let start = simulation.position();

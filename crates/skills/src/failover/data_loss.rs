@@ -21,6 +21,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     });
     let (lag_s, crash_s) = (generator.in_range(2..11), last_s + generator.in_range(1..4));
     let cut_s = crash_s - if generator.case(2) == 0 { 0 } else { generator.in_range(3..10) };
+    generator.rate(cut_s < crash_s);
     require(times_s.iter().all(|at_s| ![*at_s, at_s + lag_s].contains(&cut_s)))?;
 
     let durations_s = [("beat_us", DETECT_S - 10), ("detect_us", DETECT_S), ("ttl_us", 100)];

@@ -9,7 +9,7 @@ use faultscope_protocol::failover::{Failover, SITES, Site};
 
 type Simulation = faultscope_practice::Simulation<Failover>;
 
-pub(crate) const SKILLS: &[Skill] = &[data_loss::SKILL, recovery_time::SKILL];
+pub(crate) const SKILLS: &[Skill] = &[recovery_time::SKILL, data_loss::SKILL];
 
 const SECOND_US: u64 = 1_000_000;
 

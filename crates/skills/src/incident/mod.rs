@@ -9,7 +9,7 @@ use faultscope_protocol::incident::{IncidentNode, Message, Note, Service};
 
 type Simulation = faultscope_practice::Simulation<IncidentNode>;
 
-pub(crate) const SKILLS: &[Skill] = &[failure_domains::SKILL, root_cause::SKILL];
+pub(crate) const SKILLS: &[Skill] = &[root_cause::SKILL, failure_domains::SKILL];
 
 const SERVICES: [Service; 2] = [Service::Shop, Service::Stock];
 

@@ -7,12 +7,13 @@ use faultscope_protocol::incident::{BALANCER_ID, IncidentNode};
 use super::{Purchase, Replica, SERVICES, Simulation, boot, buy, strings};
 
 pub(super) const SKILL: Skill =
-    Skill { id: "root-cause", title: strings::CAUSE_TITLE, lesson: "root-cause-and-symptoms", propose };
+    Skill { id: "root-cause", title: strings::CAUSE_TITLE, lesson: "incident-response-stages", propose };
 
 fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let (mut simulation, mut replicas) = boot(generator, "retry")?;
     generator.shuffle(&mut replicas);
     let (hung, healthy) = replicas.split_at(if generator.case(3) == 0 { 1 } else { 2 });
+    generator.rate(hung.len() > 1);
     require(SERVICES.iter().all(|&service| healthy.iter().any(|replica| replica.service == service)))?;
     hung.iter().try_for_each(|replica| simulation.act(format!("do.{}.hang", replica.host)))?;
     sort_by_key(&mut replicas, |replica| (replica.service, replica.host));

@@ -25,6 +25,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         Ok((execution, value as u64))
     };
     let (level, variant, name, rule) = LEVELS[generator.case(4) as usize];
+    generator.rate(level != Level::ReadCommitted);
     let (execution, value) = play(level)?;
     let mut mistakes = Vec::new();
     for (level, _, name, _) in LEVELS {

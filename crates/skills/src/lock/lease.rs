@@ -6,7 +6,7 @@ use faultscope_protocol::lock::{Message, Note};
 use super::{Run, SETTINGS, strings, tint};
 
 pub(super) const SKILL: Skill =
-    Skill { id: "lease", title: strings::LEASE, lesson: "lease-expires-during-pause", propose };
+    Skill { id: "lease", title: strings::LEASE, lesson: "mutual-exclusion", propose };
 
 const CLIENTS: u16 = 5;
 const LEASE_S: u64 = 10;
@@ -20,6 +20,7 @@ struct Job {
 }
 
 fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
+    generator.rate(generator.case(2) == 1);
     let (variant, release) = match generator.case(2) {
         0 => ("ttl", strings::CHECKED_RELEASE),
         _ => ("ttl-plain-del", strings::PLAIN_RELEASE),

@@ -9,7 +9,7 @@ use super::instance::{ACCEPTORS, Instance, LATENCY_US, MAJORITY};
 use super::strings;
 
 pub(super) const SKILL: Skill =
-    Skill { id: "acceptances", title: strings::ACCEPTANCES_TITLE, lesson: "dueling-proposers", propose };
+    Skill { id: "acceptances", title: strings::ACCEPTANCES_TITLE, lesson: "choosing-a-value", propose };
 
 /// The delay of the Accept messages, in microseconds, which leaves most of their flight for the replay.
 const DELAY_US: u64 = 300_000;

@@ -15,6 +15,7 @@ const CASES: [(u16, usize); 7] = [(3, 0), (3, 1), (3, 2), (4, 0), (4, 1), (4, 1)
 
 fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let (count, out_of_sync) = CASES[generator.case(CASES.len() as u64) as usize];
+    generator.rate(out_of_sync > 0);
     let brokers = Vec::from_iter((2..count + 2).map(NodeId::server));
     let min_isr = generator.in_range(1..3).min((brokers.len() - out_of_sync) as u64);
     let mut simulation =

@@ -4,6 +4,7 @@
 mod append_entries;
 mod cluster;
 mod committed;
+mod election;
 mod next_leader;
 mod strings;
 mod votes;
@@ -12,7 +13,7 @@ use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::Server;
 
 pub(crate) const SKILLS: &[Skill] =
-    &[votes::SKILL, append_entries::SKILL, next_leader::SKILL, committed::SKILL];
+    &[election::SKILL, votes::SKILL, append_entries::SKILL, next_leader::SKILL, committed::SKILL];
 
 /// Returns the term of each entry in a server's log.
 fn terms(server: &Server) -> Vec<u64> {

@@ -14,6 +14,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let mut cluster = before_crashes.clone();
     let mut servers = shuffled_servers(generator);
     let (down, live) = servers.split_at_mut([0, 0, 0, 1, 1, 1, 2][generator.case(7) as usize]);
+    generator.rate(!down.is_empty());
     require(generator.case(3) != 0 || lengths_mislead(&cluster, live))?;
     down.iter().try_for_each(|&node| cluster.simulation.act(Action::crash(node)))?;
 

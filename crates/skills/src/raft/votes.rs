@@ -50,6 +50,7 @@ fn situation(generator: &mut Generator) -> Result<(Cluster, NodeId), Rejection> 
     let terms = generator.in_range(2..4);
     let mut cluster = Cluster::with_history(generator, terms)?;
     let [candidate, rival, witness, ..] = shuffled_servers(generator);
+    generator.rate(generator.case(6) >= 2);
     for _ in 0..[0, 0, 1, 1, 1, 2][generator.case(6) as usize] {
         cluster.connect(&[rival, witness][..generator.choose(&[1, 2, 2])?])?;
         cluster.campaign(rival)?;

@@ -7,7 +7,7 @@ use faultscope_protocol::recovery::{Message, Note};
 use super::{Run, SETTINGS, checkpoint, index_of, letter, strings};
 
 pub(super) const SKILL: Skill =
-    Skill { id: "recovery-line", title: strings::RECOVERY_LINE, lesson: "domino-effect", propose };
+    Skill { id: "recovery-line", title: strings::RECOVERY_LINE, lesson: "checkpoint-and-restore", propose };
 
 const BRANCHES: [NodeId; 3] = [NodeId::server(1), NodeId::server(2), NodeId::server(3)];
 /// The senders and receivers of transfers. No arrow crosses a lane.
@@ -30,6 +30,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         generator.simulate(&format!("independent;{SETTINGS};without=together+output-commit"))?;
     let (checkpoint_times, arrows) = exchange(generator, &mut run)?;
     let needs_domino = generator.case(3) > 0;
+    generator.rate(needs_domino);
     // A crash of the last sender always leaves an orphan message.
     let crashed = match arrows.last() {
         Some(last) if needs_domino => BRANCHES[last.from.0],

@@ -43,6 +43,7 @@ impl Standby {
 fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let count = generator.in_range(3..5) as usize;
     let wait_for = [1, 2, 2, count - 1, count][generator.case(5) as usize];
+    generator.rate(wait_for > 1);
     let down =
         (wait_for < count && generator.one_in(3)).then(|| generator.in_range(0..count as u64) as usize);
     let standbys = Vec::from_iter((0..count).map(|index| Standby {

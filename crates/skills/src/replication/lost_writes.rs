@@ -6,7 +6,7 @@ use faultscope_protocol::replication::{Note, Reply, Write};
 use super::{PRIMARY, Simulation, boot, policy, standby, strings};
 
 pub(super) const SKILL: Skill =
-    Skill { id: "lost-writes", title: strings::LOST_TITLE, lesson: "asynchronous-replication", propose };
+    Skill { id: "lost-writes", title: strings::LOST_TITLE, lesson: "replication-and-failover", propose };
 
 const STANDBYS: usize = 3;
 const WRITES: usize = 6;
@@ -16,6 +16,7 @@ const CASES: [(usize, &[usize]); 8] =
 
 fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let (wait_for, crashed_ranks) = CASES[generator.case(CASES.len() as u64) as usize];
+    generator.rate(wait_for > 0);
     let mut lengths = Vec::from_iter(1..=WRITES);
     generator.shuffle(&mut lengths);
     lengths.truncate(STANDBYS);

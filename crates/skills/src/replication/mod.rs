@@ -9,7 +9,7 @@ use faultscope_protocol::replication::Replication;
 
 type Simulation = faultscope_practice::Simulation<Replication>;
 
-pub(crate) const SKILLS: &[Skill] = &[commit_latency::SKILL, lost_writes::SKILL];
+pub(crate) const SKILLS: &[Skill] = &[lost_writes::SKILL, commit_latency::SKILL];
 
 const PRIMARY: NodeId = NodeId::server(1);
 

@@ -12,6 +12,7 @@ const CLIENT: NodeId = NodeId::client(1);
 
 pub(super) fn propose_owner(generator: &mut Generator) -> Result<Question, Rejection> {
     let count = generator.in_range(4..6);
+    generator.rate(generator.case(4) == 0);
     let layout = Layout::draw(generator, count, generator.case(4) == 0)?;
     let id = FIRST_NAMED_KEY + generator.in_range(0..KEY_NAMES.len() as u64) as u32;
     let (key, angle) = (key_name(id), layout.key_angle(id).or_reject()?);
@@ -47,6 +48,7 @@ pub(super) fn propose_owner(generator: &mut Generator) -> Result<Question, Rejec
 
 pub(super) fn propose_replicas(generator: &mut Generator) -> Result<Question, Rejection> {
     let (count, copies) = (generator.in_range(4..6), generator.in_range(2..4) as usize);
+    generator.rate(generator.case(2) == 0);
     let layout = Layout::draw(generator, count, generator.case(2) == 0)?;
     // Only numbered keys can be written.
     let key = generator.in_range(10..100) as u32;
@@ -99,5 +101,11 @@ fn figure(layout: &Layout, key: &str, arc: (u16, u16, Tint), solution: Text) -> 
         (angle, layout.node(server).selects(choice.filter(|_| !layout.has_virtual_nodes())))
     };
     let points = layout.points.iter().map(server).chain([(arc.0, Item::chip(key, Tint::Neutral))]).collect();
-    Figure(vec![Part::Ring(Ring { points, arcs: Vec::new(), solution_arcs: vec![arc], solution })])
+    Figure(vec![Part::Ring(Ring {
+        points,
+        arcs: Vec::new(),
+        solution_arcs: vec![arc],
+        solution,
+        is_unordered: false,
+    })])
 }

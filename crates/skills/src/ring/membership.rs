@@ -37,6 +37,7 @@ pub(super) fn propose_leave(generator: &mut Generator) -> Result<Question, Rejec
 
 fn propose(generator: &mut Generator, is_join: bool) -> Result<Question, Rejection> {
     let has_virtual_nodes = generator.case(4) == 0;
+    generator.rate(has_virtual_nodes);
     let count = generator.in_range(3..if has_virtual_nodes { 5 } else { 6 });
     let layout = Layout::draw(generator, count, has_virtual_nodes)?;
     let server = generator.choose(&layout.servers[1..])?;
@@ -122,6 +123,7 @@ impl Change {
             arcs: arcs(&owners).map(tinted).collect(),
             solution_arcs: arcs(points).filter(|&(.., id)| id == self.server).map(tinted).collect(),
             solution: solution(&moved.to_text(), &text!(strings::KEYS_MOVED)),
+            is_unordered: false,
         }
     }
 }

@@ -6,7 +6,7 @@ use faultscope_protocol::saga::{Message, StepAction};
 use super::{Run, SETTINGS, book, strings};
 
 pub(super) const SKILL: Skill =
-    Skill { id: "compensation", title: strings::COMPENSATION, lesson: "saga-rollback", propose };
+    Skill { id: "compensation", title: strings::COMPENSATION, lesson: "local-transactions", propose };
 
 /// What happens to a step if it is requested.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,6 +50,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         }
         fates.insert(service, fate);
     }
+    generator.rate(fates.values().any(|fate| FAILURES.contains(fate) && *fate != Fate::Rejected));
     run.run_for(1_000)?;
     let start = run.position();
     let compensated = compensated_services(&mut run, &fates)?;

@@ -26,5 +26,5 @@ fn health_checks(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("balance", &[("least-connections", least_connections), ("health-checks", health_checks)]);
+    check_lab("balance", &[("health-checks", health_checks), ("least-connections", least_connections)]);
 }

@@ -1,4 +1,4 @@
-//! The delivery rules of FIFO and causal broadcast.
+//! The delivery rules of best-effort, FIFO and causal broadcast.
 
 use faultscope_practice::Response;
 
@@ -6,19 +6,34 @@ use crate::harness::{Shown, check_lab, label, numbers};
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("broadcast", &[("fifo", fifo), ("causal", causal)]);
+    check_lab("broadcast", &[("best-effort", best_effort), ("fifo", fifo), ("causal", causal)]);
 }
 
 #[test]
 #[should_panic(expected = "disagree: broadcast/fifo/0")]
 fn delivering_every_arrival_is_wrong() {
-    check_lab("broadcast", &[("fifo", |shown| shown.select(|_| true)), ("causal", causal)]);
+    check_lab(
+        "broadcast",
+        &[("best-effort", best_effort), ("fifo", |shown| shown.select(|_| true)), ("causal", causal)],
+    );
 }
 
 #[test]
 #[should_panic(expected = "disagree: broadcast/causal/0")]
 fn fifo_rule_is_wrong_for_causal_broadcast() {
-    check_lab("broadcast", &[("fifo", fifo), ("causal", fifo)]);
+    check_lab("broadcast", &[("best-effort", best_effort), ("fifo", fifo), ("causal", fifo)]);
+}
+
+fn best_effort(shown: &Shown<'_>) -> Response {
+    let sends = match shown.caption(0) {
+        fate if fate.contains("before the first") => 1,
+        fate if fate.contains("after one") => 2,
+        _ => u64::MAX,
+    };
+    let rows = &shown.table(0).rows;
+    shown.select(|name| {
+        rows.iter().any(|row| label(&row[0][0]) == name && numbers(label(&row[1][0]))[0] < sends)
+    })
 }
 
 const SENDERS: [&str; 3] = ["Alice", "Bob", "Carol"];

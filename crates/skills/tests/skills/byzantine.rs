@@ -10,7 +10,13 @@ use crate::harness::{Shown, check_lab, label, numbers};
 fn answers_follow_the_rules() {
     check_lab(
         "byzantine",
-        &[("oral-decisions", oral), ("signed-decisions", signed), ("votes", votes), ("messages", messages)],
+        &[
+            ("two-generals", two_generals),
+            ("oral-decisions", oral),
+            ("signed-decisions", signed),
+            ("votes", votes),
+            ("messages", messages),
+        ],
     );
 }
 
@@ -19,8 +25,23 @@ fn answers_follow_the_rules() {
 fn questions_distinguish_oral_from_signed_messages() {
     check_lab(
         "byzantine",
-        &[("oral-decisions", signed), ("signed-decisions", oral), ("votes", votes), ("messages", messages)],
+        &[
+            ("two-generals", two_generals),
+            ("oral-decisions", signed),
+            ("signed-decisions", oral),
+            ("votes", votes),
+            ("messages", messages),
+        ],
     );
+}
+
+fn two_generals(shown: &Shown<'_>) -> Response {
+    let last = numbers(shown.prompt)[1];
+    let attacks = |&choice: &usize| {
+        let captured = label(&shown.table(0).rows[choice / 2][1][0]);
+        captured == "nothing" || (numbers(captured) == [last] && last % 2 == choice as u64 % 2)
+    };
+    Response::Choices((0..shown.choices.len()).filter(attacks).collect())
 }
 
 fn select_rows(shown: &Shown<'_>, is_correct: impl Fn(&[Vec<Item>]) -> bool) -> Response {

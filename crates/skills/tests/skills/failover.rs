@@ -32,5 +32,5 @@ fn recovery_time(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("failover", &[("data-loss", data_loss), ("recovery-time", recovery_time)]);
+    check_lab("failover", &[("recovery-time", recovery_time), ("data-loss", data_loss)]);
 }

@@ -32,5 +32,5 @@ fn root_cause(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("incident", &[("failure-domains", failure_domains), ("root-cause", root_cause)]);
+    check_lab("incident", &[("root-cause", root_cause), ("failure-domains", failure_domains)]);
 }

@@ -54,3 +54,10 @@ fn every_lab_has_enough_skills() {
         assert!(faultscope_skills::skills(lab.id).len() >= least, "{} needs {least} skills", lab.id);
     }
 }
+
+#[test]
+fn first_skill_of_every_lab_belongs_to_its_first_lesson() {
+    for lab in faultscope_labs::LABS {
+        assert_eq!(faultscope_skills::skills(lab.id)[0].lesson, lab.lessons[0].id, "{}", lab.id);
+    }
+}

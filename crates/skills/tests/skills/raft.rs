@@ -10,6 +10,7 @@ fn answers_follow_the_paper() {
     check_lab(
         "raft",
         &[
+            ("election", election),
             ("votes", votes),
             ("append-entries", append_entries),
             ("next-leader", next_leader),
@@ -29,6 +30,13 @@ fn row<'a>(shown: &'a Shown<'_>, table: usize, name: &str) -> &'a [Vec<Item>] {
 
 fn is_up_to_date(candidate: &[Vec<Item>], voter: &[Vec<Item>]) -> bool {
     (values(candidate).last(), candidate.len()) >= (values(voter).last(), voter.len())
+}
+
+fn election(shown: &Shown<'_>) -> Response {
+    let running =
+        Vec::from_iter(shown.ring().points.iter().map(|(_, item)| item).filter(|item| !item.is_down));
+    let first = running.iter().min_by_key(|item| numbers(label(item))[1]).filter(|_| running.len() >= 3);
+    shown.select(|name| first.is_some_and(|item| label(item).starts_with(name)))
 }
 
 fn votes(shown: &Shown<'_>) -> Response {

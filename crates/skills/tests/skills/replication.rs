@@ -36,5 +36,5 @@ fn lost_writes(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("replication", &[("commit-latency", commit_latency), ("lost-writes", lost_writes)]);
+    check_lab("replication", &[("lost-writes", lost_writes), ("commit-latency", commit_latency)]);
 }

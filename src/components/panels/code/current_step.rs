@@ -1,30 +1,23 @@
-//! What the program did in the step at the cursor.
+//! What the program did in the latest step of a server.
 
 use faultscope_controller::program::failure::Failure;
+pub(super) use faultscope_controller::program::latest_call;
 use faultscope_framework::lab::coding_task::HandlerCall;
 
 use crate::prelude::*;
 
-/// Returns the call of the step at the cursor, or else one that has stopped a server.
-pub(super) fn call(session: &Session, lang: Lang) -> Option<HandlerCall> {
-    let (task, mut call) = (session.variant().coding_task()?, None);
-    session.run().replay(session.step(), session.step(), |state, step| {
-        call = (task.handler_call)(&state.world, step, lang);
-    });
-    call
-}
-
 /// Renders the step's input, log and error. The error is omitted if the `reported` failure already quotes it.
 pub(super) fn view(session: &Session, reported: Option<&Failure>, lang: Lang) -> Html {
-    let [label, ran, stopped, idle] = if session.settings().binary_digest().is_some() {
-        [strings::BINARY_STEP, strings::BINARY_RAN, strings::BINARY_STOPPED, strings::BINARY_IDLE]
+    let [label, ran, stopped] = if session.settings().binary_digest().is_some() {
+        [strings::BINARY_STEP, strings::BINARY_RAN, strings::BINARY_STOPPED]
     } else {
-        [strings::CODE_HANDLER, strings::CODE_RAN, strings::CODE_STOPPED, strings::CODE_NO_HANDLER]
+        [strings::CODE_HANDLER, strings::CODE_RAN, strings::CODE_STOPPED]
     };
-    let step = session.step().to_string();
     let content = if session.is_loading() {
         html! { <p>{ fill!(strings::CODE_SIMULATING, lang, count = session.len()) }</p> }
-    } else if let Some(HandlerCall { node, handler, argument, log, error }) = call(session, lang) {
+    } else if let Some((step, HandlerCall { node, handler, argument, log, error })) =
+        latest_call(session, lang)
+    {
         let error = error.map(|(message, line)| match line {
             Some(line) => {
                 fill!(strings::CODE_ERROR_AT, lang, line, message)
@@ -42,7 +35,7 @@ pub(super) fn view(session: &Session, reported: Option<&Failure>, lang: Lang) ->
             </>
         }
     } else {
-        html! { <p class="muted">{ fill!(idle, lang, step) }</p> }
+        html! { <p class="muted">{ strings::CODE_NO_CALL.get(lang) }</p> }
     };
     html! { <div class="code-call" tabindex="0" role="group" aria-label={label.get(lang)}>{ content }</div> }
 }

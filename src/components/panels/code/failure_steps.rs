@@ -45,7 +45,7 @@ pub(super) fn RunFailure(props: &PanelProps) -> Html {
     html! {
         <div class="run-failure">
             // A program's error is shown with the current step.
-            if current_step::call(&session, props.lang).is_none_or(|call| call.error.is_none()) {
+            if current_step::latest_call(&session, props.lang).is_none_or(|(_, call)| call.error.is_none()) {
                 <p class="found">{ failure.message.clone() }</p>
             }
             { view(failure, &session, props) }

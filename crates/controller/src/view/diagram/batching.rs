@@ -1,6 +1,6 @@
 //! Decides which marks can share a canvas path, and formats fonts.
 
-use faultscope_scene::{FontFamily, Mark, Shape, TextStyle, Weight};
+use faultscope_scene::{FontFamily, Mark, Shape, Style, TextStyle, Weight};
 
 /// A filled disc or diamond that can be batched with others of its size and style.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -14,8 +14,7 @@ impl BatchedDot {
     /// Returns the dot for an opaque, unstroked and unhatched disc or diamond.
     pub fn from_mark(mark: &Mark) -> Option<Self> {
         let style = &mark.style;
-        let is_plain =
-            style.fill.is_some() && style.stroke_width() <= 0.0 && !style.hatch && style.opacity >= 1.0;
+        let is_plain = style.fill.is_some() && style.stroke_width() <= 0.0 && is_solid(style);
         match mark.shape {
             Shape::Circle { radius, .. } if is_plain => Some(Self { is_round: true, radius }),
             Shape::Diamond { radius, .. } if is_plain => Some(Self { is_round: false, radius }),
@@ -46,19 +45,25 @@ pub fn is_batchable(mark: &Mark) -> bool {
     let is_plain = !matches!(mark.shape, Shape::Text(_) | Shape::Glyph { .. });
     // Dashed marks can be batched too: the pattern restarts with each subpath, and each shape begins one.
     let is_one_pass = style.fill.is_some() != (style.stroke_width() > 0.0);
-    is_plain && is_one_pass && !style.hatch && style.opacity >= 1.0
+    is_plain && is_one_pass && is_solid(style)
+}
+
+fn is_solid(style: &Style) -> bool {
+    !style.hatch && !style.is_dimmed() && style.opacity >= 1.0
 }
 
 /// Returns a key that is equal for styles with the same font.
 pub fn font_key(text_style: TextStyle) -> (u32, u16, u8) {
-    ((text_style.size * 10.0) as u32, text_style.weight.number(), text_style.family as u8)
+    let face = 2 * (text_style.family as u8) + u8::from(text_style.is_italic);
+    ((text_style.size * 10.0) as u32, text_style.weight.number(), face)
 }
 
 /// Formats a font in CSS syntax.
 pub fn css_font(text_style: TextStyle) -> String {
     let weight = if text_style.weight == Weight::Bold { "600" } else { "400" };
     let face: FontFamily = text_style.family;
-    format!("{weight} {}px {}", text_style.size, face.css_font_stack())
+    let slant = if text_style.is_italic { "italic " } else { "" };
+    format!("{slant}{weight} {}px {}", text_style.size, face.css_font_stack())
 }
 
 #[cfg(test)]
@@ -66,7 +71,6 @@ mod tests {
     use faultscope_scene::ColorToken;
     use faultscope_scene::Point;
     use faultscope_scene::Scene;
-    use faultscope_scene::Style;
     use faultscope_scene::{HitTarget, Layer};
 
     use super::*;
@@ -87,6 +91,7 @@ mod tests {
             |pen| _ = pen.circle(a, 3.0, Style::fill(ColorToken::Dot).with_stroke(ColorToken::Ink, 1.0))
         ));
         assert!(!all_batchable(|pen| _ = pen.line(a, b, line.faded(0.5))));
+        assert!(!all_batchable(|pen| _ = pen.line(a, b, line.dimmed())));
         assert!(!all_batchable(|pen| _ = pen.circle(a, 3.0, Style::fill(ColorToken::NodeDown).hatched())));
         assert!(!all_batchable(
             |pen| _ = pen.text(a, "n1", TextStyle::sans(12.0), Style::fill(ColorToken::Ink))
@@ -121,5 +126,8 @@ mod tests {
         assert!(css.starts_with("600 12px ") && css.ends_with("monospace"), "{css}");
         assert_ne!(font_key(TextStyle::sans(12.0)), font_key(TextStyle::sans(12.0).bold()));
         assert_ne!(font_key(TextStyle::sans(12.0)), font_key(TextStyle::mono(12.0)));
+        let note = TextStyle::serif(18.0).italic();
+        assert!(css_font(note).starts_with("italic 400 18px "));
+        assert_ne!(font_key(note), font_key(TextStyle::serif(18.0)));
     }
 }

@@ -1,7 +1,14 @@
-//! Finds node names and glossary terms in lesson text.
+//! Finds node names and glossary terms in a sentence, and chooses its type size and the colours of its names.
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::GlossaryEntry;
+use faultscope_scene::theme::{color, contrast, css_variable};
+use faultscope_scene::{ColorToken, Style, Theme};
+
+/// The width of about 22 English words, in columns. A Chinese character takes two.
+const MAX_SENTENCE_COLUMNS: usize = 130;
+/// The contrast that WCAG 2.2 AA requires of text.
+const MIN_CONTRAST: f64 = 4.5;
 
 /// A span of annotated text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,26 +21,50 @@ pub enum TextSegment<'a> {
     Term(usize, &'a str),
 }
 
-/// Splits plain text into a prefix that stays on the previous button's line, the middle, and a suffix that
-/// stays with the next button.
-pub fn split_affixes(text: &str) -> [&str; 3] {
-    let binds_to_next = |ch: char| ch.is_ascii_digit() || ".(（“".contains(ch);
-    let first = text.find(|ch: char| ch.is_alphanumeric() || ch.is_whitespace());
-    let (before, rest) = text.split_at(first.unwrap_or(text.len()));
-    let (middle, after) = rest.split_at(rest.trim_end_matches(binds_to_next).len());
-    [before, middle, after]
+/// Returns whether a text is too long for the large type of a single sentence.
+pub fn is_long(text: &str) -> bool {
+    text.chars().map(|ch| if ch.is_ascii() { 1 } else { 2 }).sum::<usize>() > MAX_SENTENCE_COLUMNS
+}
+
+/// Returns the CSS custom properties, with their values, that give a name the look of a mark in this style. The text
+/// takes the outline's colour if that is legible on the fill.
+pub fn name_colors(style: &Style) -> [(&'static str, String); 3] {
+    // A translucent fill is nearly the diagram's background.
+    let is_opaque = |fill: &ColorToken| color(*fill, Theme::Light).alpha == u8::MAX;
+    let fill = style.fill.filter(is_opaque).unwrap_or(ColorToken::Sheet);
+    let edge = style.stroke.unwrap_or(fill);
+    let variable = |token| format!("var({})", css_variable(token));
+    let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| variable(text_color(fill, edge, theme)));
+    [
+        ("--name-fill", variable(fill)),
+        ("--name-edge", variable(edge)),
+        ("--name-ink", format!("light-dark({light}, {dark})")),
+    ]
+}
+
+fn text_color(fill: ColorToken, edge: ColorToken, theme: Theme) -> ColorToken {
+    let on_fill = |token| contrast(color(token, theme), color(fill, theme));
+    if on_fill(edge) >= MIN_CONTRAST {
+        edge
+    } else if on_fill(ColorToken::Ink) >= on_fill(ColorToken::Sheet) {
+        ColorToken::Ink
+    } else {
+        ColorToken::Sheet
+    }
 }
 
 /// Splits text at node ids, the role names in `names` and the first occurrence of each term. Where a term and a
 /// name start at the same position, the longer one wins, and the term wins a tie.
+///
+/// `explained` has the indices of the terms found so far in the sentence, and gains those in `text`.
 pub fn split_segments<'a>(
     text: &'a str,
     terms: &[GlossaryEntry],
+    explained: &mut Vec<usize>,
     names: &[(NodeId, String)],
     is_node: impl Fn(NodeId) -> bool,
 ) -> Vec<TextSegment<'a>> {
     let mut segments = Vec::new();
-    let mut explained: Vec<usize> = Vec::new();
     let (mut plain_start, mut offset) = (0, 0);
     while let Some(ch) = text[offset..].chars().next() {
         let rest = &text[offset..];
@@ -108,22 +139,19 @@ mod tests {
             TextSegment::Node(_, word) => format!("[{word}]"),
             TextSegment::Term(index, word) => format!("<{index} {word}>"),
         };
-        split_segments(text, TERMS, &[(NodeId::server(2), "Bank A".to_owned())], is_node)
+        split_segments(text, TERMS, &mut Vec::new(), &[(NodeId::server(2), "Bank A".to_owned())], is_node)
             .iter()
             .map(segment)
             .collect()
     }
 
     #[test]
-    fn punctuation_stays_with_adjacent_button() {
-        for (text, segments) in [
-            (", and then", [",", " and then", ""]),
-            (" in ballot 1.", ["", " in ballot ", "1."]),
-            ("'s", ["'", "s", ""]),
-            ("。第一个", ["。", "第一个", ""]),
-            (".", [".", "", ""]),
-        ] {
-            assert_eq!(split_affixes(text), segments);
+    fn names_are_legible_on_pale_and_solid_fills() {
+        let (pale, solid) = (ColorToken::Epoch(1), ColorToken::EpochInk(1));
+        for theme in [Theme::Light, Theme::Dark] {
+            assert_eq!(text_color(pale, solid, theme), solid);
+            assert_eq!(text_color(solid, solid, theme), ColorToken::Sheet);
+            assert_eq!(text_color(pale, pale, theme), ColorToken::Ink);
         }
     }
 

@@ -79,11 +79,10 @@ pub fn node_actions(
     if let Some(ExerciseRules(exercise)) = rules {
         for group in exercise.groups() {
             for button in group.buttons.iter().filter(|button| button.node == Some(id)) {
-                let (label, name) = (exercise.label(group, lang), button.name(session, lang));
-                let label = if name.is_empty() || name == session.node_name(id, lang) {
-                    label
+                let label = if button.name(session, lang) == session.node_name(id, lang) {
+                    exercise.label(group, lang)
                 } else {
-                    strings::OFFER_WITH_NAME.fill(lang, &[("label", &label), ("name", &name)])
+                    exercise.title(group, button, session, lang)
                 };
                 if actions.iter().all(|item| item.action != button.action) {
                     actions.push(ContextAction::new(Icon::Play, label, button.action.clone()));

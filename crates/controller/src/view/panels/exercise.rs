@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::units::format_duration;
 use faultscope_framework::run::attempt::{Attempt, AttemptState, Report};
 use faultscope_framework::run::lesson::{ButtonGroup, Exercise};
 use faultscope_framework::run::lesson_progress::LessonProgress;
@@ -30,7 +30,7 @@ pub struct ExerciseView {
     pub state: AttemptState,
     /// The statement about it.
     pub report: Report,
-    /// The remaining budget and time, each as a label and an amount. Empty once the attempt is decided.
+    /// The budget and the time left, each as a label and an amount, as far as they matter now.
     pub budget: Vec<(String, String)>,
     /// The hints shown so far.
     pub hints: Vec<String>,
@@ -42,7 +42,7 @@ pub struct ExerciseView {
     pub can_reveal_diagram: bool,
     /// The buttons below the diagram.
     pub groups: Vec<MoveGroup>,
-    /// How to make the moves that have no button, or that none is left. May be empty.
+    /// How to make the moves that have no button, or to start another attempt. May be empty.
     pub instruction: &'static str,
 }
 
@@ -77,17 +77,6 @@ impl ExerciseView {
         lang: Lang,
     ) -> Self {
         let exercise = attempt.exercise();
-        let is_open = !matches!(state, AttemptState::Solved | AttemptState::SolutionShown);
-        let mut budget = Vec::new();
-        if let Some((_, status)) = lesson.goal().filter(|_| is_open && state != AttemptState::Missed) {
-            let usage = status.usage.iter().filter(|(.., allowed)| *allowed > 0);
-            budget.extend(usage.map(|(verb, used, allowed)| {
-                (budget_label(exercise, verb, lang), fill!(strings::BUDGET_USED, lang, used, allowed))
-            }));
-            let left_us = exercise.deadline_us().saturating_sub(session.now_us());
-            budget
-                .push((strings::TIME_LEFT.get(lang).to_owned(), format_seconds(left_us - left_us % 100_000)));
-        }
         let moves = Moves { exercise, session, state, lang };
         let mut groups: Vec<MoveGroup> = exercise.groups().iter().map(|group| moves.offered(group)).collect();
         groups.push(MoveGroup { label: String::new(), buttons: moves.tools(lesson.is_diagram_hidden()) });
@@ -95,7 +84,7 @@ impl ExerciseView {
         Self {
             state,
             report: attempt.report(state, session, lang),
-            budget,
+            budget: budget(lesson, exercise, state, session, lang),
             hints: attempt.hints(lang),
             hint_count: exercise.goal().hints.len(),
             can_retry: !matches!(state, AttemptState::Ready | AttemptState::Solved),
@@ -106,15 +95,36 @@ impl ExerciseView {
     }
 }
 
-/// Names what a verb's budget counts. Commands are named after their buttons.
-fn budget_label(exercise: &Exercise, verb: &str, lang: Lang) -> String {
-    let is_command = |group: &&ButtonGroup| group.buttons.iter().any(|it| it.action.verb() == "do");
-    let commands: Vec<&ButtonGroup> = exercise.groups().iter().filter(is_command).collect();
-    match commands[..] {
-        [only] if verb == "do" => exercise.label(only, lang),
-        [_, ..] if verb == "do" => strings::BUDGET_CHOICES.get(lang).to_owned(),
-        _ => verb_label(verb, lang),
+/// Returns the budget unless it is a single move, and the time left once half of it has passed.
+fn budget(
+    lesson: &LessonProgress,
+    exercise: &Exercise,
+    state: AttemptState,
+    session: &Session,
+    lang: Lang,
+) -> Vec<(String, String)> {
+    let is_decided =
+        matches!(state, AttemptState::Solved | AttemptState::SolutionShown | AttemptState::Missed);
+    let Some((_, status)) = lesson.goal().filter(|_| !is_decided) else { return Vec::new() };
+    let usage: Vec<_> = status.usage.iter().filter(|(.., allowed)| *allowed > 0).collect();
+    let mut budget = Vec::new();
+    if !matches!(usage[..], [(_, _, 1)]) {
+        budget.extend(usage.iter().map(|(verb, used, allowed)| {
+            let is_only_commands = usage.len() == 1 && *verb == "do";
+            let label = if is_only_commands {
+                strings::BUDGET_MOVES.get(lang).to_owned()
+            } else {
+                verb_label(verb, lang)
+            };
+            (label, fill!(strings::BUDGET_USED, lang, used, allowed))
+        }));
     }
+    let left_us = exercise.deadline_us().saturating_sub(session.now_us());
+    // While a move plays, there is nothing to decide.
+    if state.can_wait() && left_us <= exercise.goal().within_us / 2 {
+        budget.push((strings::TIME_LEFT.get(lang).to_owned(), format_duration(left_us)));
+    }
+    budget
 }
 
 /// The context in which the buttons are built.
@@ -136,13 +146,19 @@ impl Moves<'_> {
         Some(text.get(self.lang).to_owned())
     }
 
+    /// Returns whether the attempt is over, and `action` can start the next one.
+    fn restarts(&self, action: &Action) -> bool {
+        matches!(self.state, AttemptState::Missed | AttemptState::SolutionShown)
+            && self.exercise.can_start_with(action)
+    }
+
     fn button(&self, name: String, action: &Action) -> MoveButton {
-        MoveButton {
-            name,
-            intent: Intent::Act(action.clone()),
-            refusal: self.closure().or_else(|| self.exercise.refusal(action, self.session, self.lang)),
-            is_chosen: self.exercise.moves(self.session).iter().any(|made| made.action == *action),
+        let is_chosen = self.exercise.moves(self.session).iter().any(|made| made.action == *action);
+        if self.restarts(action) {
+            return MoveButton { name, intent: Intent::RetryWith(action.clone()), refusal: None, is_chosen };
         }
+        let refusal = self.closure().or_else(|| self.exercise.refusal(action, self.session, self.lang));
+        MoveButton { name, intent: Intent::Act(action.clone()), refusal, is_chosen }
     }
 
     fn offered(&self, group: &ButtonGroup) -> MoveGroup {
@@ -215,8 +231,9 @@ impl Moves<'_> {
     }
 
     fn instruction(&self, is_diagram_hidden: bool) -> Option<LocalizedText> {
-        if self.state == AttemptState::Missed {
-            return Some(strings::NO_MOVES_LEFT);
+        if self.exercise.groups().iter().flat_map(|group| &group.buttons).any(|it| self.restarts(&it.action))
+        {
+            return Some(strings::CHOOSE_AGAIN);
         }
         if self.closure().is_some() || is_diagram_hidden {
             return None;

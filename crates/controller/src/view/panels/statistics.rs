@@ -1,7 +1,5 @@
 //! Formats and bins run statistics.
 
-use faultscope_framework::lab::units::format_thousands;
-
 const HISTOGRAM_BINS: usize = 24;
 
 /// Formats a value in per mille as a percentage.
@@ -9,16 +7,6 @@ pub fn format_percent(permille: u64) -> String {
     match permille % 10 {
         0 => format!("{} %", permille / 10),
         tenths => format!("{}.{tenths} %", permille / 10),
-    }
-}
-
-/// Formats a duration to about three digits, the precision of the latency data.
-pub fn format_duration(us: u64) -> String {
-    match us {
-        0..1_000 => format!("{us} µs"),
-        1_000..10_000 => format!("{}.{} ms", us / 1_000, us / 100 % 10),
-        10_000..1_000_000 => format!("{} ms", us / 1_000),
-        _ => format!("{}.{:02} s", format_thousands(us / 1_000_000), us / 10_000 % 100),
     }
 }
 
@@ -40,12 +28,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn formats_durations_and_percentages() {
-        let cases =
-            [(0, "0 µs"), (842, "842 µs"), (4_260, "4.2 ms"), (41_983, "41 ms"), (1_346_000, "1.34 s")];
-        for (us, expected) in cases {
-            assert_eq!(format_duration(us), expected);
-        }
+    fn formats_percentages() {
         assert_eq!(
             (format_percent(1_000), format_percent(982), format_percent(0)),
             ("100 %".into(), "98.2 %".into(), "0 %".into())

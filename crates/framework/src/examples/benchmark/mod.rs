@@ -102,6 +102,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     rule_counterexamples: "",
     preview_spec: "",
     opening: "",
+    opening_exceptions: &[],
 };
 
 /// The only variant of the large-cluster lab.

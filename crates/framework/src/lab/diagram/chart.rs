@@ -63,7 +63,11 @@ pub struct Chart<'a> {
 
 impl WidgetPainter<'_> {
     /// Draws a chart with its title, legend and scale, and returns the plot area. It needs about 120 × 50 px.
-    pub fn chart(&mut self, mut rect: Rect, chart: &Chart<'_>) -> Rect {
+    pub fn chart(&mut self, rect: Rect, chart: &Chart<'_>) -> Rect {
+        self.in_standard_part("charts", |widgets| widgets.draw_chart(rect, chart))
+    }
+
+    fn draw_chart(&mut self, mut rect: Rect, chart: &Chart<'_>) -> Rect {
         let mut header = rect.take_top(16.0);
         let used = self.text(header, chart.title, font::CAPTION.bold(), ColorToken::InkSoft);
         header.take_left(used + 6.0);
@@ -102,11 +106,12 @@ impl WidgetPainter<'_> {
         for &(at_us, label) in chart.events.iter().filter(|(at_us, _)| chart.axis.contains(*at_us)) {
             let x = chart.axis.x(rect, at_us);
             let style = Style::stroke(ColorToken::InkSoft, 1.0).dashed(2.0, 3.0);
-            self.pen().line(Point::new(x, rect.y), Point::new(x, rect.bottom()), style);
+            let mut event = self.nested(()).exact();
+            event.pen().line(Point::new(x, rect.y), Point::new(x, rect.bottom()), style);
             if x >= free_x {
                 let space =
                     Rect::new(x + 3.0, rect.y + 1.0, rect.right() - x - 3.0, 13.0_f64.min(rect.height - 1.0));
-                free_x = space.x + self.first_fitting(space, &[label], font::CAPTION, ColorToken::InkSoft);
+                free_x = space.x + event.first_fitting(space, &[label], font::CAPTION, ColorToken::InkSoft);
             }
         }
         rect

@@ -3,7 +3,7 @@
 use std::hash::Hash;
 use std::ops::Range;
 
-use faultscope_scene::{ColorToken, Icon, MarkRole, Pen, Point, Rect, Style, TextStyle, digest};
+use faultscope_scene::{Anchor, ColorToken, Icon, MarkRole, Pen, Point, Rect, Style, TextStyle, digest};
 
 use super::{Tint, WidgetPainter, font};
 
@@ -148,16 +148,32 @@ impl StripWindow {
 const CELL_GAP: f64 = 3.0;
 
 impl WidgetPainter<'_> {
-    /// Draws a chip that fills the rectangle.
+    /// Draws a chip that fills the rectangle. Under a [name](Self::named), it moves with its label; without one or a
+    /// key, it only enters and leaves. A chip with neither label nor key is a plain shape.
     pub fn chip(&mut self, rect: Rect, chip: &Chip) {
         self.identified_chip(rect, chip, 0, MarkRole::Chip);
     }
 
+    /// Draws a [chip](Self::chip) without a key, whose label is as large as fits, up to 24 px.
+    pub fn large_chip(&mut self, rect: Rect, chip: &Chip) {
+        let is_named = self.identity.name != 0;
+        let mut part = self.part(0, chip.digest(), MarkRole::Chip);
+        if !is_named {
+            part.identity.name = 0;
+        }
+        // An unlabelled lost chip would put its cross under the label.
+        let state = if chip.state == ChipState::Lost { ChipState::Emphasized } else { chip.state };
+        Chip { label: String::new(), state, ..chip.clone() }.draw(&mut part.pen(), rect);
+        part.value(rect.inset(1.0, 2.0), &chip.label, 24.0, Anchor::Middle, ColorToken::Ink);
+        self.reserve(rect);
+    }
+
     /// Draws a chip as a chat bubble. `text` is below the label given 26 px of height, and otherwise beside it if
-    /// it fits. A lost bubble is red, but has no cross.
+    /// it fits. A lost or absent bubble has a cross. It moves with its key or label.
     pub fn bubble(&mut self, rect: Rect, chip: &Chip, text: &str) {
         let (style, color) = chip.style();
-        let mut part = self.part(0, chip.digest(), MarkRole::Chip);
+        let is_absent = chip.state == ChipState::Absent;
+        let mut part = self.part(u32::from(is_absent), chip.digest(), MarkRole::Chip);
         part.pen().rect(rect, rect.height / 4.0, style);
         let font = if rect.height >= 36.0 { TextStyle::sans(14.0) } else { font::BODY };
         let padding = ((rect.width - font.width_of(text)) / 2.0).clamp(3.0, 8.0);
@@ -169,17 +185,27 @@ impl WidgetPainter<'_> {
             inside.take_left(part.text(inside, &chip.label, font::CAPTION.bold(), color) + 4.0);
             part.first_fitting(inside, &[text], font::CAPTION, ColorToken::Ink);
         }
+        if is_absent || chip.state == ChipState::Lost {
+            part.badge(rect.at(1.0, 0.0) + Point::new(-5.0, 5.0), Icon::Cross, ColorToken::Danger);
+        }
         self.reserve(rect);
     }
 
     /// Draws a chip, with the given name and role unless it has a key.
     fn identified_chip(&mut self, rect: Rect, chip: &Chip, name: u32, role: MarkRole) {
         if rect.width >= 1.0 && rect.height >= 1.0 {
+            let (own, is_loose) = (self.identity, role == MarkRole::Chip && chip.datum.is_none());
             let mut part = match chip.datum {
                 _ if chip.state == ChipState::Absent => self.part(name ^ chip.digest(), 0, role),
                 Some(datum) => self.part(0, datum, MarkRole::Datum),
                 None => self.part(name, chip.digest(), role),
             };
+            if is_loose && chip.label.is_empty() {
+                part.identity = own;
+            } else if is_loose && own.name == 0 {
+                // A label alone does not tell one counter or status from another.
+                part.identity.name = 0;
+            }
             chip.draw(&mut part.pen(), rect);
             self.reserve(rect);
         }
@@ -187,7 +213,7 @@ impl WidgetPainter<'_> {
 
     /// Draws chips at their natural widths, in rows from the top left, and returns the rectangles of those that
     /// fit. The rest are summarised as a count, such as "+3". If any label is a signed amount, an ellipsis is used
-    /// instead, because the count would look like another amount.
+    /// instead, because the count would look like another amount. Each chip moves with its key or label.
     pub fn chips(&mut self, mut rect: Rect, chips: &[Chip]) -> Vec<Rect> {
         let height = Chip::HEIGHT.min(rect.height);
         let mut row = rect.take_top(height);
@@ -206,7 +232,7 @@ impl WidgetPainter<'_> {
                 break;
             }
             let cell = row.take_left(chip.width());
-            self.chip(cell, chip);
+            self.nested("chips").chip(cell, chip);
             drawn.push(cell);
             row.take_left(CELL_GAP);
         }
@@ -216,6 +242,10 @@ impl WidgetPainter<'_> {
     /// Draws the visible part of a log or queue. `cell` returns the datum at an index, or `None` for an empty
     /// slot.
     pub fn strip(&mut self, rect: Rect, window: StripWindow, cell: &dyn Fn(u64) -> Option<Chip>) {
+        self.in_standard_part("logs", |widgets| widgets.draw_strip(rect, window, cell));
+    }
+
+    fn draw_strip(&mut self, rect: Rect, window: StripWindow, cell: &dyn Fn(u64) -> Option<Chip>) {
         for index in window.indices() {
             let Some(slot) = window.cell(rect, index) else { continue };
             match cell(index) {
@@ -231,7 +261,7 @@ impl WidgetPainter<'_> {
 
     /// Draws a bar across a strip or tally at `x`, such as the commit index. It overhangs by 3 px.
     pub fn marker(&mut self, rect: Rect, x: f64, color: ColorToken) {
-        self.part(digest(color), 0, MarkRole::Plain).pen().line(
+        self.part(digest(color), 0, MarkRole::Line).pen().line(
             Point::new(x, rect.y - 3.0),
             Point::new(x, rect.bottom() + 3.0),
             Style::stroke(color, 2.0),
@@ -241,6 +271,10 @@ impl WidgetPainter<'_> {
     /// Draws a pointer at `x` in a row of at least 13 px above or below a strip, such as a consumer's offset.
     /// Its label goes on a side where it covers nothing, or is omitted.
     pub fn cursor(&mut self, row: Rect, x: f64, label: &str, tint: Tint, is_above: bool) {
+        self.in_standard_part("logs", |widgets| widgets.draw_cursor(row, x, label, tint, is_above));
+    }
+
+    fn draw_cursor(&mut self, row: Rect, x: f64, label: &str, tint: Tint, is_above: bool) {
         let (from, tip) = if is_above { (row.y, row.bottom() - 1.0) } else { (row.bottom(), row.y + 1.0) };
         let color = if tint == Tint::Neutral { ColorToken::Ink } else { tint.stroke() };
         let mut pointer = self.part(digest(color), 0, MarkRole::Plain);

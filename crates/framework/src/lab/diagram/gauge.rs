@@ -74,6 +74,10 @@ impl WidgetPainter<'_> {
     /// Draws votes from the left, with a bar after the first `threshold` unless that is 0, and returns the width
     /// used. The circles are as large as the height allows. If they would be tiny, it draws a count: "5/9".
     pub fn tally(&mut self, rect: Rect, votes: &[Vote], threshold: usize) -> f64 {
+        self.in_standard_part("votes", |widgets| widgets.draw_tally(rect, votes, threshold))
+    }
+
+    fn draw_tally(&mut self, rect: Rect, votes: &[Vote], threshold: usize) -> f64 {
         let pitch = ((rect.width - THRESHOLD_GAP) / votes.len().max(1) as f64).min(rect.height + 2.0);
         if pitch < MIN_VOTE_PITCH {
             let granted = votes.iter().filter(|vote| vote.state == VoteState::Yes).count();
@@ -94,7 +98,7 @@ impl WidgetPainter<'_> {
         }
         if (1..=votes.len()).contains(&threshold) {
             let x = rect.x + threshold as f64 * pitch + THRESHOLD_GAP / 2.0;
-            self.part(0, 0, MarkRole::Plain).marker(rect.centered(0.0, 2.0 * radius), x, ColorToken::Ink);
+            self.nested("threshold").marker(rect.centered(0.0, 2.0 * radius), x, ColorToken::Ink);
         }
         let width = votes.len() as f64 * pitch + THRESHOLD_GAP;
         self.reserve(Rect { width, ..rect });
@@ -132,9 +136,9 @@ impl WidgetPainter<'_> {
         let (width, corner) = (rect.width, 2.0);
         self.pen().rect(rect, corner, Style::fill(ColorToken::Sunk));
         let outline = Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.0).dashed(3.0, 2.0);
-        for (fraction, style) in [(filled, Style::fill(tint.stroke())), (pending, outline)] {
+        for (name, fraction, style) in [(0, filled, Style::fill(tint.stroke())), (1, pending, outline)] {
             if fraction > 0.0 {
-                let mut part = self.part(digest((style.fill, style.stroke)), 0, MarkRole::Extent);
+                let mut part = self.part(name, 0, MarkRole::Extent);
                 part.pen().rect(rect.take_left(width * fraction), corner, style);
             }
         }

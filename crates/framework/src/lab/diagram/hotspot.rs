@@ -25,7 +25,9 @@ impl<'a> Diagram<'a> {
 
     /// Makes `rect` interactive without drawing anything. It should be at least 24 px wide and high.
     pub fn hotspot(&mut self, owner: impl Into<Option<NodeId>>, rect: Rect, hotspot: Hotspot) {
-        self.hotspots.push(PlacedHotspot { bounds: rect, owner: owner.into(), hotspot });
+        if self.scene.groups & self.concealed_parts() == 0 {
+            self.hotspots.push(PlacedHotspot { bounds: rect, owner: owner.into(), hotspot });
+        }
     }
 
     /// Draws a button, which is filled if it `is_primary`, and disabled without a hotspot.

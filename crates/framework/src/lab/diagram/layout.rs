@@ -28,19 +28,6 @@ pub struct CircleSlot {
 
 /// Places `count` discs of at most `max_diameter` on an ellipse, clockwise from the top.
 pub fn circle(area: Rect, count: usize, max_diameter: f64, labels: CircleLabels) -> Vec<CircleSlot> {
-    circle_with_additions(area, (count, 0), max_diameter, labels)
-}
-
-/// Places `count` discs as [`circle`] does, and `added` more without moving them: one in the gap on the right and
-/// one in that on the left, where labels have the most space. If those gaps do not suffice, all are spaced evenly.
-pub fn circle_with_additions(
-    area: Rect,
-    (count, added): (usize, usize),
-    max_diameter: f64,
-    labels: CircleLabels,
-) -> Vec<CircleSlot> {
-    let (count, added) =
-        if (3..=5).contains(&count) && added <= 2 { (count, added) } else { (count + added, 0) };
     let inner = match labels {
         CircleLabels::None => area,
         CircleLabels::Beside(width) => area.inset(width, 0.0),
@@ -48,21 +35,18 @@ pub fn circle_with_additions(
     };
     // A much wider or taller ellipse would no longer read as a circle.
     let inner = inner.centered(1.7 * inner.height, 1.3 * inner.width);
-    let mut units: Vec<Point> = (0..count).map(|index| unit_vector(index as f64 / count as f64)).collect();
+    let units: Vec<Point> = (0..count).map(|index| unit_vector(index as f64 / count as f64)).collect();
     let reach_x = units.iter().fold(0.5, |reach: f64, unit| reach.max(unit.x));
     let bottom = units.iter().fold(-1.0, |bottom: f64, unit| bottom.max(unit.y));
-    let gap_turn = ((count / 4) as f64 + 0.5) / count as f64;
-    units.extend([gap_turn, 1.0 - gap_turn].into_iter().take(added).map(unit_vector));
     let center_at = |diameter: f64, unit: Point| {
         let y = if count > 1 { (unit.y + 1.0) / (bottom + 1.0) } else { 0.5 };
         inner.inset(diameter / 2.0, diameter / 2.0).at(0.5 + (unit.x / reach_x).clamp(-1.0, 1.0) / 2.0, y)
     };
     let is_apart = |diameter: f64| {
-        let apart =
-            |one, other| center_at(diameter, one).distance(center_at(diameter, other)) >= 1.2 * diameter;
-        let (regular, additions) = units.split_at(count);
-        regular.windows(2).all(|pair| apart(pair[0], pair[1]))
-            && additions.iter().all(|&addition| regular.iter().all(|&unit| apart(addition, unit)))
+        let apart = |pair: &[Point]| {
+            center_at(diameter, pair[0]).distance(center_at(diameter, pair[1])) >= 1.2 * diameter
+        };
+        units.windows(2).all(apart)
     };
     let mut diameter = max_diameter.min(inner.width).min(inner.height);
     while diameter > 3.0 && !is_apart(diameter) {
@@ -120,7 +104,7 @@ fn separate_labels(slots: &mut [CircleSlot], is_beside: bool) {
 }
 
 /// Returns the largest rectangle within `rect` that is on one side of `obstacle`.
-fn largest_part_outside(rect: Rect, obstacle: Rect) -> Rect {
+pub fn largest_part_outside(rect: Rect, obstacle: Rect) -> Rect {
     if !rect.intersects(obstacle) {
         return rect;
     }
@@ -232,21 +216,6 @@ mod tests {
                 rects.extend(slots.iter().map(|slot| slot.disc.inflated(-0.1 * slot.disc.width)));
                 check_disjoint(area, &rects);
             }
-        }
-    }
-
-    #[test]
-    fn additions_leave_a_circle_in_place() {
-        for (count, added) in (3..=5).flat_map(|count| [(count, 1), (count, 2)]) {
-            let place =
-                |added| circle_with_additions(AREAS[0], (count, added), 80.0, CircleLabels::Beside(200.0));
-            let (before, after) = (place(0), place(added));
-            assert_eq!(after.len(), count + added);
-            assert!(before.iter().zip(&after).all(|(old, new)| old.disc == new.disc), "{count} + {added}");
-            check_disjoint(
-                AREAS[0],
-                &after.iter().flat_map(|slot| [slot.disc, slot.label]).collect::<Vec<_>>(),
-            );
         }
     }
 

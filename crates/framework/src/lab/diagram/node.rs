@@ -2,8 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_scene::{
-    Anchor, ColorToken, HitTarget, Icon, Identity, Layer, Mark, MarkRole, Pen, Point, Rect, Segment, Shape,
-    Style, TextStyle,
+    Anchor, ColorToken, HitTarget, Icon, Identity, Layer, Mark, Pen, Point, Rect, Segment, Shape, Style,
+    TextStyle,
 };
 use faultscope_sim::{Node, Status};
 
@@ -61,14 +61,9 @@ pub struct NodeStyle {
 /// The smallest radius at which a disc holds its id.
 const MIN_LABELED_RADIUS: f64 = 9.0;
 /// The width below which a badge on the rim of a disc would cover its label.
-const SMALL_DISC_WIDTH: f64 = 40.0;
-/// The remaining fraction of a timer below which its arc turns red.
-const URGENT_FRACTION: f64 = 0.15;
+pub(super) const SMALL_DISC_WIDTH: f64 = 40.0;
 
-/// The identity of the shapes that make up a node's body.
-const BODY: Identity = Identity { name: 1, datum: 0, role: MarkRole::Plain };
-
-fn is_down(status: Status) -> bool {
+pub(super) fn is_down(status: Status) -> bool {
     matches!(status, Status::Down | Status::Absent)
 }
 
@@ -86,7 +81,7 @@ impl<'a> Diagram<'a> {
 
     /// Returns the name that identifies a node without its id: a custom name, or one of the lab's that no other
     /// node has. Text refers to the node by this name alone, so the diagram does too.
-    fn unique_name(&self, id: NodeId) -> Option<String> {
+    pub(super) fn unique_name(&self, id: NodeId) -> Option<String> {
         if let Some(custom) = self.custom_name(id) {
             return Some(custom.to_owned());
         }
@@ -96,6 +91,16 @@ impl<'a> Diagram<'a> {
         });
         let (_, name) = names.iter().find(|(node, _)| *node == id)?;
         names.iter().all(|(node, other)| *node == id || other != name).then(|| name.clone())
+    }
+
+    /// Returns whether `text` is a node's id or name, in any of the forms to which the diagram shortens it.
+    pub(crate) fn is_name_of(&self, id: NodeId, text: &str) -> bool {
+        let own = self.source.world.node(id).map(self.source.name).unwrap_or_default();
+        let name = self.custom_name(id).unwrap_or(&own);
+        text == id.to_string()
+            || (!name.is_empty() && text.split(" · ").next() == Some(name))
+            || text.strip_suffix('…').is_some_and(|start| !start.is_empty() && name.starts_with(start))
+            || index_of(name) == Some(text)
     }
 
     /// Returns the id to draw after `title`, which is empty if the title identifies the node.
@@ -108,9 +113,7 @@ impl<'a> Diagram<'a> {
     /// the node already shows it.
     pub(crate) fn add_missing_names(&mut self) {
         // Lines and data mostly lie around or outside a circle of nodes, so its inside is tried first.
-        let sum =
-            self.placements.iter().fold(Point::default(), |sum, placement| sum + placement.bounds.center());
-        let middle = sum * (1.0 / self.placements.len().max(1) as f64);
+        let middle = self.middle_of_nodes();
         for index in 0..self.placements.len() {
             let NodePlacement { id, bounds, is_round, .. } = self.placements[index];
             let needs_name = (is_round && !id.is_client()) || self.custom_name(id).is_some();
@@ -181,7 +184,7 @@ impl<'a> Diagram<'a> {
     pub fn node_style(&self, id: NodeId, shape: NodeShape) -> NodeStyle {
         let Some(node) = self.source.world.node(id) else { return NodeStyle::default() };
         let (name, appearance) = ((self.source.name)(node), (self.source.appearance)(node));
-        let is_hidden = self.options.is_question_open
+        let is_hidden = self.is_masked(super::parts::COUNTS)
             && !appearance.remark_is_input
             && contains_number(&appearance.remark);
         let is_disc = shape == NodeShape::Disc;
@@ -285,7 +288,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Returns widgets that draw on the same layer as node names, which stays visible when a lesson masks the data.
-    fn name_widgets(&mut self, id: NodeId) -> WidgetPainter<'_> {
+    pub(super) fn name_widgets(&mut self, id: NodeId) -> WidgetPainter<'_> {
         WidgetPainter { layer: Layer::Nodes, ..self.widgets(id) }
     }
 
@@ -306,14 +309,24 @@ impl<'a> Diagram<'a> {
         let radius =
             outer - if reserves_timer_arc { (outer / 4.5).min(10.0) } else { 1.5_f64.min(outer / 4.0) };
         let timer = node.timers().find(|timer| Some(node.timer_name(timer)) == style.timer_arc);
-        let now_us = self.now_us();
+        let (now_us, is_timer_lit) = (self.now_us(), self.is_lit("timers"));
         let name = self.unique_name(node.id).filter(|_| style.icon.is_none());
         let mut widgets = self.name_widgets(node.id);
-        draw_disc(widgets.pen().identify(BODY), center, radius, node.status, style);
+        draw_disc(&mut widgets.pen(), center, radius, node.status, style);
         if let Some(timer) = timer.filter(|_| reserves_timer_arc) {
             let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
             let remaining = timer.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64;
-            draw_timer_arc(widgets.pen().identify(Identity::EXACT), center, outer - 2.0, remaining);
+            widgets.in_standard_part("timers", |widgets| {
+                let mut pen = widgets.pen();
+                draw_timer_arc(
+                    pen.identify(Identity::EXACT),
+                    center,
+                    outer - 2.5,
+                    remaining,
+                    style.tint,
+                    is_timer_lit,
+                );
+            });
         }
         let mut inside = Rect::from_center(center, 2.0 * radius, (1.4 * radius).clamp(13.0, 36.0));
         let size = (0.55 * radius as f32).floor().clamp(11.0, 17.0);
@@ -337,7 +350,7 @@ impl<'a> Diagram<'a> {
                         style.tint.text(),
                     );
                 }
-                widgets.disc_label(inside, node.id, name.as_deref(), name_font.middle());
+                widgets.disc_label(inside, node.id, name.as_deref(), name_font.middle(), ColorToken::Ink);
             }
         }
         center.polar(radius + 2.0, 0.125)
@@ -348,7 +361,7 @@ impl<'a> Diagram<'a> {
         let title = self.title(node, style, rect.width / 2.0);
         let suffix = self.id_after(&title, node.id);
         let mut widgets = self.name_widgets(node.id);
-        widgets.pen().identify(BODY).rect(rect, 6.0, body_style(node.status, style));
+        widgets.pen().rect(rect, 6.0, body_style(node.status, style));
         if is_down(node.status) && rect.height >= 16.0 {
             widgets.pen().rect(
                 rect.inset(5.0, 5.0_f64.min((rect.height - 14.0) / 2.0)),
@@ -395,11 +408,11 @@ impl<'a> Diagram<'a> {
             rect = rect.inset(8.0, 0.0);
         }
         if is_down(node.status) {
-            widgets.pen().identify(BODY).rect(rect, corner, Style::down());
+            widgets.pen().rect(rect, corner, Style::down());
             widgets.pen().rect(rect.inset(5.0, 5.0), corner - 5.0, Style::fill(ColorToken::NodeDown));
         } else {
             let body = Style::fill(ColorToken::Sheet).with_stroke(ColorToken::Ink, frame);
-            widgets.pen().identify(BODY).rect(rect, corner, body);
+            widgets.pen().rect(rect, corner, body);
         }
         if is_large {
             widgets.pen().rect(rect.take_top(18.0).centered(46.0, 4.0), 2.0, Style::fill(ColorToken::Ink));
@@ -443,7 +456,7 @@ impl<'a> Diagram<'a> {
             ];
             walls = walls.inset(4.0, 0.0);
             let mut pen = widgets.pen();
-            pen.identify(BODY).rect(walls, 0.0, body).polyline(&outline, true, trim).rect(footer, 0.0, trim);
+            pen.rect(walls, 0.0, body).polyline(&outline, true, trim).rect(footer, 0.0, trim);
             if is_down(node.status) {
                 widgets.pen().rect(walls.inset(5.0, 5.0), 2.0, plate);
             }
@@ -453,7 +466,7 @@ impl<'a> Diagram<'a> {
             walls = walls.inset(6.0, 0.0);
             footer = walls.take_bottom(if rect.height < 130.0 { 20.0 } else { rect.height.min(190.0) / 5.0 });
             header = Rect::from_center(roof.at(0.5, 1.0) - Point::new(0.0, 10.0), roof.width, 18.0);
-            widgets.pen().identify(BODY).rect(walls, 0.0, body);
+            widgets.pen().rect(walls, 0.0, body);
             draw_tent(&mut widgets.pen(), roof, footer, style.status_tint);
             walls.take_top(6.0);
             if is_down(node.status) {
@@ -462,7 +475,7 @@ impl<'a> Diagram<'a> {
             corner = header.at(1.0, 0.0) + Point::new(-4.0, 0.0);
         } else {
             let depth = (rect.width / 10.0).min(9.0);
-            widgets.pen().identify(BODY).path(cylinder(rect, depth), body);
+            widgets.pen().path(cylinder(rect, depth), body);
             corner = walls.take_top(2.0 * depth + 1.0).at(1.0, 0.3) + Point::new(-4.0, 0.0);
             walls.take_bottom(0.7 * depth);
             if is_down(node.status) {
@@ -476,7 +489,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Draws a badge for each fault and for a forced write, leftwards from `corner`.
-    fn fault_badges(&mut self, node: &Node, corner: Point) {
+    pub(super) fn fault_badges(&mut self, node: &Node, corner: Point) {
         let view = self.scene.viewport().inset(1.0, 1.0);
         let mut pen = self.scene.pen(Layer::Labels, HitTarget::Node(node.id.code()));
         for (index, (icon, color)) in badges(node).enumerate() {
@@ -521,18 +534,25 @@ impl WidgetPainter<'_> {
     }
 
     /// Draws a disc's unique name, in a smaller font if necessary. Falls back to the name's index, and then to the id.
-    fn disc_label(&mut self, rect: Rect, id: NodeId, name: Option<&str>, font: TextStyle) {
+    pub(super) fn disc_label(
+        &mut self,
+        rect: Rect,
+        id: NodeId,
+        name: Option<&str>,
+        font: TextStyle,
+        color: ColorToken,
+    ) {
         if let Some(name) = name {
             let fitting = f64::from(font.size) * (rect.width - 5.0) / font.width_of(name).max(1.0);
             let size = (fitting as f32).floor().min(font.size);
             let font =
                 if size < font::CAPTION.size { font::CAPTION.middle() } else { TextStyle { size, ..font } };
-            if self.first_fitting(rect, &[name], font, ColorToken::Ink) > 0.0 {
+            if self.first_fitting(rect, &[name], font, color) > 0.0 {
                 return;
             }
         }
         let id = id.to_string();
-        self.first_fitting(rect, &[name.and_then(index_of).unwrap_or(&id)], font, ColorToken::Ink);
+        self.first_fitting(rect, &[name.and_then(index_of).unwrap_or(&id)], font, color);
     }
 }
 
@@ -586,15 +606,22 @@ pub(crate) fn draw_disc(pen: &mut Pen<'_>, center: Point, radius: f64, status: S
     };
 }
 
-/// Draws a timer arc with the given fraction remaining.
-pub(crate) fn draw_timer_arc(pen: &mut Pen<'_>, center: Point, radius: f64, remaining: f64) {
-    let style = match remaining < URGENT_FRACTION {
-        true => Style::stroke(ColorToken::Danger, 3.0),
-        false => Style::stroke(ColorToken::Quiet, 2.0),
+/// Draws a timer arc with the given fraction remaining: in its node's tint, or heavier and in the accent if it is lit.
+pub(crate) fn draw_timer_arc(
+    pen: &mut Pen<'_>,
+    center: Point,
+    radius: f64,
+    remaining: f64,
+    tint: Tint,
+    is_lit: bool,
+) {
+    let width = (radius as f32 / 13.0).clamp(2.0, 3.25);
+    let style = match is_lit {
+        true => Style::stroke(ColorToken::Accent, 1.5 * width),
+        false => Style::stroke(tint.stroke(), width).faded(0.7),
     };
-    pen.circle(center, radius, Style::stroke(ColorToken::Hair, 1.0));
-    pen.arc(center, radius, 0.0, remaining, style);
-    pen.line(center.polar(radius - 3.0, remaining), center.polar(radius + 2.0, remaining), style);
+    pen.circle(center, radius, Style::stroke(ColorToken::Sunk, width));
+    pen.arc(center, radius, 0.0, remaining, style.rounded());
 }
 
 pub(crate) fn draw_badge(pen: &mut Pen<'_>, at: Point, icon: Icon, color: ColorToken) {

@@ -14,6 +14,10 @@ pub mod font {
     pub const BODY: TextStyle = TextStyle::sans(12.0);
     /// Names and roles.
     pub const TITLE: TextStyle = TextStyle::sans(13.0).bold();
+    /// A few words that comment on the picture, such as "a majority".
+    pub const NOTE: TextStyle = TextStyle::serif(17.0).italic();
+    /// The one result that a moment is about, such as "3 of 5".
+    pub const NUMERAL: TextStyle = TextStyle::serif(56.0);
 }
 
 /// Returns the height of one line.
@@ -136,6 +140,8 @@ impl WidgetPainter<'_> {
             }
             if len == 0 || rect.height < line_height(font) {
                 len = rest.len();
+            } else if let Some(start @ 1..) = font.start_of_broken_formula(rest, len, line.width) {
+                len = start;
             } else if len < rest.len() && rest[len..].starts_with(|ch: char| ch.is_ascii_graphic()) {
                 // Chinese may break anywhere, but Latin words stay whole.
                 let start = rest[..len].trim_end_matches(|ch: char| ch.is_ascii_graphic()).len();
@@ -163,7 +169,11 @@ impl WidgetPainter<'_> {
 
     /// Draws the diagram's main figure with its caption, such as "3 of 12" and "keys moved". The caption goes
     /// below the figure if the rectangle is at least 46 px high, and otherwise beside it.
-    pub fn headline(&mut self, mut rect: Rect, figure: &str, caption: &str, tint: Tint) {
+    pub fn headline(&mut self, rect: Rect, figure: &str, caption: &str, tint: Tint) {
+        self.in_standard_part("headline", |widgets| widgets.draw_headline(rect, figure, caption, tint));
+    }
+
+    fn draw_headline(&mut self, mut rect: Rect, figure: &str, caption: &str, tint: Tint) {
         let color = if tint.text() == ColorToken::InkSoft { ColorToken::Ink } else { tint.text() };
         if rect.height >= 46.0 {
             self.value(rect.take_top(31.0), figure, 26.0, Anchor::Start, color);
@@ -179,6 +189,8 @@ impl WidgetPainter<'_> {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_scene::{Mark, Scene, Shape};
+
     use super::*;
 
     fn elided(content: &str, shown: &str) -> Option<String> {
@@ -197,6 +209,20 @@ mod tests {
             assert_eq!(elided(content, shown).as_deref(), Some(shown));
         }
         assert_eq!(elided("write z=19 ✓", "write").as_deref(), Some("✓"));
+    }
+
+    #[test]
+    fn paragraph_keeps_a_vector_on_one_line() {
+        let mut scene = Scene::default();
+        let rect = Rect::new(0.0, 0.0, font::BODY.width_of("it has (2, 0, "), 40.0);
+        WidgetPainter::new(&mut scene, &mut Vec::new(), None).paragraph(
+            rect,
+            "it has (2, 0, 0)",
+            font::BODY,
+            ColorToken::Ink,
+        );
+        let is_vector = |mark: &Mark| matches!(&mark.shape, Shape::Text(text) if text.content == "(2, 0, 0)");
+        assert!(scene.marks().any(is_vector), "{scene:?}");
     }
 
     #[test]

@@ -15,6 +15,16 @@ impl WidgetPainter<'_> {
     /// Draws [`phases`](Self::phases) of which the one at index `skipped` did not run. Its bar is a dashed line.
     pub fn phases_skipping(
         &mut self,
+        rect: Rect,
+        names: &[&str],
+        current: Option<usize>,
+        skipped: Option<usize>,
+    ) {
+        self.in_standard_part("phases", |widgets| widgets.draw_phases(rect, names, current, skipped));
+    }
+
+    fn draw_phases(
+        &mut self,
         mut rect: Rect,
         names: &[&str],
         current: Option<usize>,

@@ -1,16 +1,16 @@
 //! The diagram's legend: a sample of each symbol with its meaning. Labs describe their own symbols in
 //! [`crate::lab::Lab::legend`]; the common ones are described here.
 
-use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, MarkRole, Point, Rect, Scene, Style};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene};
 use faultscope_sim::Status;
 
-use super::pills::Pill;
+use super::pills::Look;
 use super::{messages, partitions};
 use crate::lab::Lab;
 use crate::lab::appearance::{LegendSymbol, Outline};
 use crate::lab::diagram::{
-    Chip, ChipState, HashRingArc, Lanes, NodeStyle, StripWindow, Tint, Vote, VoteState, WidgetPainter,
-    draw_badge, draw_disc, draw_timer_arc,
+    Chip, ChipState, HashRingArc, Lanes, NodeStyle, Seats, StripWindow, Tint, Vote, VoteState, WidgetPainter,
+    draw_badge, draw_disc, draw_timer_arc, solid,
 };
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
@@ -52,7 +52,11 @@ enum CommonSymbol {
 /// Builds a lab's legend.
 pub fn legend(lab: &Lab, lang: Lang) -> Vec<LegendEntry> {
     let lab_symbols = lab.legend.iter().map(|(symbol, text)| (draw_lab_symbol(*symbol), text));
-    let common = COMMON_SYMBOLS.iter().map(|(common, text)| (draw_common_symbol(*common), text));
+    let has_crack = lab.legend.iter().any(|(symbol, _)| matches!(symbol, LegendSymbol::Crack));
+    let common = COMMON_SYMBOLS
+        .iter()
+        .filter(|(common, _)| !(has_crack && matches!(common, CommonSymbol::Partition)))
+        .map(|(common, text)| (draw_common_symbol(*common), text));
     lab_symbols
         .chain(common)
         .map(|(scene, text)| LegendEntry { scene, description: text.get(lang) })
@@ -85,7 +89,7 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
         LegendSymbol::Blocked => disc(center, Tint::Warn, Outline::Plain),
         LegendSymbol::Arc => {
             disc(center, tint, Outline::Plain);
-            draw_timer_arc(&mut widgets.pen(), center, 17.0, 0.7);
+            draw_timer_arc(&mut widgets.pen(), center, 17.0, 0.7, tint, false);
         }
         LegendSymbol::Owner => {
             widgets.strip(row, window, &|index| Some(Chip::new("", Tint::owner(index as usize))));
@@ -108,6 +112,24 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
         LegendSymbol::Tally => {
             let vote = |state| Vote { label: String::new(), state, tint };
             widgets.tally(row, &[VoteState::Yes, VoteState::Missing, VoteState::Missing].map(vote), 2);
+        }
+        LegendSymbol::Crown => {
+            widgets.pen().circle(area.at(0.5, 0.65), 12.0, solid(tint));
+            widgets.crown(area.at(0.5, 0.65), 13.0, tint);
+        }
+        LegendSymbol::Crack => {
+            let corners = [(0.3, 0.0), (0.38, 0.25), (0.22, 0.5), (0.38, 0.75), (0.3, 1.0)];
+            widgets.pen().polyline(&corners.map(|(x, y)| area.at(x, y)), false, partitions::crack_stroke());
+            widgets.pen().line(area.at(0.7, 0.0), area.at(0.7, 1.0), partitions::stroke());
+        }
+        LegendSymbol::Seats => {
+            let seats = Seats::in_row(area, 3, 0.5);
+            widgets.majority(&seats, 0..2, tint, false);
+            for (index, state) in
+                [VoteState::Yes, VoteState::Missing, VoteState::Missing].into_iter().enumerate()
+            {
+                widgets.seat(&seats, index, &Vote { label: String::new(), state, tint }, false);
+            }
         }
         LegendSymbol::Gauge => widgets.bar(row.inset(0.0, 3.0), 0.6, 0.0, Tint::owner(0)),
         LegendSymbol::Coins => widgets.coins(area.inflated(3.0).centered(24.0, 42.0), 3, 2, 5),
@@ -134,22 +156,29 @@ fn draw_common_symbol(common: CommonSymbol) -> Scene {
     let mut scene = Scene::new(SAMPLE_SIZE.0, SAMPLE_SIZE.1, "");
     let area = scene.viewport().inset(6.0, 4.0);
     let mut pen = scene.pen(Layer::Nodes, HitTarget::None);
-    let (left, center, right) = (area.at(0.0, 0.5), area.center(), area.at(1.0, 0.5));
+    let (left, center) = (area.at(0.0, 0.5), area.center());
     let (status, icon, color) = match common {
         CommonSymbol::Message => {
             for (row, is_reply) in [(0, false), (1, true)] {
-                let bounds = area.row(row, 2, 4.0).inset(6.0, 0.0);
-                Pill { label: " ", payload: None }.paint(&mut pen, bounds, is_reply, MarkRole::Exact);
+                let (row, look) =
+                    (area.row(row, 2, 4.0).inset(6.0, 4.0), Look { tint: Tint::Neutral, is_reply });
+                let head = if is_reply { 0.0 } else { 1.0 };
+                pen.polyline(
+                    &[row.at(1.0 - head, 0.5), row.at(head, 0.0), row.at(head, 1.0)],
+                    true,
+                    look.tail(),
+                );
+                pen.circle(row.at(head, 0.5), 6.0, look.body(look.color()));
             }
             return scene;
         }
         CommonSymbol::Lost => {
-            pen.line(left, center, Style::stroke(ColorToken::Quiet, 1.25).dashed(2.0, 3.0));
+            let tail = Look { tint: Tint::Neutral, is_reply: false }.tail();
+            pen.polyline(&[left, area.at(0.65, 0.38), area.at(0.65, 0.62)], true, tail);
             messages::paint_cross(&mut pen, area.at(0.65, 0.5), 1.0);
             return scene;
         }
         CommonSymbol::Partition => {
-            pen.line(left, right, Style::stroke(ColorToken::Link, 1.0));
             pen.line(area.at(0.5, 0.0), area.at(0.5, 1.0), partitions::stroke());
             return scene;
         }

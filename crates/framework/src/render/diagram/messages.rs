@@ -1,14 +1,21 @@
-//! Draws messages in flight: as pills with their payload while there are few, and otherwise as dots with one
-//! pill for each type. Requests are filled and responses hollow. A lost message ends in a cross that fades out, and
-//! is named if playback is paused at its loss.
+//! Draws messages in flight, as dots with a tail behind them and a dotted path ahead. Requests are solid and replies
+//! hollow. Some are [labelled](super::labels), and so is the one that the user points at. A lost message ends in a
+//! cross that fades out, and is named if playback is paused at its loss.
+//!
+//! In a beat, all this applies only to the lit types. Other messages are faint dots, which are not drawn before they
+//! have left their senders.
 
 use faultscope_core::collections::{sort, sort_by_key};
-use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Style};
+use faultscope_scene::{
+    ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Shape, Style, digest,
+};
 use faultscope_sim::{Action, DeliveryOutcome, DroppedMessage, InFlightMessage, World};
 
+use super::labels::{self, Candidate, Label, MAX_UNCROWDED};
 use super::partitions::PartitionShape;
-use super::pills::{ALL_FORMS, Flight, body_style};
+use super::pills::{ALL_FORMS, Flight, Look, Pill};
 use super::route::Route;
+use super::{links, places};
 use crate::lab::Variant;
 use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
 use crate::lab::interaction::{Hotspot, Interaction};
@@ -18,16 +25,70 @@ use crate::strings;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
 const FADE_US: u64 = 20_000;
-/// The directions from its cross in which the label of a lost message may stand, the preferred one last.
-const LABEL_SIDES: [(i8, i8); 8] = [(-1, 1), (-1, -1), (1, 1), (1, -1), (0, 1), (0, -1), (-1, 0), (1, 0)];
-/// The largest number of messages drawn as pills, unless there are more types.
-const MAX_PILLS: usize = 8;
-/// The in-flight count above which messages have no trails.
-const MAX_TRAILS: usize = 24;
+/// The opacity of the cross of a lost message that a beat does not light.
+const UNLIT_CROSS_OPACITY: f32 = 0.4;
+/// The number of tails above which they become fainter, because they overlap.
+const MAX_FULL_TAILS: f32 = 6.0;
 /// The in-flight count above which messages are plain dots, batched by style.
 const MAX_STYLED_MESSAGES: usize = 200;
 /// The maximum number of queued messages drawn apart. Further ones overlap the last.
 const MAX_VISIBLE_QUEUE: usize = 6;
+
+/// A message in flight, and how it is drawn.
+struct Traveler<'a> {
+    /// Its position among the messages in flight, which tells a duplicate from its original.
+    index: usize,
+    message: &'a InFlightMessage,
+    style: MessageStyle,
+    route: Route,
+    /// The fraction of its route that it has travelled.
+    progress: f64,
+    /// Whether it is outside the focus of a beat.
+    is_faint: bool,
+}
+
+/// The label of a message in one frame.
+struct PlacedLabel {
+    /// The [`Traveler::index`] of the message.
+    index: usize,
+    /// The style, without any text that is not to be shown.
+    style: MessageStyle,
+    flight: Flight,
+    /// The fraction of the route at which the message is drawn.
+    progress: f64,
+    bounds: Rect,
+}
+
+impl Traveler<'_> {
+    /// Returns whether it has a tail and may have a label.
+    const fn is_prominent(&self) -> bool {
+        !(self.is_faint || self.style.is_background || self.message.waiting)
+    }
+
+    fn look(&self) -> Look {
+        Look::of(&self.style, self.message.body.is_reply())
+    }
+
+    fn candidate(&self, has_room: bool) -> Candidate {
+        let InFlightMessage { id, from, to, ordinal, sent_us, arrives_us, .. } = *self.message;
+        let is_lost = self.message.outcome != DeliveryOutcome::Arrive;
+        Candidate {
+            index: self.index,
+            id,
+            from,
+            to,
+            ordinal,
+            sent_us,
+            ends_us: if is_lost { sent_us.midpoint(arrives_us) } else { arrives_us },
+            kind: digest(self.message.body.name()),
+            label: digest(&self.style.label),
+            payload: self.style.payload.as_ref().map(|chip| digest((&chip.label, chip.tint.stroke()))),
+            is_reply: self.message.body.is_reply(),
+            is_held: self.message.held,
+            has_room,
+        }
+    }
+}
 
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
@@ -36,44 +97,70 @@ pub(super) fn draw(
     world: &World,
     barriers: &[PartitionShape],
 ) {
-    let crosses =
-        world.recently_dropped().filter_map(|lost| Some((lost, draw_lost(diagram, lost, barriers)?)));
-    let crosses: Vec<(&DroppedMessage, Point)> = crosses.collect();
-    draw_in_flight(diagram, variant, focus, world, barriers);
-    // The label comes last, so that pausing moves no pill.
-    if let Some(&(lost, at)) = crosses.last()
-        && diagram.options.is_paused
-        && lost.lost_us == diagram.now_us()
-    {
-        let label = focus.message_style(variant, world, &lost.message, diagram.lang()).label;
-        label_lost(diagram, if label.is_empty() { lost.message.body.name() } else { &label }, at);
+    let (lang, now_us) = (diagram.lang(), diagram.now_us());
+    let style_of = |message: &InFlightMessage| focus.message_style(variant, world, message, lang);
+    let is_hidden = |message: &InFlightMessage| {
+        focus.hidden_nodes.iter().any(|id| [message.from, message.to].contains(id))
+    };
+    for (from, to) in std::mem::take(&mut diagram.unanswered) {
+        // Requests across a partition end at its line, which needs no further mark.
+        let is_shown = !world.is_partitioned(from, to) && !focus.hidden_nodes.contains(&to);
+        let Some(route) = Route::between(diagram, from, to).filter(|_| is_shown) else { continue };
+        let at = Rect::from_center(route.at(1.0), 18.0, 18.0).moved_into(diagram.scene.viewport()).center();
+        paint_cross(&mut diagram.scene.pen(Layer::Labels, HitTarget::None), at, 1.0);
+    }
+    let mut latest_loss = None;
+    for lost in world.recently_dropped().filter(|lost| now_us < lost.lost_us.saturating_add(FADE_US)) {
+        if is_hidden(&lost.message) {
+            continue;
+        }
+        let style = (!is_unlit(focus, &lost.message)).then(|| style_of(&lost.message));
+        let cross = draw_lost(diagram, lost, style.as_ref(), barriers);
+        if lost.lost_us == now_us && diagram.options.is_paused {
+            latest_loss =
+                style.zip(cross).map(|(style, cross)| (&lost.message, style, cross)).or(latest_loss);
+        }
+    }
+    let mut in_flight: Vec<&InFlightMessage> = world.messages_in_flight().collect();
+    in_flight.retain(|message| !is_hidden(message) && !focus.withholds(world, message, now_us));
+    let pointed = [diagram.options.selected_message, diagram.options.hovered_message];
+    let pointed =
+        Vec::from_iter(in_flight.iter().copied().filter(|message| pointed.contains(&Some(message.id))));
+    if in_flight.len() > MAX_STYLED_MESSAGES {
+        draw_batched(diagram, focus, &in_flight, barriers);
+    } else {
+        sort_by_key(&mut in_flight, |message| message.id);
+        let travelers = travelers(diagram, focus, &in_flight, &style_of, barriers);
+        draw_travelers(diagram, variant, focus, &travelers);
+    }
+    // These labels come last, so that pointing and pausing move no other.
+    for message in pointed {
+        label_pointed(diagram, message, &style_of(message));
+    }
+    if let Some((message, style, cross)) = latest_loss {
+        label_lost(diagram, name_of(message, &style), cross);
     }
 }
 
-fn draw_in_flight(
-    diagram: &mut Diagram<'_>,
-    variant: &dyn Variant,
+fn is_unlit(focus: &Focus, message: &InFlightMessage) -> bool {
+    focus.dims() && !focus.lights(message.body.name())
+}
+
+/// Returns a message's label or, if it has none, the name of its type.
+fn name_of<'a>(message: &'a InFlightMessage, style: &'a MessageStyle) -> &'a str {
+    if style.label.is_empty() { message.body.name() } else { &style.label }
+}
+
+/// Places the messages, which are sorted by id, on their routes.
+fn travelers<'a>(
+    diagram: &Diagram<'_>,
     focus: &Focus,
-    world: &World,
+    in_flight: &[&'a InFlightMessage],
+    style_of: &dyn Fn(&InFlightMessage) -> MessageStyle,
     barriers: &[PartitionShape],
-) {
-    let mut in_flight: Vec<&InFlightMessage> = world.messages_in_flight().collect();
-    if in_flight.len() > MAX_STYLED_MESSAGES {
-        return draw_batched(diagram, &in_flight, barriers);
-    }
-    sort_by_key(&mut in_flight, |message| message.id);
-    let styles: Vec<MessageStyle> = in_flight
-        .iter()
-        .map(|message| focus.message_style(variant, world, message, diagram.lang()))
-        .collect();
-    let foreground = styles.iter().filter(|style| !style.is_background).count();
-    let obstacles = occupied(diagram);
-    let mut pills: Vec<(&InFlightMessage, _, _, _)> = Vec::new();
-    // The samples of a crowd come first, so that they find room for their labels.
-    let samples = if foreground > MAX_PILLS { samples(&in_flight, &styles) } else { Vec::new() };
-    for index in samples.iter().copied().chain((0..in_flight.len()).filter(|index| !samples.contains(index)))
-    {
-        let (message, style) = (in_flight[index], &styles[index]);
+) -> Vec<Traveler<'a>> {
+    let mut travelers = Vec::new();
+    for (index, &message) in in_flight.iter().enumerate() {
         let Some(route) = Route::of_message(diagram, message) else { continue };
         let mut progress = progress(diagram, message, &route, barriers);
         if message.waiting {
@@ -82,74 +169,106 @@ fn draw_in_flight(
             };
             let ahead = in_flight[..index].iter().filter(is_ahead).count().min(MAX_VISIBLE_QUEUE);
             progress =
-                (progress - (6.0 + 12.0 * ahead as f64) / route.span().max(1.0)).max(progress.min(0.3));
+                (progress - (6.0 + 13.0 * ahead as f64) / route.span().max(1.0)).max(progress.min(0.3));
         }
-        let (name, is_sample) = (message.body.name(), samples.contains(&index));
-        let has_track = !style.is_background && !message.waiting && (foreground <= MAX_TRAILS || is_sample);
-        let is_named = has_track && (foreground <= MAX_PILLS || is_sample);
-        let plan = |forms| {
-            let flight =
-                has_track.then(|| Flight::plan(diagram.scene.viewport(), &obstacles, route, style, forms))?;
-            flight.or_else(|| {
-                is_named.then(|| Flight::with_callout(diagram, &obstacles, route, style, 0..forms))?
-            })
-        };
-        // A type that the text names keeps its label, even if that has to stand beside the route.
-        let flight = (is_named && focus.watches(name)).then(|| plan(1)).flatten().or_else(|| plan(ALL_FORMS));
-        let is_stopped = message.outcome == DeliveryOutcome::Partitioned;
-        let progress = flight.as_ref().map_or(progress, |flight| flight.progress(progress, is_stopped));
-        let place = |flight: &Flight| Some((flight.form_at(diagram, style, progress)?, flight.has_callout()));
-        let placed = flight.filter(|_| is_sample || pills.len() < MAX_PILLS).and_then(|flight| {
-            place(&flight).or_else(|| {
-                // Other pills have taken the room, but every type needs one label.
-                let is_first = !pills.iter().any(|(other, ..)| other.body.name() == name);
-                place(&is_first.then(|| {
-                    Flight::with_callout(diagram, &occupied(diagram), route, style, flight.form())
-                })??)
-            })
-        });
-        let bounds = match placed {
-            Some(((pill, bounds), has_callout)) => {
-                diagram.occupied.push((bounds, None));
-                // A payload continues into its recipient from the dot, not from the callout.
-                pills.push((
-                    message,
-                    pill,
-                    bounds,
-                    if has_callout { MarkRole::Exact } else { role_of(message) },
-                ));
-                if has_callout {
-                    draw_callout_dot(diagram, message, style, route.at(progress), bounds)
-                } else {
-                    bounds
-                }
+        let style = style_of(message);
+        let is_faint = is_unlit(focus, message) || (focus.dims() && style.is_background);
+        travelers.push(Traveler { index, message, style, route, progress, is_faint });
+    }
+    travelers
+}
+
+fn draw_travelers(
+    diagram: &mut Diagram<'_>,
+    variant: &dyn Variant,
+    focus: &Focus,
+    travelers: &[Traveler<'_>],
+) {
+    let prominent = Vec::from_iter(travelers.iter().filter(|traveler| traveler.is_prominent()));
+    let labels = place_labels(diagram, focus, &prominent);
+    let opacity = (MAX_FULL_TAILS / prominent.len() as f32).clamp(0.4, 1.0);
+    let label_of = |traveler: &Traveler<'_>| labels.iter().position(|label| label.index == traveler.index);
+    for traveler in travelers {
+        let (message, label) = (traveler.message, label_of(traveler).map(|index| &labels[index]));
+        let progress = label.map_or(traveler.progress, |label| label.progress);
+        let (target, at) = (HitTarget::Message(message.id), traveler.route.at(progress));
+        if traveler.is_prominent() && (prominent.len() <= MAX_UNCROWDED || label.is_some()) {
+            let is_altered = links::is_altered(diagram.source.world, message.from, message.to);
+            let color = if is_altered { ColorToken::Warn } else { ColorToken::Dot };
+            let mut pen = diagram.scene.pen(Layer::Messages, target);
+            traveler.route.draw(
+                &mut pen,
+                progress..1.0,
+                Style::stroke(color, 1.4).dashed(0.5, 5.5).rounded().faded(opacity),
+            );
+            traveler.route.draw_tail(&mut pen, progress, traveler.look().tail().faded(opacity));
+        }
+        let bounds = match label {
+            Some(label) if !label.flight.has_callout() => label.bounds,
+            Some(label) => {
+                draw_callout_line(&mut diagram.scene.pen(Layer::Labels, target), label.bounds, at);
+                draw_dot(diagram, traveler, at)
             }
-            None => draw_dot(diagram, message, style, route.at(progress)),
+            None => draw_dot(diagram, traveler, at),
         };
-        let target = HitTarget::Message(message.id);
-        if !style.is_background && foreground <= MAX_TRAILS {
-            draw_trail(diagram, target, &route, progress, bounds);
-        }
         if message.held {
             let at = Rect::from_center(bounds.at(0.5, 0.0) - Point::new(0.0, 8.0), 14.0, 14.0);
             let at = at.moved_into(diagram.scene.viewport()).center();
-            diagram.scene.pen(Layer::Labels, target).glyph(
-                Icon::Frozen,
-                at,
-                12.0,
-                Style::stroke(ColorToken::Warn, 1.5),
-            );
+            let style = Style::stroke(ColorToken::Warn, 1.5);
+            diagram.scene.pen(Layer::Labels, target).glyph(Icon::Frozen, at, 12.0, style);
         }
         draw_selection(diagram, message, bounds);
-        if diagram.holds_messages_on_tap && !message.waiting && (message.held || !style.is_background) {
+        if diagram.holds_messages_on_tap
+            && !message.waiting
+            && (message.held || !traveler.style.is_background)
+        {
             add_hold_hotspot(diagram, variant, message, bounds);
         }
     }
     // Pills are painted last, so that no dot covers their text.
-    for (message, pill, bounds, role) in pills {
-        let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
-        pill.paint(&mut pen, bounds, message.body.is_reply(), role);
+    for traveler in prominent {
+        let Some(label) = label_of(traveler).map(|index| &labels[index]) else { continue };
+        // A payload continues into its recipient from the dot, not from the callout.
+        let role = if label.flight.has_callout() { MarkRole::Exact } else { role_of(traveler.message) };
+        if let Some(pill) = label.flight.pill(&label.style) {
+            let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(traveler.message.id));
+            pill.paint(&mut pen, label.bounds, traveler.look(), role);
+        }
     }
+}
+
+/// Chooses which of the `prominent` messages are labelled, and sets space aside for their labels.
+fn place_labels(diagram: &mut Diagram<'_>, focus: &Focus, prominent: &[&Traveler<'_>]) -> Vec<PlacedLabel> {
+    let (view, obstacles) =
+        (diagram.scene.viewport(), Vec::from_iter(diagram.occupied.iter().map(|it| it.0)));
+    let has_room = |traveler: &Traveler<'_>| {
+        (2..=MAX_UNCROWDED).contains(&prominent.len())
+            && Flight::plan(view, &obstacles, traveler.route, &traveler.style, 1)
+                .is_some_and(|it| it.has_room())
+    };
+    let candidates = Vec::from_iter(prominent.iter().map(|traveler| traveler.candidate(has_room(traveler))));
+    let mut placed = Vec::new();
+    for Label { index, is_payload_only, is_required } in labels::choose(&candidates, focus.dims()) {
+        let Some(traveler) = prominent.iter().find(|traveler| traveler.index == index) else { continue };
+        let (message, route, mut style) = (traveler.message, traveler.route, traveler.style.clone());
+        if is_payload_only {
+            style.label.clear();
+        }
+        let plan = |forms| {
+            Flight::plan(view, &obstacles, route, &style, forms).or_else(|| {
+                is_required.then(|| Flight::with_callout(diagram, &obstacles, route, &style, forms))?
+            })
+        };
+        // A type that the text names keeps its label, even if that has to stand beside the route.
+        let is_named = is_required && focus.watches(message.body.name());
+        let Some(flight) = is_named.then(|| plan(1)).flatten().or_else(|| plan(ALL_FORMS)) else { continue };
+        let progress = flight.progress(traveler.progress, message.outcome == DeliveryOutcome::Partitioned);
+        if let Some(bounds) = flight.place(diagram, &style, progress) {
+            diagram.occupied.push((bounds, None));
+            placed.push(PlacedLabel { index, style, flight, progress, bounds });
+        }
+    }
+    placed
 }
 
 fn add_hold_hotspot(
@@ -177,58 +296,71 @@ fn add_hold_hotspot(
     diagram.hotspot(None, bounds.inflated(7.0).moved_into(diagram.scene.viewport()), hotspot);
 }
 
-fn occupied(diagram: &Diagram<'_>) -> Vec<Rect> {
-    diagram.occupied.iter().map(|(rect, _)| *rect).collect()
-}
-
-/// Returns the index of one travelling foreground message of each type. It is the one whose id has the most trailing
-/// zeros, so that in a stream the label stays with a message instead of passing to each in turn.
-fn samples(in_flight: &[&InFlightMessage], styles: &[MessageStyle]) -> Vec<usize> {
-    let mut samples: Vec<usize> = Vec::new();
-    for (index, message) in in_flight.iter().enumerate() {
-        if styles[index].is_background || message.waiting {
-            continue;
-        }
-        match samples.iter_mut().find(|sample| in_flight[**sample].body.name() == message.body.name()) {
-            Some(sample) if message.id.trailing_zeros() > in_flight[*sample].id.trailing_zeros() => {
-                *sample = index;
-            }
-            Some(_) => {}
-            None => samples.push(index),
-        }
-    }
-    samples
-}
-
 fn role_of(message: &InFlightMessage) -> MarkRole {
     MarkRole::Message(message.from.code(), message.to.code())
 }
 
-/// Draws a message as a dot in its payload's colour, and returns its bounds.
-fn draw_dot(diagram: &mut Diagram<'_>, message: &InFlightMessage, style: &MessageStyle, at: Point) -> Rect {
-    let is_small = style.is_background && (style.payload.is_none() || message.body.is_reply());
-    let (radius, quiet) = if is_small { (3.0, ColorToken::Dot) } else { (5.5, ColorToken::InkSoft) };
-    let tint = style.payload.as_ref().map_or(Tint::Neutral, |payload| payload.tint);
-    let color = if tint == Tint::Neutral { quiet } else { tint.stroke() };
+/// Draws a message as a dot, and returns its bounds.
+fn draw_dot(diagram: &mut Diagram<'_>, traveler: &Traveler<'_>, at: Point) -> Rect {
+    let (style, mut look) = (&traveler.style, traveler.look());
+    let is_small = style.is_background && (style.payload.is_none() || look.is_reply);
+    let radius = match traveler.is_faint {
+        _ if is_small => 3.0,
+        true => 4.5,
+        false => 6.0,
+    };
+    look.is_reply &= !traveler.is_faint;
+    let color = if is_small && look.tint == Tint::Neutral { ColorToken::Dot } else { look.color() };
+    let body = look.body(color);
     let datum = style.payload.as_ref().map_or(0, Chip::digest);
-    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
-    pen.identify(Identity { name: 0, datum, role: role_of(message) });
-    pen.circle(at, radius, body_style(color, message.body.is_reply()));
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(traveler.message.id));
+    pen.identify(Identity { name: 0, datum, role: role_of(traveler.message) });
+    pen.circle(at, radius, if traveler.is_faint { body.dimmed() } else { body });
     Rect::from_center(at, 2.0 * radius, 2.0 * radius)
 }
 
-/// Draws a message as a dot with a line to its `callout`, and returns the bounds of the dot.
-fn draw_callout_dot(
+/// Draws the line from a `callout` to the edge of the dot that it names.
+fn draw_callout_line(pen: &mut Pen<'_>, callout: Rect, dot: Point) {
+    let nearest = Rect::from_center(dot, 0.0, 0.0).moved_into(callout.inset(8.0, 8.0)).center();
+    pen.line(nearest, dot.towards(nearest, 6.0), Style::stroke(ColorToken::InkSoft, 1.0).faded(0.6));
+}
+
+/// Names a selected or hovered message beside its body, unless it is already labelled.
+fn label_pointed(diagram: &mut Diagram<'_>, message: &InFlightMessage, style: &MessageStyle) {
+    let (target, label) = (HitTarget::Message(message.id), name_of(message, style));
+    let shows = |content: &str| {
+        let mut marks = diagram.scene.layer(Layer::Labels).iter().filter(|mark| mark.hit_target == target);
+        marks.any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == content))
+    };
+    let Some(body) = diagram.scene.body_of(target).filter(|_| !shows(label)) else { return };
+    let payload = style.payload.as_ref().filter(|chip| !chip.label.is_empty() && !shows(&chip.label));
+    let pill = Pill { label, payload };
+    let Some(bounds) = claim_place_beside(diagram, body, pill.size(), 200) else { return };
+    let mut pen = diagram.scene.pen(Layer::Labels, target);
+    draw_callout_line(
+        &mut pen,
+        bounds,
+        Rect::from_center(bounds.center(), 0.0, 0.0).moved_into(body.inflated(-5.0)).center(),
+    );
+    pill.paint(&mut pen, bounds, Look::of(style, message.body.is_reply()), MarkRole::Exact);
+}
+
+/// Sets space aside for a label within `reach` pixels of `subject`. It covers no text and, if that is possible right
+/// beside the subject, no node.
+fn claim_place_beside(
     diagram: &mut Diagram<'_>,
-    message: &InFlightMessage,
-    style: &MessageStyle,
-    at: Point,
-    callout: Rect,
-) -> Rect {
-    let nearest = Rect::from_center(at, 0.0, 0.0).moved_into(callout.inset(8.0, 8.0)).center();
-    let line = Style::stroke(ColorToken::InkSoft, 1.0).faded(0.6);
-    diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id)).line(nearest, at, line);
-    draw_dot(diagram, message, style, at)
+    subject: Rect,
+    size: (f64, f64),
+    reach: u16,
+) -> Option<Rect> {
+    let around = |reach| {
+        places::around(subject, size, diagram.scene.viewport(), 0.0, 4..reach)
+            .filter(move |place| !place.intersects(subject))
+    };
+    let place = around(16).find(|place| diagram.is_free(*place));
+    let place = place.or_else(|| around(reach).find(|place| diagram.is_uncovered(*place)))?;
+    diagram.occupied.push((place, None));
+    Some(place)
 }
 
 /// Returns the fraction of its route that a message has travelled.
@@ -265,18 +397,6 @@ fn stop_at_barrier(
     at_cut + (crossing - at_cut) * ((progress - at_cut) / (0.5 - at_cut)).clamp(0.0, 1.0)
 }
 
-/// Draws the route solid behind a message and dotted ahead of it, with an arrowhead while playback is paused.
-fn draw_trail(diagram: &mut Diagram<'_>, target: HitTarget, route: &Route, progress: f64, bounds: Rect) {
-    let is_paused = diagram.options.is_paused;
-    let mut pen = diagram.scene.pen(Layer::Messages, target);
-    route.draw(&mut pen, 0.0..progress, Style::stroke(ColorToken::Quiet, 1.25));
-    route.draw(&mut pen, progress..1.0, Style::stroke(ColorToken::Quiet, 1.0).dashed(1.5, 4.0));
-    let mut ahead = (1..=32).map(|step| progress + (1.0 - progress) * f64::from(step) / 32.0);
-    if is_paused && let Some(tip) = ahead.find(|&ahead| !bounds.inflated(11.0).contains(route.at(ahead))) {
-        pen.arrowhead(route.at(tip - 0.01), route.at(tip), 8.0, 7.0, Style::fill(ColorToken::InkSoft));
-    }
-}
-
 fn draw_selection(diagram: &mut Diagram<'_>, message: &InFlightMessage, bounds: Rect) {
     if diagram.options.selected_message == Some(message.id) {
         let (ring, style) = (bounds.inflated(4.0), Style::stroke(ColorToken::Accent, 2.0));
@@ -289,7 +409,12 @@ fn draw_selection(diagram: &mut Diagram<'_>, message: &InFlightMessage, bounds: 
 }
 
 /// Draws many messages as small dots, requests first, so that a painter can batch them.
-fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barriers: &[PartitionShape]) {
+fn draw_batched(
+    diagram: &mut Diagram<'_>,
+    focus: &Focus,
+    in_flight: &[&InFlightMessage],
+    barriers: &[PartitionShape],
+) {
     let mut order: Vec<(bool, usize)> =
         in_flight.iter().map(|message| message.body.is_reply()).zip(0..).collect();
     sort(&mut order);
@@ -297,50 +422,50 @@ fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barri
         let message = in_flight[index];
         let Some(route) = Route::of_message(diagram, message) else { continue };
         let at = route.at(progress(diagram, message, &route, barriers));
-        let color = if is_reply { ColorToken::Dot } else { ColorToken::InkSoft };
+        let color = match is_reply {
+            _ if is_unlit(focus, message) => ColorToken::Rule,
+            true => ColorToken::Dot,
+            false => ColorToken::InkSoft,
+        };
         diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id)).circle(at, 2.0, Style::fill(color));
         draw_selection(diagram, message, Rect::from_center(at, 8.0, 8.0));
     }
 }
 
-/// Draws the route and cross of a lost message until they have faded. Returns the position of the cross.
-fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[PartitionShape]) -> Option<Point> {
-    let since_us = diagram.now_us().saturating_sub(lost.lost_us);
-    if since_us >= FADE_US {
-        return None;
-    }
+/// Draws the fading cross of a lost message, and its tail if it is lit and so has a `style`. Returns the position of
+/// the cross.
+fn draw_lost(
+    diagram: &mut Diagram<'_>,
+    lost: &DroppedMessage,
+    style: Option<&MessageStyle>,
+    barriers: &[PartitionShape],
+) -> Option<Point> {
     let route = Route::of_message(diagram, &lost.message)?;
-    let opacity = 1.0 - since_us as f32 / FADE_US as f32;
+    let mut opacity = 1.0 - diagram.now_us().saturating_sub(lost.lost_us) as f32 / FADE_US as f32;
     let progress =
         stop_at_barrier(f64::from(lost.progress_permille) / 1000.0, &lost.message, &route, barriers);
-    let trail = Style::stroke(ColorToken::Quiet, 1.25).dashed(2.0, 3.0).faded(opacity);
-    route.draw(
-        diagram.scene.pen(Layer::Messages, HitTarget::None).identify(Identity::EXACT),
-        0.0..progress,
-        trail,
-    );
+    match style {
+        Some(style) => {
+            let tail = Look::of(style, false).tail().faded(opacity);
+            let mut pen = diagram.scene.pen(Layer::Messages, HitTarget::None);
+            route.draw_tail(pen.identify(Identity::EXACT), progress, tail);
+        }
+        None => opacity *= UNLIT_CROSS_OPACITY,
+    }
     let at = Rect::from_center(route.at(progress), 18.0, 18.0).moved_into(diagram.scene.viewport()).center();
     paint_cross(diagram.scene.pen(Layer::Labels, HitTarget::None).identify(Identity::EXACT), at, opacity);
     Some(at)
 }
 
-/// Names a lost message beside its `cross`, if possible clear of the nodes. Draws nothing if it would cover a text.
+/// Names a lost message beside its `cross`. Draws nothing if it would cover a text.
 fn label_lost(diagram: &mut Diagram<'_>, name: &str, cross: Point) {
     let text = strings::LOST_MESSAGE.fill(diagram.lang(), &[("message", name)]);
     let font = font::CAPTION.bold().middle();
-    let (width, height) = (font.width_of(&text) + 8.0, 16.0);
-    let mut best = None;
-    for (x, y) in LABEL_SIDES {
-        let offset = Point::new(f64::from(x) * (width / 2.0 + 8.0), f64::from(y) * (height / 2.0 + 8.0));
-        let bounds = Rect::from_center(cross + offset, width, height);
-        if diagram.is_free(bounds) || (best.is_none() && diagram.is_uncovered(bounds)) {
-            best = Some(bounds);
-        }
-    }
-    let Some(bounds) = best else { return };
-    diagram.occupied.push((bounds, None));
+    let (cross, size) = (Rect::from_center(cross, 14.0, 14.0), (font.width_of(&text) + 8.0, 16.0));
+    let Some(bounds) = claim_place_beside(diagram, cross, size, 32) else { return };
     let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::None);
-    pen.identify(Identity::EXACT).rect(bounds, 3.0, body_style(ColorToken::Danger, true));
+    let body = Style::fill(ColorToken::Sheet).with_stroke(ColorToken::Danger, 1.5);
+    pen.identify(Identity::EXACT).rect(bounds, 3.0, body);
     pen.text(bounds.center() + Point::new(0.0, 3.8), text, font, Style::fill(ColorToken::Danger));
 }
 

@@ -1,19 +1,25 @@
 //! Interpolates between the true frames of a diagram, so that the changes made by a step move instead of jumping.
 //!
-//! [`Motion`] is given every frame in turn. It pairs each mark with its predecessor, and draws the mark part of the
-//! way from there. Marks without a counterpart enter or leave according to their [`MarkRole`]. Whatever changes
-//! without a step follows virtual time, and is drawn as it is, unless it is a message's pill that jumps. A text is
-//! only ever shown with a true content.
+//! [`Motion`] is given every frame in turn. Only identity connects one frame with the next:
+//!
+//! - An *object* is a node, a widget, or the marks that share a name. If the next frame has it in another place, it
+//!   moves there as one piece, and shows that frame's marks on the way.
+//! - Any other mark never moves. It stays if it is unchanged, and otherwise fades out while its successor fades in.
+//!   A text replaces another at once.
+//! - Whatever changes without a step follows virtual time, and is drawn as it is, unless it is a message's pill that
+//!   jumps.
 //!
 //! Causes come before effects. While a datum or vote travels to its place, the changes that came with it wait. So do
 //! the messages that a vote has caused, but only while the cursor stands still, so that no part of a flight is hidden.
 //!
-//! Marks are paired by the `Identity` that widgets give them, or else by their look and position. A movement takes 0.45
-//! s. The caller passes the elapsed real time, or none to get the true frame. The controller passes none after a pause
+//! The caller passes the elapsed real time, or none to get the true frame. The controller passes none after a pause
 //! or a seek, and under reduced motion. Hit testing always uses the true frame.
 
+mod dimming;
 mod entrances;
-mod matching;
+mod object;
+mod overprinting;
+mod pairing;
 mod pills;
 #[cfg(test)]
 mod tests;
@@ -21,12 +27,15 @@ mod track;
 
 use std::borrow::Cow;
 
-use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Point, Rect, Scene, Shape};
+use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Rect, Scene};
 
+use self::dimming::Dimming;
 use self::entrances::{Journey, MessagePart};
-use self::matching::Pairing;
+use self::object::{Object, TrackedFrame};
+use self::overprinting::Precedence;
+use self::pairing::{Fate, Pairing};
 use self::pills::PillTrack;
-use self::track::{Change, Track};
+use self::track::{Change, FADE, Track};
 use crate::run::session::CursorPosition;
 
 /// The duration of a movement, in microseconds of real time.
@@ -41,10 +50,11 @@ const MAX_TRACKS: usize = 900;
 /// The movements under way in one diagram.
 #[derive(Default)]
 pub struct Motion {
-    /// The marks of the latest frame and those that are leaving, in paint order.
-    tracks: Vec<Track>,
+    /// The latest frame. Its tracks include the marks that are leaving.
+    frame: TrackedFrame,
     messages: Vec<MessagePart>,
     pills: Vec<PillTrack>,
+    dimming: Dimming,
     journeys: Vec<Journey>,
     /// The messages that wait for a vote to reach its seat, with the time until it does in durations of a movement.
     withheld_messages: Vec<(HitTarget, f64)>,
@@ -71,9 +81,10 @@ impl Motion {
         let previous = self.latest.replace((position, scene.viewport())).filter(|(before, viewport)| {
             *viewport == scene.viewport() && before.step <= position.step && before.now_us <= position.now_us
         });
-        let mut old = std::mem::replace(&mut self.tracks, Track::all_of(scene));
+        let mut old = std::mem::replace(&mut self.frame, TrackedFrame::of(scene, &is_exact));
         let mut arrived = std::mem::replace(&mut self.messages, MessagePart::all_of(scene));
         let old_pills = std::mem::replace(&mut self.pills, PillTrack::all_of(scene));
+        let old_dimming = std::mem::replace(&mut self.dimming, Dimming::of(scene));
         let (Some((before, _)), Some(elapsed_us)) = (previous, elapsed_us) else {
             self.journeys.clear();
             self.withheld_messages.clear();
@@ -82,7 +93,8 @@ impl Motion {
         let steps = position.step - before.step;
         let aged_us = elapsed_us.saturating_add(steps.saturating_mul(HASTE_PER_STEP_US));
         let elapsed = aged_us as f64 / MOVEMENT_US as f64;
-        old.retain_mut(|track| track.age(elapsed));
+        old.age(elapsed);
+        self.dimming.continue_from(&old_dimming, elapsed);
         for pill in &mut self.pills {
             pill.continue_from(&old_pills, position.now_us - before.now_us, elapsed);
         }
@@ -115,21 +127,25 @@ impl Motion {
     /// Returns whether the latest picture differs from its true frame.
     pub fn is_moving(&self) -> bool {
         !self.withheld_messages.is_empty()
-            || self.tracks.iter().any(Track::is_moving)
+            || self.frame.objects.iter().any(Object::is_displaced)
+            || self.frame.tracks.iter().any(Track::is_fading)
             || self.pills.iter().any(PillTrack::is_moving)
+            || self.dimming.is_changing()
     }
 
-    /// Connects the new tracks with those of the previous frame.
-    fn continue_from(&mut self, old: Vec<Track>, arrived: &[MessagePart], change: Change) {
-        let mut pairing = Pairing::by_identity(&old, &self.tracks);
+    /// Connects the latest frame with the previous one.
+    fn continue_from(&mut self, old: TrackedFrame, arrived: &[MessagePart], change: Change) {
+        let new = &mut self.frame;
+        let mut pairing = Pairing::by_identity(&old, new, change);
         let earlier_journeys = self.journeys.len();
         if change == Change::Step {
-            self.journeys.extend(entrances::start_journeys(&mut self.tracks, &old, &mut pairing, arrived));
+            self.journeys.extend(entrances::start_journeys(new, &old, &mut pairing, arrived));
         }
-        pairing.add_by_appearance(&old, &self.tracks);
+        let arriving = new.objects.iter().filter(|object| object.is_arriving());
+        let destinations: Vec<Rect> = arriving.map(|object| object.body.bounds()).collect();
+        pairing.add_indistinguishable(&old, new);
         // A node's changes wait for all that is on its way to it. Shared marks wait for what set out in the same frame.
-        let wait_of = |track: &Track| {
-            let target = track.mark.hit_target;
+        let wait_of = |target: HitTarget| {
             let is_shared = !matches!(target, HitTarget::Node(_));
             let mut wait = 0.0_f64;
             for (index, journey) in self.journeys.iter().enumerate().filter(|_| change == Change::Step) {
@@ -139,34 +155,48 @@ impl Motion {
             }
             wait
         };
-        if change == Change::Step {
-            entrances::start_in_place(&mut self.tracks, &old, &mut pairing);
-            for (track, _) in self.tracks.iter_mut().zip(&pairing.is_explained).filter(|(_, is)| !**is) {
-                track.hold(None, wait_of(track));
+        if change == Change::Time {
+            for (track, is_explained) in new.tracks.iter_mut().zip(&pairing.is_explained) {
+                track.follows_time = !*is_explained;
             }
+        } else {
+            entrances::start_in_place(new, &old, &mut pairing, &wait_of);
         }
-        let arriving = self.tracks.iter().filter(|track| track.part == 0 && track.is_traveling());
-        let destinations: Vec<Rect> = arriving.map(|track| track.mark.bounds()).collect();
         // A leaving mark is painted directly above the mark that preceded it.
         let (mut leaving, mut order) = (Vec::new(), 0);
-        for (index, mut track) in old.into_iter().enumerate() {
-            let wait = wait_of(&track);
-            if let Some(successor) = pairing.successors[index] {
-                order = self.tracks[successor].order + 1;
-                self.tracks[successor].continue_from(track, change, wait);
-                continue;
-            }
-            let is_drawn = track.is_leaving()
-                || change == Change::Step && {
-                    let is_replaced = pairing.is_replaced[index];
-                    let is_plain = track.mark.identity.role == MarkRole::Plain;
-                    track.lingers = destinations.iter().any(|body| body.intersects(track.mark.bounds()));
-                    // Neither a datum that has set out nor the placeholder at its destination waits for it.
-                    track.leave(
-                        is_replaced,
-                        if is_plain || !is_replaced && !track.lingers { wait } else { 0.0 },
-                    )
-                };
+        for (mut track, fate) in old.tracks.into_iter().zip(pairing.fates) {
+            let is_drawn = match fate {
+                Fate::Stays(successor) => {
+                    order = new.tracks[successor].order + 1;
+                    false
+                }
+                _ if track.is_leaving() => true,
+                Fate::Vanishes => false,
+                _ if change == Change::Time || track.follows_time => false,
+                Fate::Fades | Fate::GivesWay => {
+                    // The marks of an object leave together, from where it is drawn.
+                    let (mut place, mut is_whole_object) = (track.mark.bounds(), false);
+                    if let Some(index) = track.object.take() {
+                        let object = &old.objects[index];
+                        object.displace(&mut track.mark, track.is_body);
+                        (place, is_whole_object) =
+                            (object.shown_body().bounds(), object.is_named && !pairing.is_kept[index]);
+                    }
+                    let Mark { hit_target, identity, .. } = track.mark;
+
+                    let is_at_destination = destinations.iter().any(|body| body.intersects(place));
+                    let (wait, duration) = match identity.role {
+                        MarkRole::Extent | MarkRole::Coin => (wait_of(hit_target), 1.0),
+                        // What scrolls out of a list is gone before the next item reaches its place.
+                        _ if is_whole_object && new.time_to_clear(hit_target) > 0.0 => (0.0, FADE / 2.0),
+                        _ if fate == Fate::GivesWay => (wait_of(hit_target), 0.0),
+                        // A placeholder stays until what replaces it has arrived.
+                        role if is_at_destination && role != MarkRole::Plain => (0.0, 1.0),
+                        _ => (wait_of(hit_target), FADE),
+                    };
+                    track.leave(wait, duration)
+                }
+            };
             if is_drawn {
                 track.order = order;
                 leaving.push(track);
@@ -174,68 +204,53 @@ impl Motion {
         }
         for track in leaving.into_iter().take(MAX_TRACKS) {
             let is_below = |other: &Track| (other.order, !other.is_leaving()) <= (track.order, false);
-            self.tracks.insert(self.tracks.partition_point(is_below), track);
+            new.tracks.insert(new.tracks.partition_point(is_below), track);
         }
     }
 
-    /// Returns the picture: the exact marks of `scene`, and the others where they are now.
+    /// Returns the picture: the exact marks of `scene`, and the others as they are now.
     fn compose(&self, scene: &Scene) -> Scene {
+        let TrackedFrame { tracks, objects } = &self.frame;
+        let moving_nodes: Vec<&Object> =
+            objects.iter().filter(|object| object.is_node() && object.is_displaced()).collect();
+        let (mut marks, mut raised) = (Vec::with_capacity(scene.len()), Vec::new());
+        let mut tracks = tracks.iter().peekable();
+        // The last round has no mark of the scene, and adds the leaving marks that are painted above all others.
+        for (order, mark) in scene.marks().map(Some).chain([None]).enumerate() {
+            while let Some(track) = tracks.next_if(|track| track.order <= order) {
+                let Some(mut mark) = track.shown() else { continue };
+                self.dimming.apply(&mut mark);
+                match track.object.map(|object| &objects[object]).filter(|object| object.is_displaced()) {
+                    Some(object) => {
+                        object.displace(&mut mark, track.is_body);
+                        if object.is_raised() {
+                            raised.push((Mark { layer: Layer::Labels, ..mark }, Precedence::Moving));
+                        } else {
+                            marks.push((mark, Precedence::Moving));
+                        }
+                    }
+                    None if track.is_leaving() => marks.push((mark, Precedence::Leaving)),
+                    None => marks.push((mark, Precedence::InPlace)),
+                }
+            }
+            let Some(mark) = mark.filter(|mark| is_exact(mark)) else { continue };
+            if self.withheld_messages.iter().any(|(message, _)| *message == mark.hit_target) {
+                continue;
+            }
+            let mut shown = mark.clone();
+            // A timer arc stays with its node.
+            if let Some(node) = moving_nodes.iter().find(|node| node.carries(mark)) {
+                node.displace(&mut shown, false);
+            }
+            self.pills.iter().for_each(|pill| pill.displace(&mut shown, order));
+            self.dimming.apply(&mut shown);
+            let precedence = if shown.shape == mark.shape { Precedence::InPlace } else { Precedence::Moving };
+            marks.push((shown, precedence));
+        }
+        marks.append(&mut raised);
         let mut picture = Scene::new(scene.width, scene.height, scene.label.clone());
-        let hidden = self.overprinted_texts(scene);
-        let mut tracks = self.tracks.iter().zip(hidden).peekable();
-        let mut body_offset = (HitTarget::None, Point::default());
-        for (order, mark) in scene.marks().enumerate() {
-            while let Some((track, is_hidden)) = tracks.next_if(|(track, _)| track.order <= order) {
-                if track.mark.hit_target != body_offset.0 && !track.is_leaving() {
-                    body_offset = (track.mark.hit_target, track.offset());
-                }
-                if !is_hidden {
-                    track.paint(&mut picture);
-                }
-            }
-            if is_exact(mark)
-                && !self.withheld_messages.iter().any(|(message, _)| *message == mark.hit_target)
-            {
-                let mut mark = mark.clone();
-                // A timer arc stays with its node, whose body is painted just before it.
-                if mark.layer == Layer::Nodes && mark.hit_target == body_offset.0 {
-                    mark.transform(1.0, body_offset.1);
-                }
-                self.pills.iter().for_each(|pill| pill.displace(&mut mark, order));
-                picture.push(mark);
-            }
-        }
-        tracks.filter(|(_, is_hidden)| !is_hidden).for_each(|(track, _)| track.paint(&mut picture));
+        overprinting::paint_legibly(marks, &mut picture);
         picture
-    }
-
-    /// Returns, for each track, whether it is a text that would be printed over another. Texts in their true places
-    /// have priority over moving ones, and those over leaving ones. A travelling datum covers what it passes.
-    fn overprinted_texts(&self, scene: &Scene) -> Vec<bool> {
-        let text_box = |shape: &Shape| match shape {
-            Shape::Text(text) => Some(text.bounds().inflated(-0.25)),
-            _ => None,
-        };
-        let rank = |track: &Track| {
-            if track.is_leaving() { 2 } else { u8::from(track.is_displaced() || track.is_held()) }
-        };
-        let mut hidden = vec![false; self.tracks.len()];
-        let is_text = |track: &Track| matches!(track.mark.shape, Shape::Text(_));
-        if !self.tracks.iter().any(|track| is_text(track) && rank(track) > 0) {
-            return hidden;
-        }
-        let mut taken: Vec<Rect> =
-            scene.marks().filter(|mark| is_exact(mark)).filter_map(|mark| text_box(&mark.shape)).collect();
-        for level in 0..3 {
-            for (track, is_hidden) in self.tracks.iter().zip(&mut hidden) {
-                let is_due = is_text(track) && rank(track) == level && !track.is_withheld();
-                let Some(bounds) = is_due.then(|| text_box(&track.shown_shape())).flatten() else { continue };
-                *is_hidden =
-                    level > 0 && !track.is_traveling() && taken.iter().any(|other| other.intersects(bounds));
-                taken.extend((!*is_hidden).then_some(bounds));
-            }
-        }
-        hidden
     }
 }
 

@@ -1,5 +1,6 @@
 //! Draws a network partition in red dashes: as a line between its sides, as an outline around the smaller side
-//! if no straight line separates them, or as a bar on each blocked link if it leaves other servers connected.
+//! if no straight line separates them, or as a bar on each blocked link if it leaves other servers connected. A cluster
+//! that stands on a disc gets a solid crack instead, where one can separate its sides.
 //!
 //! A partition avoids only nodes and their fixed panels, or follows the line that the user drew, so it stays in place
 //! while the run plays.
@@ -8,6 +9,7 @@ use faultscope_core::NodeId;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Pen, Point, Rect, Style, unit_vector};
 use faultscope_sim::{NetworkPartition, World};
 
+use super::crack::Crack;
 use super::enclosure::Enclosure;
 use super::route::Route;
 use crate::lab::diagram::{Diagram, NodePlacement, font};
@@ -30,6 +32,7 @@ enum PartitionBoundary {
         normal: Point,
         offset: f64,
     },
+    Crack(Crack),
     Outline(Enclosure),
     Bars,
 }
@@ -52,12 +55,17 @@ impl PartitionShape {
     pub(super) fn crossing(&self, route: &Route) -> f64 {
         let side = |progress: f64| match &self.shape {
             PartitionBoundary::Line { normal, offset } => dot(route.at(progress), *normal) > *offset,
+            PartitionBoundary::Crack(crack) => crack.separates(route.at(0.0), route.at(progress)),
             PartitionBoundary::Outline(enclosure) => enclosure.contains(route.at(progress)),
             PartitionBoundary::Bars => progress >= 0.5,
         };
         let start = side(0.0);
         (1..64).map(|step| f64::from(step) / 64.0).find(|&progress| side(progress) != start).unwrap_or(0.5)
     }
+}
+
+pub(super) fn crack_stroke() -> Style {
+    Style::stroke(ColorToken::Danger, 2.25).rounded()
 }
 
 pub(super) fn stroke() -> Style {
@@ -70,6 +78,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World) -> Vec<PartitionSha
             PartitionShape { shape: choose_shape(diagram, world, partition), partition: partition.clone() };
         match &barrier.shape {
             PartitionBoundary::Line { normal, offset } => draw_line(diagram, partition, *normal, *offset),
+            PartitionBoundary::Crack(crack) => draw_crack(diagram, partition, crack),
             PartitionBoundary::Outline(enclosure) => draw_outline(diagram, partition, enclosure),
             PartitionBoundary::Bars => draw_bars(diagram, partition),
         }
@@ -88,7 +97,12 @@ fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartiti
     if one.is_empty() || other.is_empty() || (is_partial && one.len() * other.len() <= MAX_BARS) {
         return PartitionBoundary::Bars;
     }
-    let line = || drawn_line(diagram, &one, &other).or_else(|| separating_line(diagram, &one, &other));
+    let smaller = if is_first_side_smaller(partition) { &one } else { &other };
+    let line = || {
+        drawn_line(diagram, &one, &other)
+            .or_else(|| Crack::around(diagram, smaller).map(PartitionBoundary::Crack))
+            .or_else(|| separating_line(diagram, &one, &other))
+    };
     if !is_partial && let Some(line) = line() {
         return line;
     }
@@ -96,6 +110,12 @@ fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartiti
         diagram,
         if one.len() <= other.len() { &one } else { &other },
     ))
+}
+
+/// Returns whether the first side of a partition has no more servers than the second.
+fn is_first_side_smaller(partition: &NetworkPartition) -> bool {
+    let servers = |side: &[NodeId]| side.iter().filter(|id| !id.is_client()).count();
+    servers(&partition.from) <= servers(&partition.to)
 }
 
 /// Returns the centre of a rectangle or disc along `normal`, and half its extent.
@@ -184,6 +204,28 @@ fn draw_line(diagram: &mut Diagram<'_>, partition: &NetworkPartition, normal: Po
     }
     let anchors = [0.03, 0.97, 0.15, 0.85, 0.3, 0.7, 0.4, 0.6, 0.5].map(|fraction| from.lerp(to, fraction));
     draw_label(diagram, partition, &anchors);
+}
+
+fn draw_crack(diagram: &mut Diagram<'_>, partition: &NetworkPartition, crack: &Crack) {
+    // The wash is not a hit target, so that a click on it still reaches the diagram.
+    let mut pen = diagram.scene.pen(Layer::Links, HitTarget::None);
+    pen.polyline(&crack.fragment, true, Style::fill(ColorToken::DangerWash));
+    pen.polyline(&crack.line, false, Style::stroke(ColorToken::Sheet, 9.0).rounded());
+    let mut pen = diagram.scene.pen(Layer::Partitions, HitTarget::Partition(partition.id));
+    pen.polyline(&crack.line, false, crack_stroke());
+    let middle = crack.line[crack.line.len() / 2];
+    if partition.one_way {
+        draw_blocked_arrow(
+            &mut pen,
+            middle,
+            crack.inwards * if is_first_side_smaller(partition) { -1.0 } else { 1.0 },
+        );
+    }
+    let around = |at: Point| {
+        [(-64.0, 0.0), (64.0, 0.0), (0.0, -12.0), (0.0, 12.0)].map(|(x, y)| at + Point::new(x, y))
+    };
+    let ends = [crack.line[0], crack.line[crack.line.len() - 1]];
+    draw_label(diagram, partition, &ends.map(around).concat());
 }
 
 fn draw_outline(diagram: &mut Diagram<'_>, partition: &NetworkPartition, enclosure: &Enclosure) {

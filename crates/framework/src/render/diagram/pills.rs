@@ -4,26 +4,33 @@
 //! of its route on which that form covers no label. If there is no such part, the message travels as a dot, and its pill
 //! stands beside the route as a callout.
 
-use std::ops::Range;
+use faultscope_scene::{ColorToken, Identity, MarkRole, Pen, Point, Rect, Style, TextStyle};
 
-use faultscope_scene::{ColorToken, Identity, MarkRole, Pen, Point, Rect, Style, unit_vector};
-
+use super::places;
 use super::route::Route;
-use crate::lab::diagram::{Chip, Diagram, MessageStyle, font};
+use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
 
 /// The number of forms that a message can have.
 pub(super) const ALL_FORMS: usize = 3;
 const PILL_HEIGHT: f64 = 22.0;
+const PILL_FONT: TextStyle = font::BODY.bold().middle();
+/// The length of track below which a pill hardly seems to move, in pixels.
+const MIN_ROOMY_TRACK: f64 = 24.0;
 /// The number of intervals in which a route is sampled.
 const SAMPLES: usize = 20;
 /// The share of the way between two nodes that must be clear for a form to be used at all.
 const MIN_CLEAR_SHARE: f64 = 0.3;
 /// The share that must be clear for a form to be preferred to less detailed ones.
 const AMPLE_CLEAR_SHARE: f64 = 0.5;
-/// The number of distances from a route at which a callout is tried: beside the nodes, and then over them.
-const CALLOUT_DISTANCES: [u16; 2] = [8, 24];
-/// The step between those distances, in pixels.
-const CALLOUT_STEP: f64 = 8.0;
+/// The distances from a route within which a callout is sought, in pixels: beside the nodes, and then over them.
+const CALLOUT_REACHES: [u16; 2] = [72, 200];
+
+/// The colour and fill that a message's pill, dot and tail share.
+#[derive(Clone, Copy)]
+pub(super) struct Look {
+    pub(super) tint: Tint,
+    pub(super) is_reply: bool,
+}
 
 /// A label, a payload or both.
 #[derive(Clone, Copy)]
@@ -60,33 +67,57 @@ impl<'a> Pill<'a> {
         let padding = if self.payload.is_some() { 14.0 } else { 12.0 };
         match self.label {
             "" => payload_width,
-            label => font::CAPTION.bold().width_of(label) + padding + payload_width,
+            label => PILL_FONT.width_of(label) + padding + payload_width,
         }
     }
 
-    /// Paints the pill, filled for a request and hollow for a reply.
-    pub(super) fn paint(self, pen: &mut Pen<'_>, mut bounds: Rect, is_reply: bool, role: MarkRole) {
+    /// Returns the width and height, in pixels.
+    pub(super) fn size(self) -> (f64, f64) {
+        (self.width(), PILL_HEIGHT)
+    }
+
+    pub(super) fn paint(self, pen: &mut Pen<'_>, mut bounds: Rect, look: Look, role: MarkRole) {
         let Self { label, payload } = self;
         let body = Identity { role, ..Identity::default() };
         let carried = Identity { datum: payload.map_or(0, Chip::digest), ..body };
         if label.is_empty() {
             return payload.into_iter().for_each(|payload| payload.draw(pen.identify(carried), bounds));
         }
-        pen.identify(body).rect(bounds, PILL_HEIGHT / 2.0, body_style(ColorToken::InkSoft, is_reply));
+        pen.identify(body).rect(bounds, PILL_HEIGHT / 2.0, look.body(look.tint.text()));
         if let Some(payload) = payload {
             bounds.take_right(7.0);
             payload.draw(pen.identify(carried), bounds.take_right(payload.width()).inset(0.0, 3.0));
             bounds.take_left(5.0);
         }
-        let color = if is_reply { ColorToken::Ink } else { ColorToken::Sheet };
-        let at = bounds.center() + Point::new(0.0, 3.8);
-        pen.identify(body).text(at, label.to_owned(), font::CAPTION.bold().middle(), Style::fill(color));
+        let color = if look.is_reply { look.tint.text() } else { ColorToken::Sheet };
+        let at = bounds.center() + Point::new(0.0, 4.1);
+        pen.identify(body).text(at, label.to_owned(), PILL_FONT, Style::fill(color));
     }
 }
 
-/// Returns the style of a pill or dot.
-pub(super) fn body_style(color: ColorToken, is_reply: bool) -> Style {
-    if is_reply { Style::fill(ColorToken::Sheet).with_stroke(color, 1.5) } else { Style::fill(color) }
+impl Look {
+    pub(super) fn of(style: &MessageStyle, is_reply: bool) -> Self {
+        let payload = style.payload.as_ref().filter(|_| style.tint == Tint::Neutral);
+        Self { tint: payload.map_or(style.tint, |payload| payload.tint), is_reply }
+    }
+
+    /// Returns the colour of the dot.
+    pub(super) fn color(self) -> ColorToken {
+        if self.tint.stroke() == Tint::Neutral.stroke() { ColorToken::InkSoft } else { self.tint.stroke() }
+    }
+
+    /// Returns the style of a pill or dot: solid for a request and hollow for a reply.
+    pub(super) fn body(self, color: ColorToken) -> Style {
+        if self.is_reply {
+            Style::fill(ColorToken::Sheet).with_stroke(color, 1.75)
+        } else {
+            Style::fill(color)
+        }
+    }
+
+    pub(super) fn tail(self) -> Style {
+        Style::fill(self.color()).faded(0.24)
+    }
 }
 
 impl Flight {
@@ -139,47 +170,43 @@ impl Flight {
         best.map(|(_, flight)| flight)
     }
 
-    /// Finds the place nearest to the middle of the route at which the most detailed of `forms` covers neither
-    /// `obstacles` nor the route. It covers an empty part of a node only if there is no room nearby.
+    /// Finds the place nearest to the middle of the route at which the most detailed of the first `forms` covers
+    /// neither `obstacles` nor the route. It covers an empty part of a node only if there is no room nearby.
     pub(super) fn with_callout(
         diagram: &Diagram<'_>,
         obstacles: &[Rect],
         route: Route,
         style: &MessageStyle,
-        forms: Range<usize>,
+        forms: usize,
     ) -> Option<Self> {
-        let (view, middle) = (diagram.scene.viewport(), route.at(0.5));
+        let (view, middle) = (diagram.scene.viewport(), Rect::from_center(route.at(0.5), 0.0, 0.0));
         let mut obstacles = obstacles.to_vec();
         obstacles
-            .extend((1..8).map(|eighth| Rect::from_center(route.at(f64::from(eighth) / 8.0), 10.0, 10.0)));
+            .extend((1..8).map(|eighth| Rect::from_center(route.at(f64::from(eighth) / 8.0), 12.0, 12.0)));
         let without_nodes = obstacles.len();
         obstacles.extend(diagram.placements.iter().map(|placement| placement.bounds));
-        for (form, (_, width)) in Pill::forms(style).enumerate().filter(|(form, _)| forms.contains(form)) {
-            for (obstacles, distances) in
-                [&obstacles[..], &obstacles[..without_nodes]].into_iter().zip(CALLOUT_DISTANCES)
+        for (form, (pill, _)) in Pill::forms(style).take(forms).enumerate() {
+            for (obstacles, reach) in
+                [&obstacles[..], &obstacles[..without_nodes]].into_iter().zip(CALLOUT_REACHES)
             {
-                let reach = Rect::from_center(middle, 2.0 * width, 2.0 * PILL_HEIGHT)
-                    .inflated(f64::from(distances) * CALLOUT_STEP);
-                let near: Vec<Rect> =
-                    obstacles.iter().copied().filter(|obstacle| obstacle.intersects(reach)).collect();
-                for place in 0..16 * distances {
-                    let outwards = unit_vector(f64::from(place % 16) / 16.0);
-                    let to_edge = Point::new(outwards.x * width, outwards.y * PILL_HEIGHT) * 0.5;
-                    let center = middle + to_edge + outwards * (f64::from(place / 16 + 1) * CALLOUT_STEP);
-                    let bounds = bounds_around(center, width, view);
-                    if !near.iter().any(|obstacle| obstacle.intersects(bounds)) {
-                        let (whole, callout) = ((0.0, 1.0), Some(bounds.center()));
-                        return Some(Self { route, view, form, between: whole, track: whole, callout });
-                    }
+                let is_free = |place: &Rect| !obstacles.iter().any(|obstacle| obstacle.intersects(*place));
+                if let Some(place) = places::around(middle, pill.size(), view, 0.0, 8..reach).find(is_free) {
+                    let (whole, callout) = ((0.0, 1.0), Some(place.center()));
+                    return Some(Self { route, view, form, between: whole, track: whole, callout });
                 }
             }
         }
         None
     }
 
-    /// Returns the range of forms that holds only the planned one.
-    pub(super) const fn form(&self) -> Range<usize> {
-        self.form..self.form + 1
+    /// Returns whether the pill can be seen to travel.
+    pub(super) fn has_room(&self) -> bool {
+        (self.track.1 - self.track.0) * self.route.span() >= MIN_ROOMY_TRACK
+    }
+
+    /// Returns the planned form of the message.
+    pub(super) fn pill<'s>(&self, style: &'s MessageStyle) -> Option<Pill<'s>> {
+        Pill::forms(style).nth(self.form).map(|(pill, _)| pill)
     }
 
     /// Returns whether the message travels as a dot, with its pill beside the route.
@@ -198,23 +225,18 @@ impl Flight {
         }
     }
 
-    /// Returns the form to draw at a fraction of the route, and its bounds. While another message is in the way, the
-    /// pill moves up or down as little as it can, or else sideways. Returns `None` if it finds no room.
-    pub(super) fn form_at<'s>(
-        &self,
-        diagram: &Diagram<'_>,
-        style: &'s MessageStyle,
-        progress: f64,
-    ) -> Option<(Pill<'s>, Rect)> {
+    /// Returns the bounds of the pill at a fraction of the route. While another message is in the way, it moves up or
+    /// down as little as it can, or else sideways. Returns `None` if it finds no room.
+    pub(super) fn place(&self, diagram: &Diagram<'_>, style: &MessageStyle, progress: f64) -> Option<Rect> {
         let center = self.callout.unwrap_or_else(|| self.route.at(progress));
-        let (form, width) = Pill::forms(style).nth(self.form)?;
+        let size = self.pill(style)?.size();
         for direction in [(0.0, 2.0), (4.0, 0.0), (3.0, 2.0), (-3.0, 2.0)] {
             for attempt in 1_u8..50 {
                 let steps = f64::from(attempt / 2) * if attempt.is_multiple_of(2) { -1.0 } else { 1.0 };
                 let bounds =
-                    bounds_around(center + Point::new(direction.0, direction.1) * steps, width, self.view);
+                    places::at(center + Point::new(direction.0, direction.1) * steps, size, self.view);
                 if diagram.is_uncovered(bounds) {
-                    return Some((form, bounds));
+                    return Some(bounds);
                 }
             }
         }
@@ -223,11 +245,7 @@ impl Flight {
 }
 
 fn bounds_at(route: &Route, progress: f64, width: f64, view: Rect) -> Rect {
-    bounds_around(route.at(progress), width, view)
-}
-
-fn bounds_around(center: Point, width: f64, view: Rect) -> Rect {
-    Rect::from_center(center, width, PILL_HEIGHT).moved_into(view.inset(4.0, 4.0))
+    places::at(route.at(progress), (width, PILL_HEIGHT), view)
 }
 
 #[cfg(test)]
@@ -235,7 +253,7 @@ mod tests {
     use faultscope_core::NodeId;
 
     use super::*;
-    use crate::lab::diagram::{NodePlacement, Tint};
+    use crate::lab::diagram::NodePlacement;
 
     #[test]
     fn message_keeps_one_form_and_stays_clear_of_labels() {
@@ -248,7 +266,7 @@ mod tests {
         let (view, route) =
             (Rect::new(0.0, 0.0, 400.0, 400.0), Route::straight_between(disc(30.0), disc(370.0)));
         let style = MessageStyle::labeled("Transfer").with_payload(Chip::new("owl", Tint::Ok));
-        let label = |y| Rect::new(225.0, y, 40.0, 14.0);
+        let label = |y| Rect::new(230.0, y, 40.0, 14.0);
         for (obstacles, form) in [(vec![label(300.0)], 0), (vec![label(130.0), label(230.0)], 1)] {
             let flight = Flight::plan(view, &obstacles, route, &style, ALL_FORMS).unwrap();
             assert_eq!(flight.form, form);

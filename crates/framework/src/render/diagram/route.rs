@@ -10,6 +10,8 @@ use crate::lab::diagram::{Diagram, NodePlacement};
 
 /// The node count above which routes ignore obstacles, to keep frames cheap.
 const MAX_ROUTED_NODES: usize = 40;
+/// The width of a tail where it meets its message, in pixels.
+const TAIL_WIDTH: f64 = 9.0;
 
 /// A cubic Bézier curve from the edge of one node to the edge of another.
 #[derive(Clone, Copy)]
@@ -83,6 +85,29 @@ impl Route {
                 style,
             );
         }
+    }
+
+    /// Fills a tail that widens from the start of the route to the fraction `end`.
+    pub(super) fn draw_tail(&self, pen: &mut Pen<'_>, end: f64, style: Style) {
+        let edges = |parameters: [f64; 3], share: f64| {
+            let heading = self.at(share * end - 0.01).direction(self.at(share * end + 0.01));
+            let (middle, half) =
+                (blossom(self.points, parameters), heading.perpendicular() * (share * TAIL_WIDTH / 2.0));
+            (middle + half, middle - half)
+        };
+        let (start, head) = (self.points[0], edges([end; 3], 1.0));
+        if self.is_straight {
+            pen.polyline(&[start, head.0, head.1], true, style);
+            return;
+        }
+        let (first, second) = (edges([0.0, 0.0, end], 1.0 / 3.0), edges([0.0, end, end], 2.0 / 3.0));
+        let outline = vec![
+            Segment::Move(start),
+            Segment::Cubic(first.0, second.0, head.0),
+            Segment::Line(head.1),
+            Segment::Cubic(second.1, first.1, start),
+        ];
+        pen.path(outline, style);
     }
 }
 

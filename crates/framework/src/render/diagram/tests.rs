@@ -110,7 +110,7 @@ fn picture_is_scaled_outside_the_layout_range() {
         assert_eq!(out_of_view(&scene), [] as [String; 0]);
         scene.body_of(HitTarget::Node(1)).unwrap()
     };
-    assert!((body(2_000.0, 1_200.0).width - 2.0 * body(1_000.0, 600.0).width).abs() < 1e-6);
+    assert!((body(4_000.0, 2_400.0).width - 2.0 * body(2_000.0, 1_200.0).width).abs() < 1e-6);
     assert!((2.0 * body(172.0, 160.0).width - body(344.0, 320.0).width).abs() < 1e-6);
 }
 

@@ -17,7 +17,7 @@ use crate::lab::i18n::{Lang, fill};
 use crate::lab::units::format_millis;
 use crate::render::diagram::{self, Motion};
 use crate::render::spacetime::TimeWindow;
-use crate::run::lesson::{Lesson, LessonError, MAX_UNTIL_STEPS, Player};
+use crate::run::lesson::{Lesson, LessonError, MAX_UNTIL_STEPS, PlayedBeat, Player};
 use crate::run::pacing::{CursorTransition, FastForward, Pace};
 use crate::run::session::{CursorPosition, Session};
 use crate::strings;
@@ -31,10 +31,8 @@ const PROGRESS_BAR_HEIGHT: f64 = 24.0;
 
 /// The frame durations to try until the file is small enough, in milliseconds: 12, 6 and 3 frames per second.
 const FRAME_DURATIONS_MS: [u32; 3] = [83, 166, 333];
-/// The minimum time for which a caption stays after its step has played, in milliseconds.
-const MIN_READING_MS: u32 = 1_000;
-/// The reading time per byte of a caption, in milliseconds, which allows for about 200 words a minute.
-const READING_MS_PER_BYTE: u32 = 55;
+/// The time for which the last frame of a step stays, besides any reading, in microseconds.
+const STEP_END_US: u64 = 1_000_000;
 /// The distance between the lines of a caption, in pixels.
 const CAPTION_LINE_HEIGHT: f64 = 22.0;
 /// The space left and right of text below the diagram, in pixels.
@@ -123,7 +121,7 @@ fn at_highest_frame_rate(
         .unwrap_or(Err(AnimationError::TooLarge))
 }
 
-/// Renders a lesson as a looping SVG animation, with each step's text below the diagram. Questions and exercises
+/// Renders a lesson as a looping SVG animation, with each beat's sentence below the diagram. Questions and exercises
 /// are left out.
 ///
 /// # Errors
@@ -149,12 +147,18 @@ fn lesson_frames(
     // The longest caption determines the height of every frame.
     let (mut captions, mut first_pass) = (Vec::new(), (session.fork(), player.clone()));
     while first_pass.1.next(&mut first_pass.0)? {
-        captions.push(font.wrap(&first_pass.1.narration(options.lang), options.width - 2.0 * TEXT_MARGIN));
+        let wrap = |beat: &PlayedBeat| font.wrap(&beat.text(options.lang), options.width - 2.0 * TEXT_MARGIN);
+        captions.push(first_pass.1.beats().iter().map(wrap).collect::<Vec<_>>());
     }
-    let caption_height = captions.iter().map(Vec::len).max().unwrap_or(0) as f64 * CAPTION_LINE_HEIGHT;
+    let caption_height =
+        captions.iter().flatten().map(Vec::len).max().unwrap_or(0) as f64 * CAPTION_LINE_HEIGHT;
     let mut merged = MergedFrames { frame_ms, ..MergedFrames::default() };
-    for ((lines, step), number) in captions.iter().zip(&lesson.steps).zip(1..) {
-        let mut add_frame = |session: &Session, passage: Option<FastForward>, frames: u32| {
+    let frame_us = u64::from(frame_ms) * 1_000;
+    for ((step_captions, step), number) in captions.iter().zip(&lesson.steps).zip(1..) {
+        let mut add_frame = |session: &Session,
+                             lines: &[String],
+                             passage: Option<FastForward>,
+                             real_us: u64| {
             let options = RenderOptions {
                 now_us: session.now_us(),
                 is_dashboard: step.hides_diagram,
@@ -178,17 +182,32 @@ fn lesson_frames(
                 at.y += CAPTION_LINE_HEIGHT;
                 pen.text(at, line.clone(), font, Style::fill(ColorToken::Ink));
             }
-            merged.add_scene(&scene, session.cursor_position(), frames, theme, &options)
+            merged.add_scene(&scene, session.cursor_position(), (real_us / frame_us) as u32, theme, &options)
         };
         player.next(&mut session)?;
         let transition = player.transition(&mut session);
-        let mut elapsed_us = 0;
-        while !transition.seek(&mut session, elapsed_us) {
-            add_frame(&session, transition.fast_forward(&session, elapsed_us), 1)?;
-            elapsed_us += u64::from(frame_ms) * 1_000;
+        let mut start_us = 0;
+        let beats = player.beats().iter().zip(transition.timings()).zip(step_captions);
+        for (((beat, timing), lines), count) in beats.zip(1..) {
+            // The text of a step without beats is too long to wait for, so it is read during and after the event.
+            let reading_us = beat.reading_us(options.lang);
+            let (before_us, after_us) =
+                if step.has_beats { (reading_us, timing.hold_us) } else { (0, reading_us) };
+            beat.show(&mut session, beat.start);
+            add_frame(&session, lines, None, before_us)?;
+            for elapsed_us in (start_us..start_us + timing.play_us).step_by(frame_us as usize) {
+                transition.seek(&mut session, elapsed_us);
+                add_frame(&session, lines, transition.fast_forward(&session, elapsed_us), frame_us)?;
+            }
+            beat.show(&mut session, beat.end);
+            add_frame(
+                &session,
+                lines,
+                None,
+                after_us + if count == step_captions.len() { STEP_END_US } else { 0 },
+            )?;
+            start_us += timing.play_us + timing.hold_us;
         }
-        let text_bytes = lines.iter().map(String::len).sum::<usize>() as u32;
-        add_frame(&session, None, (MIN_READING_MS + text_bytes * READING_MS_PER_BYTE) / frame_ms)?;
     }
     merged.into_svg()
 }

@@ -1,4 +1,4 @@
-//! Exports a lesson as one printable HTML file, with each step's frame beside its text.
+//! Exports a lesson as one printable HTML file, with each beat's frame beside its sentence.
 
 use faultscope_scene::{HitTarget, SvgOptions, Theme, push_escaped, svg};
 
@@ -23,7 +23,7 @@ pub enum Answers {
 }
 
 /// Renders a lesson as an HTML file that has no scripts and refers to no other file. `options` gives the language and
-/// the size of the frames, each of which shows the end of a step.
+/// the size of the frames, each of which shows the end of a beat.
 ///
 /// # Errors
 /// Returns [`LessonError`] if a step or a solution fails.
@@ -85,26 +85,35 @@ impl Handout<'_> {
         self.element("h2", text.get(self.options.lang));
     }
 
+    /// Adds a section for each beat. The last has the step's question, and the frame at which the step rests.
     fn step(&mut self, player: &Player, session: &mut Session) {
         let (Some(step), Some(index)) = (player.step(), player.position()) else { return };
         let lang = self.options.lang;
         let is_asking = self.answers == Answers::Omitted && step.question.is_some();
-        self.raw(&[if is_asking { "<section class=\"question\">" } else { "<section>" }, "\n<div>\n"]);
-        let label = if step.goal.is_some() { strings::HANDOUT_EXERCISE } else { strings::HANDOUT_STEP };
-        self.element("h2", &label.fill(lang, &[("number", &(index + 1).to_string())]));
-        self.element("p", &player.narration(lang));
-        if let Some(question) = &step.question {
-            self.question(player, question);
-        }
         let options = RenderOptions {
-            is_question_open: is_asking,
+            masked_parts: if is_asking { player.masked_parts() } else { Vec::new() },
             masked_nodes: if is_asking { player.masked_nodes() } else { Vec::new() },
             is_dashboard: step.hides_diagram,
             ..self.options.clone()
         };
-        session.hide_verdicts(is_asking);
-        self.finish_section(player, session, options);
-        session.hide_verdicts(false);
+        let (beats, end_focus) = (player.beats(), session.focus().clone());
+        for (beat, number) in beats.iter().zip(1..) {
+            let is_last = number == beats.len();
+            let section = if is_asking && is_last { "<section class=\"question\">" } else { "<section>" };
+            self.raw(&[section, "\n<div>\n"]);
+            if number == 1 {
+                let label =
+                    if step.goal.is_some() { strings::HANDOUT_EXERCISE } else { strings::HANDOUT_STEP };
+                self.element("h2", &label.fill(lang, &[("number", &(index + 1).to_string())]));
+            }
+            self.element("p", &beat.text(lang));
+            beat.show(session, beat.end);
+            if is_last {
+                session.set_focus(end_focus.clone());
+                step.question.iter().for_each(|question| self.question(player, question));
+            }
+            self.finish_section(player, session, options.clone());
+        }
     }
 
     fn question(&mut self, player: &Player, question: &Question) {
@@ -202,6 +211,18 @@ recap The recap.
         for text in ["<h1>&lt;Ball&gt;</h1>", "It is 20\u{a0}ms &amp; counting.", "Bob", "The recap."] {
             assert!(html.contains(text), "{text}");
         }
+    }
+
+    #[test]
+    fn each_beat_has_its_own_frame() {
+        let beats =
+            "  beat\n    text: *First*.\n    focus n1\n  beat\n    until time >= 20ms\n    text: Second.\n";
+        let lesson = Lesson::parse(&format!("run ball:again;r1;s1\nstep\n{beats}")).unwrap();
+        let html = lesson_handout(&LAB, &lesson, &RenderOptions::default(), Answers::Omitted).unwrap();
+        assert_eq!(
+            ["<svg", "<h2>", "<p>First.</p>", "<p>Second.</p>"].map(|it| html.matches(it).count()),
+            [2, 1, 1, 1]
+        );
     }
 
     #[test]

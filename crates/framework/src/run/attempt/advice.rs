@@ -3,7 +3,7 @@
 use faultscope_sim::{Action, Status};
 
 use crate::lab::i18n::{Lang, LocalizedText};
-use crate::run::lesson::{ButtonGroup, Exercise, is_free_action};
+use crate::run::lesson::{ButtonGroup, Exercise, has_effect, is_free_action};
 use crate::run::session::Session;
 use crate::strings;
 
@@ -24,13 +24,22 @@ impl Exercise {
             (Action::Restart(_), _) => strings::REFUSAL_NOT_CRASHED,
             (Action::Heal | Action::HealPartition(_), _) => strings::REFUSAL_NO_PARTITION,
             (Action::Release(_), _) => strings::REFUSAL_NOT_HELD,
+            (Action::Hold(id), _)
+                if session.world().messages_in_flight().any(|it| it.message_id() == *id) =>
+            {
+                strings::REFUSAL_HELD
+            }
+            (Action::Partition { .. }, _) if !has_effect(action, session.world()) => strings::REFUSAL_CUT,
             (Action::Drop(_) | Action::Hold(_) | Action::Deliver(_) | Action::Duplicate(_), _) => {
                 strings::REFUSAL_NOT_IN_FLIGHT
             }
             (_, Some(Status::Down)) => strings::REFUSAL_CRASHED,
             (Action::Resume(_), _) => strings::REFUSAL_NOT_FROZEN,
-            (Action::Pause(_) | Action::Fire { .. }, Some(Status::Paused)) => strings::REFUSAL_FROZEN,
-            _ => strings::REFUSAL_OTHER,
+            (Action::Pause(_) | Action::Fire { .. } | Action::Command { .. }, Some(Status::Paused)) => {
+                strings::REFUSAL_FROZEN
+            }
+            (Action::Fire { .. }, _) => strings::REFUSAL_NO_TIMER,
+            _ => session.command_obstacle(action).unwrap_or(strings::REFUSAL_OTHER),
         };
         let name = action.node().map(|id| session.node_name(id, lang)).unwrap_or_default();
         Some(text.fill(lang, &[("node", &name)]))

@@ -5,10 +5,10 @@ use faultscope_sim::{Action, IndexEntry, ScheduledAction, Status, World};
 
 use super::forecast::{Outcome, Plan};
 use super::{Attempt, AttemptState};
-use crate::lab::i18n::{Lang, LocalizedString, LocalizedText, describe_action, fill};
-use crate::lab::units::format_seconds;
+use crate::lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_list};
+use crate::lab::units::format_duration;
 use crate::run::lesson::Exercise;
-use crate::run::session::Session;
+use crate::run::session::{Session, join_moves};
 use crate::strings;
 
 /// The maximum number of moves that a summary names. It names the latest.
@@ -177,7 +177,7 @@ fn describe_reason(
         Outcome::Turn | Outcome::Settled => exercise.advice(session, lang),
         Outcome::Invalid => strings::INVALID_ATTEMPT.get(lang).to_owned(),
         Outcome::Expired => {
-            fill!(strings::TIME_IS_UP, lang, time = format_seconds(exercise.goal.within_us))
+            fill!(strings::TIME_IS_UP, lang, time = format_duration(exercise.goal.within_us))
         }
         Outcome::Missed => match miss {
             _ if moves.is_empty() => strings::MOMENT_HAS_PASSED,
@@ -204,57 +204,46 @@ fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> Stri
     };
     let (node, path) = field.split_once('.').unwrap_or_default();
     let (node, value, path) = (format!("{{{node}}}"), format!("{{{field}}}"), path.replace('_', " "));
+    let (operator, target) = requirement.split_once(' ').unwrap_or_default();
+    let relation = match operator {
+        ">=" => strings::MUST_BE_AT_LEAST,
+        ">" => strings::MUST_BE_MORE,
+        "<=" => strings::MUST_BE_AT_MOST,
+        "<" => strings::MUST_BE_LESS,
+        "!=" => strings::MUST_CHANGE,
+        _ => strings::MUST_BE,
+    };
     let text = LocalizedString::from_fn(&|lang| {
-        fill!(strings::UNMET_FIELD, lang, node, field = path, value, requirement)
+        fill!(
+            strings::UNMET_FIELD,
+            lang,
+            node,
+            field = path,
+            value,
+            requirement = fill!(relation, lang, target)
+        )
     });
     exercise.fill_completely(&text, session, lang).unwrap_or_default()
 }
 
 fn describe_moves(exercise: &Exercise, moves: &[ScheduledAction], session: &Session, lang: Lang) -> String {
     let skipped = moves.len().saturating_sub(MAX_MOVES);
-    let mut text = String::from(if skipped > 0 { "… " } else { "" });
-    for (index, scheduled) in moves.iter().enumerate().skip(skipped) {
-        if index > skipped {
-            let separator =
-                if index + 1 == moves.len() { strings::LAST_MOVE_SEPARATOR } else { strings::MOVE_SEPARATOR };
-            text.push_str(separator.get(lang));
-        }
-        text.push_str(&describe_move(exercise, &scheduled.action, session, lang));
-    }
-    text
+    let describe = |scheduled: &ScheduledAction| describe_move(exercise, &scheduled.action, session, lang);
+    let moves: Vec<String> = moves.iter().skip(skipped).map(describe).collect();
+    String::from(if skipped > 0 { "… " } else { "" }) + &join_moves(&moves, lang)
 }
 
-/// Describes a move in the past tense, without its subject.
+/// Describes a move in the past tense, without its subject. Unless it is obvious, a move that has a button is named
+/// by it, since that says what it means in the lesson.
 fn describe_move(exercise: &Exercise, action: &Action, session: &Session, lang: Lang) -> String {
-    let ids: Vec<String> = action.nodes().iter().map(ToString::to_string).collect();
     let is_plain = matches!(
         action,
         Action::Crash { .. } | Action::Restart(_) | Action::Pause(_) | Action::Resume(_) | Action::Heal
     );
-    if let Some((group, button)) = exercise.button(action).filter(|_| !is_plain) {
-        let (label, name) = (exercise.label(group, lang), button.name(session, lang));
-        let template = if name.is_empty() { strings::MOVE_BUTTON } else { strings::MOVE_GROUP_BUTTON };
-        return fill!(template, lang, label, name);
-    }
-    let template = match action {
-        Action::Crash { .. } => strings::MOVE_CRASH,
-        Action::Restart(_) => strings::MOVE_RESTART,
-        Action::Pause(_) => strings::MOVE_PAUSE,
-        Action::Resume(_) => strings::MOVE_RESUME,
-        Action::Heal => strings::MOVE_HEAL,
-        Action::Partition { to, one_way: false, .. } if to.is_empty() => strings::MOVE_CUT,
-        Action::Partition { to, .. } if to.is_empty() => strings::MOVE_ONE_WAY,
-        Action::Wipe(_) => strings::MOVE_WIPE,
-        Action::Fire { .. } => strings::MOVE_FIRE,
-        Action::Drop(_) => strings::MOVE_DROP,
-        Action::Hold(_) => strings::MOVE_HOLD,
-        Action::Release(_) => strings::MOVE_RELEASE,
-        Action::Duplicate(_) => strings::MOVE_DUPLICATE,
-        _ => strings::MOVE_OTHER,
+    let Some((group, button)) = exercise.button(action).filter(|_| !is_plain) else {
+        return session.describe_move(action, lang);
     };
-    let [from, to] = [ids.first(), ids.last()].map(|id| id.map_or("", String::as_str));
-    let (nodes, what) = (ids.join(strings::LIST_SEPARATOR.get(lang)), describe_action(action, lang));
-    session.with_node_names(&fill!(template, lang, nodes, from, to, what), lang)
+    fill!(strings::MOVE_BUTTON, lang, label = exercise.title(group, button, session, lang))
 }
 
 /// Names the running nodes whose role at the cursor differs from that in `before`.
@@ -277,8 +266,11 @@ fn describe_changes(before: &World, session: &Session, lang: Lang) -> String {
         }
     }
     let describe = |(role, names): &(String, Vec<String>)| {
-        let nodes = names.join(strings::LIST_SEPARATOR.get(lang));
-        fill!(strings::ROLE_CHANGE, lang, nodes, role)
+        // A role is capitalised as a label. An abbreviation stays so within a sentence.
+        let is_word = !role.chars().skip(1).any(char::is_uppercase);
+        let role = if is_word { role.to_ascii_lowercase() } else { role.clone() };
+        let text = if names.len() == 1 { strings::ROLE_CHANGE } else { strings::ROLE_CHANGES };
+        fill!(text, lang, nodes = format_list(names, lang), role)
     };
     let clauses: Vec<String> = changes.iter().take(MAX_CHANGES).map(describe).collect();
     clauses.join(strings::CLAUSE_SEPARATOR.get(lang))

@@ -4,6 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
 use faultscope_sim::Action;
 
+use super::syntax::{EntryExt, canonical};
 use super::{LessonError, LessonErrorKind};
 use crate::run::predicate::Predicate;
 
@@ -37,6 +38,20 @@ impl Directive {
 /// The names bound so far. During parsing, each maps to a placeholder node.
 #[derive(Default)]
 pub(super) struct Bindings(pub(super) Vec<(String, NodeId)>);
+
+/// Parses an `until`, `do` or `assert` line, or returns `None` for any other.
+pub(super) fn parse_directive(
+    entry: &Entry<'_>,
+    bindings: &mut Bindings,
+) -> Result<Option<Directive>, LessonError> {
+    let (kind, syntax) = match canonical(entry.keyword) {
+        "until" => (DirectiveKind::Until, "until PREDICATE"),
+        "do" => (DirectiveKind::Do, "do ACTION"),
+        "assert" => (DirectiveKind::Assert, "assert PREDICATE"),
+        _ => return Ok(None),
+    };
+    build_directive(kind, entry.expect_argument(syntax)?, entry, bindings).map(Some)
+}
 
 pub(super) fn build_directive(
     kind: DirectiveKind,

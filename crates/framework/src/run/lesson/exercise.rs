@@ -61,6 +61,8 @@ pub struct Exercise {
     /// The number of actions in the lesson's own run.
     lesson_actions: usize,
     groups: Vec<ButtonGroup>,
+    /// The actions of the buttons that can be used at the start.
+    first_moves: Vec<Action>,
 }
 
 /// The stored solution, as it plays in the lesson's run.
@@ -118,6 +120,7 @@ impl Exercise {
         let mut session = session.fork();
         player.restore(&mut session).ok()?;
         let groups = goal.offers.iter().map(|offer| ButtonGroup::offered(offer, player.bindings())).collect();
+        let at_start = session.fork();
         let mut exercise = Self {
             player: player.clone(),
             start: session.cursor_position(),
@@ -128,12 +131,15 @@ impl Exercise {
             goal,
             condition,
             groups,
+            first_moves: Vec::new(),
         };
         for SolutionMove { action, .. } in &exercise.solution.moves {
             if exercise.button(action).is_none() && (exercise.hides_diagram || !is_on_diagram(action)) {
                 exercise.groups.push(ButtonGroup::derived(action, &session));
             }
         }
+        let actions = exercise.buttons().map(|button| button.action.clone());
+        exercise.first_moves = actions.filter(|action| exercise.permits(action, &at_start)).collect();
         Some(exercise)
     }
 
@@ -160,6 +166,16 @@ impl Exercise {
     /// Returns the label of one of the exercise's groups.
     pub fn label(&self, group: &ButtonGroup, lang: Lang) -> String {
         self.player.interpolate(&group.label, lang)
+    }
+
+    /// Returns a button's name in full: "Crash a node: n1", or "Broadcast from Alice" if the label is unfinished.
+    pub fn title(&self, group: &ButtonGroup, button: &Button, session: &Session, lang: Lang) -> String {
+        let (label, name) = (self.label(group, lang), button.name(session, lang));
+        match label.rsplit(' ').next() {
+            _ if name.is_empty() => label,
+            Some("at" | "for" | "from" | "of" | "on" | "to") => format!("{label} {name}"),
+            _ => fill!(strings::OFFER_WITH_NAME, lang, label, name),
+        }
     }
 
     /// Returns the first button that applies `action`, with its group.
@@ -218,6 +234,12 @@ impl Exercise {
         self.remaining_at_cursor(action.verb(), session) >= self.goal.cost(action, session.run().config())
             && self.offers(action)
             && has_effect(action, session.world())
+            && session.command_obstacle(action).is_none()
+    }
+
+    /// Returns whether `action` is a button that can be used at the start of the exercise.
+    pub fn can_start_with(&self, action: &Action) -> bool {
+        self.first_moves.contains(action)
     }
 
     /// Returns whether, after `moves`, the budget has room for a move that the learner has a control for.
@@ -363,6 +385,14 @@ impl Exercise {
         self.applicable_miss(session, true).is_some_and(is_specific)
     }
 
+    /// Returns the indices of the `miss` lines that have a predicate and apply at the cursor.
+    pub(crate) fn holding_misses(&self, session: &Session) -> Vec<usize> {
+        let (situation, misses) =
+            (self.situation(session, session.run(), session.state()), &self.goal.misses);
+        let applies = |index: &usize| !misses[*index].is_unconditional() && misses[*index].holds(&situation);
+        (0..misses.len()).filter(applies).collect()
+    }
+
     /// Returns whether the lesson states that the goal cannot be reached from `state`, which is a state of `run`.
     pub(crate) fn is_dead_end(&self, session: &Session, run: &Run, state: &SimState) -> bool {
         let situation = self.situation(session, run, state);
@@ -377,9 +407,7 @@ impl Exercise {
             let (node, _) = field.split_once('.')?;
             let is_unmet = targets(node).count() == 1
                 && !holds(source, self.player.bindings(), session, session.state());
-            is_unmet.then(|| {
-                [field.trim_start_matches('$'), requirement.trim_start_matches("= ")].map(str::to_owned)
-            })
+            is_unmet.then(|| [field.trim_start_matches('$'), requirement].map(str::to_owned))
         })
     }
 }
@@ -518,11 +546,18 @@ fn is_on_diagram(action: &Action) -> bool {
 pub(crate) fn has_effect(action: &Action, world: &World) -> bool {
     let status = |id: &NodeId| world.node(*id).map_or(Status::Absent, |node| node.status);
     match action {
-        Action::Crash { node, .. } | Action::Command { node, .. } => {
-            matches!(status(node), Status::Up | Status::Paused)
-        }
+        Action::Crash { node, .. } => matches!(status(node), Status::Up | Status::Paused),
         Action::Restart(node) => status(node) == Status::Down,
-        Action::Pause(node) | Action::Fire { node, .. } => status(node) == Status::Up,
+        Action::Pause(node) | Action::Command { node, .. } => status(node) == Status::Up,
+        Action::Fire { node, index } => world
+            .node(*node)
+            .is_some_and(|it| it.status == Status::Up && (*index as usize) < it.timers().len()),
+        Action::Partition { from, to, one_way } => {
+            let is_across = |id: &NodeId| if to.is_empty() { !from.contains(id) } else { to.contains(id) };
+            let is_open = |a, b| !world.is_partitioned(a, b) || !(*one_way || world.is_partitioned(b, a));
+            let mut others = world.nodes().map(|node| node.id).filter(is_across);
+            others.any(|other| from.iter().any(|&id| is_open(id, other)))
+        }
         Action::Resume(node) => status(node) == Status::Paused,
         Action::Heal | Action::HealPartition(_) => !world.partitions().is_empty(),
         Action::Release(id)
@@ -531,7 +566,11 @@ pub(crate) fn has_effect(action: &Action, world: &World) -> bool {
         | Action::Deliver(id)
         | Action::Duplicate(id) => {
             let mut messages = world.messages_in_flight();
-            messages.any(|it| it.message_id() == *id && (it.held || !matches!(action, Action::Release(_))))
+            messages.find(|it| it.message_id() == *id).is_some_and(|it| match action {
+                Action::Release(_) => it.held,
+                Action::Hold(_) => !it.held,
+                _ => true,
+            })
         }
         Action::Zone { zone, node_action } => {
             world.nodes_in_zone(*zone).any(|node| has_effect(&node_action.for_node(node.id), world))

@@ -33,8 +33,15 @@ enum Condition {
     Now(Directive),
     /// The predicate has held at some step of the attempt.
     Once(Directive),
-    /// At least `count` moves start with `prefix`, and precede every move that starts with `before`.
-    Made { prefix: String, count: usize, before: Option<String> },
+    Made(Made),
+}
+
+/// The condition that at least `count` moves start with `prefix`, and precede every move that starts with `before`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Made {
+    prefix: String,
+    count: usize,
+    before: Option<String>,
 }
 
 /// An attempt up to one step of a run.
@@ -66,7 +73,9 @@ impl Miss {
         for source in entry.rest.split(" and ").map(str::trim).filter(|_| !entry.rest.is_empty()) {
             let positive = source.strip_prefix("not ").unwrap_or(source);
             let condition = match positive.split_once(' ') {
-                Some(("made", rest)) => parse_made(rest, &bindings).map_err(|kind| entry.error(kind))?,
+                Some(("made", rest)) => {
+                    Condition::Made(Made::parse(rest, &bindings).map_err(|kind| entry.error(kind))?)
+                }
                 Some(("once", rest)) => {
                     Condition::Once(build_directive(DirectiveKind::Until, rest, entry, &mut bindings)?)
                 }
@@ -95,7 +104,7 @@ impl Miss {
     pub(super) fn predicates(&self) -> impl Iterator<Item = &Directive> {
         self.conditions.iter().filter_map(|(condition, _)| match condition {
             Condition::Now(directive) | Condition::Once(directive) => Some(directive),
-            Condition::Made { .. } => None,
+            Condition::Made(_) => None,
         })
     }
 
@@ -105,23 +114,40 @@ impl Miss {
     }
 }
 
-fn parse_made(source: &str, bindings: &Bindings) -> Result<Condition, LessonErrorKind> {
-    const SYNTAX: LessonErrorKind = LessonErrorKind::Syntax("made ACTION [>= COUNT | before ACTION]");
-    let words: Vec<&str> = source.split_whitespace().collect();
-    let (prefix, count, before) = match words[..] {
-        [prefix] => (prefix, 1, None),
-        [prefix, ">=", count] => (prefix, count.parse().map_err(|_| SYNTAX)?, None),
-        [prefix, "before", other] => (prefix, 1, Some(other)),
-        _ => return Err(SYNTAX),
-    };
-    for prefix in [prefix, before.unwrap_or(prefix)] {
-        if let Err(kind @ ParseErrorKind::UnknownVerb(..)) =
-            Action::parse(&substitute_bindings(prefix, &bindings.0)?)
-        {
-            return Err(LessonErrorKind::Action(kind));
+impl Made {
+    /// Parses the words after `made`.
+    pub(super) fn parse(source: &str, bindings: &Bindings) -> Result<Self, LessonErrorKind> {
+        const SYNTAX: LessonErrorKind = LessonErrorKind::Syntax("made ACTION [>= COUNT | before ACTION]");
+        let words: Vec<&str> = source.split_whitespace().collect();
+        let (prefix, count, before) = match words[..] {
+            [prefix] => (prefix, 1, None),
+            [prefix, ">=", count] => (prefix, count.parse().map_err(|_| SYNTAX)?, None),
+            [prefix, "before", other] => (prefix, 1, Some(other)),
+            _ => return Err(SYNTAX),
+        };
+        for prefix in [prefix, before.unwrap_or(prefix)] {
+            if let Err(kind @ ParseErrorKind::UnknownVerb(..)) =
+                Action::parse(&substitute_bindings(prefix, &bindings.0)?)
+            {
+                return Err(LessonErrorKind::Action(kind));
+            }
         }
+        Ok(Self { prefix: prefix.to_owned(), count, before: before.map(str::to_owned) })
     }
-    Ok(Condition::Made { prefix: prefix.to_owned(), count, before: before.map(str::to_owned) })
+
+    /// Tests the moves, which are in order. Returns `None` if the condition names an unbound node.
+    pub(super) fn evaluate(&self, moves: &[ScheduledAction], bindings: &[(String, NodeId)]) -> Option<bool> {
+        let resolve = |prefix: &str| {
+            // A complete action may have several spellings.
+            let prefix = substitute_bindings(prefix, bindings).ok()?;
+            Some(Action::parse(&prefix).map_or(prefix, |action| action.to_string()) + ".")
+        };
+        // No action starts with a dot.
+        let (prefix, before) = (resolve(&self.prefix)?, resolve(self.before.as_deref().unwrap_or_default())?);
+        let sources = moves.iter().map(|scheduled| format!("{}.", scheduled.action));
+        let earlier = sources.take_while(|source| !source.starts_with(&before));
+        Some(earlier.filter(|source| source.starts_with(&prefix)).count() >= self.count)
+    }
 }
 
 impl Condition {
@@ -139,18 +165,7 @@ impl Condition {
                 }
                 Some(holds)
             }
-            Self::Made { prefix, count, before } => {
-                let resolve = |prefix: &str| {
-                    // A complete action may have several spellings.
-                    let prefix = substitute_bindings(prefix, bindings).ok()?;
-                    Some(Action::parse(&prefix).map_or(prefix, |action| action.to_string()) + ".")
-                };
-                // No action starts with a dot.
-                let (prefix, before) = (resolve(prefix)?, resolve(before.as_deref().unwrap_or_default())?);
-                let sources = moves.iter().map(|scheduled| format!("{}.", scheduled.action));
-                let earlier = sources.take_while(|source| !source.starts_with(&before));
-                Some(earlier.filter(|source| source.starts_with(&prefix)).count() >= *count)
-            }
+            Self::Made(made) => made.evaluate(moves, bindings),
         }
     }
 }

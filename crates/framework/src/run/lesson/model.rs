@@ -1,5 +1,7 @@
 //! The data types of a parsed lesson.
 
+use std::ops::Range;
+
 use faultscope_sim::{Action, NodeAction, RunSpec, SimConfig};
 
 use super::directive::Directive;
@@ -25,6 +27,8 @@ pub struct Lesson {
     pub recap: Vec<LocalizedString>,
     /// The author's names for nodes.
     pub(super) node_names: Vec<NodeName>,
+    /// The nodes and parts under `hide`.
+    pub(super) hidden: Vec<Word>,
     /// The text between each pair of braces in the file, without repetitions.
     pub(super) placeholders: Vec<String>,
     pub(super) run_line: usize,
@@ -50,8 +54,11 @@ impl Lesson {
 pub struct LessonStep {
     /// The one-based line number in the file.
     pub line: usize,
-    /// The narration shown when the step is reached.
+    /// The step's text: its beats' sentences, joined and without markup.
     pub narration: LocalizedString,
+    /// Whether the step is written with `beat`. Any other is one beat that has no markup, dims nothing and starts
+    /// to play after a second.
+    pub has_beats: bool,
     /// An optional multiple-choice question.
     pub question: Option<Question>,
     /// An optional task for the reader.
@@ -62,26 +69,43 @@ pub struct LessonStep {
     pub hides_diagram: bool,
     /// The keys of the settings whose sliders or text fields the reader may use during the step.
     pub controls: Vec<String>,
+    /// The directives of all beats. Those before the first beat's are applied without being played.
     pub(super) directives: Vec<Directive>,
-    /// The message types under `watch`, each with its line number.
-    pub(super) watched_types: Vec<(usize, String)>,
-    /// The message types under `ignore`, each with its line number.
-    pub(super) ignored_types: Vec<(usize, String)>,
+    /// The beats, of which there is at least one.
+    pub(super) beats: Vec<Beat>,
+    /// The message types under `watch`.
+    pub(super) watched_types: Vec<Word>,
+    /// The message types under `ignore`.
+    pub(super) ignored_types: Vec<Word>,
     pub(super) ignored_nodes: Vec<String>,
     pub(super) highlighted_nodes: Vec<String>,
-    pub(super) masked: Vec<String>,
+    pub(super) masked: Vec<Word>,
 }
 
-impl LessonStep {
-    /// Returns the narration and every text of the question.
-    pub(super) fn texts(&self) -> Vec<&LocalizedString> {
-        let mut texts = vec![&self.narration];
-        if let Some(question) = &self.question {
-            texts.push(&question.text);
-            texts.extend(question.options.iter().flat_map(|option| [&option.text, &option.explanation]));
-        }
-        texts
-    }
+/// The one-based number of a line, and a name on it.
+pub(super) type Word = (usize, String);
+
+/// One sentence and the event that it describes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Beat {
+    /// The one-based line number in the file.
+    pub(super) line: usize,
+    /// The sentence, with its markup and placeholders.
+    pub(super) text: LocalizedString,
+    /// The indices of the beat's directives among the step's.
+    pub(super) directives: Range<usize>,
+    pub(super) spotlight: Spotlight,
+    /// Whether the beat has a `hold` line.
+    pub(super) has_long_hold: bool,
+}
+
+/// The `focus` and `note` lines of a beat or question.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Spotlight {
+    /// The nodes, parts and message types under `focus`.
+    pub(super) lit: Vec<Word>,
+    /// The node and the part at which the note stands, and its text.
+    pub(super) note: Option<(Vec<Word>, LocalizedString)>,
 }
 
 /// A multiple-choice question that asks the reader for a prediction.
@@ -91,6 +115,17 @@ pub struct Question {
     pub text: LocalizedString,
     /// The possible answers.
     pub options: Vec<Choice>,
+    /// What replaces the last beat's focus and note when the question appears.
+    pub(super) spotlight: Spotlight,
+}
+
+impl Question {
+    /// Returns the question, its options and their explanations.
+    pub(super) fn texts(&self) -> Vec<&LocalizedString> {
+        let mut texts = vec![&self.text];
+        texts.extend(self.options.iter().flat_map(|option| [&option.text, &option.explanation]));
+        texts
+    }
 }
 
 /// One answer to a question.

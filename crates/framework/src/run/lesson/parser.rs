@@ -2,9 +2,10 @@
 
 use faultscope_i18n::Entry;
 
-use super::directive::{Bindings, Directive, DirectiveKind, build_directive, resolve_node};
+use super::beat_parser::{parse_beat, parse_words};
+use super::directive::{Bindings, parse_directive, resolve_node};
 use super::goal_parser::parse_goal;
-use super::model::{Choice, Lesson, LessonStep, Question};
+use super::model::{Beat, Choice, Lesson, LessonStep, Question, Spotlight};
 use super::syntax::{EntryExt, Translations, canonical, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
 use crate::lab::open_error::OpenError;
@@ -34,7 +35,7 @@ impl Lesson {
         }
         let (mut id, mut title, mut run, mut steps) = (None, None, None, Vec::new());
         let mut bindings = Bindings::default();
-        let (mut node_names, mut recap) = (Vec::new(), Vec::new());
+        let (mut node_names, mut recap, mut hidden) = (Vec::new(), Vec::new(), Vec::new());
         let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
         let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
         for entry in &entries {
@@ -48,9 +49,14 @@ impl Lesson {
                     let text = text.map_err(|error| entry.error(LessonErrorKind::Run(error)))?;
                     set_once(&mut run, (text, entry.line), entry)?;
                 }
+                "hide" => hidden.extend(parse_words(entry, "hide NODE… PART…", &Bindings::default())?),
                 "step" => steps.push(parse_step(entry, &mut bindings)?),
                 "recap" => recap.push(parse_translations(entry, entry.rest)?),
-                _ => return Err(entry.unknown_keyword(&["lesson", "title", "run", "name", "step", "recap"])),
+                _ => {
+                    return Err(
+                        entry.unknown_keyword(&["lesson", "title", "run", "name", "hide", "step", "recap"])
+                    );
+                }
             }
         }
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
@@ -65,7 +71,7 @@ impl Lesson {
                 placeholders.push(key);
             }
         }
-        Ok(Self { id, title, run, steps, recap, node_names, placeholders, run_line })
+        Ok(Self { id, title, run, steps, recap, node_names, hidden, placeholders, run_line })
     }
 }
 
@@ -74,44 +80,45 @@ fn placeholder_keys(block: &Entry<'_>) -> Vec<String> {
     super::placeholders::keys(&block.text()).map(str::to_owned).collect()
 }
 
+/// The keywords of a step's lines.
+const STEP_KEYWORDS: &[&str] = &[
+    "beat",
+    "until",
+    "do",
+    "assert",
+    "watch",
+    "ignore",
+    "highlight",
+    "mask",
+    "pace",
+    "hide-diagram",
+    "control",
+    "constant",
+    "text:",
+    "en:",
+    "zh:",
+    "ask",
+    "goal",
+];
+
 fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, LessonError> {
-    const KEYWORDS: &[&str] = &[
-        "until",
-        "do",
-        "assert",
-        "watch",
-        "ignore",
-        "highlight",
-        "mask",
-        "pace",
-        "hide-diagram",
-        "control",
-        "constant",
-        "text:",
-        "en:",
-        "zh:",
-        "ask",
-        "goal",
-    ];
     block.expect_no_argument()?;
     let mut step = LessonStep { line: block.line, ..LessonStep::default() };
+    let others = parse_events(block, &mut step, bindings)?;
     let mut pace = None;
     let mut translations = Translations::default();
-    for entry in &block.children {
+    for entry in others {
         if translations.accept(entry)? {
             continue;
         }
         match canonical(entry.keyword) {
-            "until" => step.directives.push(parse_directive(DirectiveKind::Until, entry, bindings)?),
-            "do" => step.directives.push(parse_directive(DirectiveKind::Do, entry, bindings)?),
-            "assert" => step.directives.push(parse_directive(DirectiveKind::Assert, entry, bindings)?),
             "watch" => {
                 let names = entry.expect_argument("watch TYPE…")?.split_whitespace();
                 step.watched_types.extend(names.map(|name| (entry.line, name.to_owned())));
             }
             "ignore" => parse_ignored(entry, bindings, &mut step)?,
             "highlight" => step.highlighted_nodes.extend(parse_node_list(entry, bindings)?),
-            "mask" => step.masked.extend(parse_node_list(entry, bindings)?),
+            "mask" => step.masked.extend(parse_words(entry, "mask NODE… PART… | mask none", bindings)?),
             "pace" => set_once(&mut pace, parse_pace(entry)?, entry)?,
             "hide-diagram" => {
                 entry.expect_no_argument()?;
@@ -123,9 +130,9 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
             }
             // Only `unchecked_numerals` reads constants.
             "constant" => _ = entry.expect_argument("constant NUMBER")?,
-            "ask" => set_once(&mut step.question, parse_question(entry)?, entry)?,
+            "ask" => set_once(&mut step.question, parse_question(entry, step.has_beats, bindings)?, entry)?,
             "goal" => set_once(&mut step.goal, parse_goal(entry, bindings)?, entry)?,
-            _ => return Err(entry.unknown_keyword(KEYWORDS)),
+            _ => return Err(entry.unknown_keyword(STEP_KEYWORDS)),
         }
     }
     if step.hides_diagram && step.goal.is_none() {
@@ -134,9 +141,46 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
     if step.goal.is_some() && !step.controls.is_empty() {
         return Err(block.error(LessonErrorKind::ControlInExercise));
     }
-    step.narration = translations.finish(block)?;
+    if !step.has_beats {
+        step.narration = translations.finish(block)?;
+        let (text, directives) = (step.narration.clone(), 0..step.directives.len());
+        step.beats.push(Beat { line: block.line, text, directives, ..Beat::default() });
+    }
     step.pace = pace.unwrap_or_default();
     Ok(step)
+}
+
+/// Parses a step's beats and directives, and returns its other lines, which may use the names that those bind.
+fn parse_events<'block, 'text>(
+    block: &'block Entry<'text>,
+    step: &mut LessonStep,
+    bindings: &mut Bindings,
+) -> Result<Vec<&'block Entry<'text>>, LessonError> {
+    step.has_beats = block.children.iter().any(|entry| entry.keyword == "beat");
+    let mut others = Vec::new();
+    for entry in &block.children {
+        let is_misplaced = match canonical(entry.keyword) {
+            "until" | "do" | "assert" => !step.beats.is_empty(),
+            "text:" | "en:" | "zh:" | "highlight" | "pace" => step.has_beats,
+            "focus" | "note" | "hold" => true,
+            // A misspelt `until` would otherwise be reported later, where the name that it binds is missing.
+            other if !STEP_KEYWORDS.contains(&other) && !other.contains(':') => {
+                return Err(entry.unknown_keyword(STEP_KEYWORDS));
+            }
+            _ => false,
+        };
+        if is_misplaced {
+            return Err(entry.error(LessonErrorKind::OutsideBeat(entry.keyword.to_owned())));
+        }
+        if entry.keyword == "beat" {
+            step.beats.push(parse_beat(entry, &mut step.directives, &mut step.narration, bindings)?);
+        } else if let Some(directive) = parse_directive(entry, bindings)? {
+            step.directives.push(directive);
+        } else {
+            others.push(entry);
+        }
+    }
+    Ok(others)
 }
 
 fn parse_ignored(entry: &Entry<'_>, bindings: &Bindings, step: &mut LessonStep) -> Result<(), LessonError> {
@@ -157,33 +201,21 @@ fn parse_pace(entry: &Entry<'_>) -> Result<Pace, LessonError> {
     known.map(|(_, pace)| *pace).ok_or_else(|| entry.error(LessonErrorKind::Syntax(SYNTAX)))
 }
 
-fn parse_directive(
-    kind: DirectiveKind,
-    entry: &Entry<'_>,
-    bindings: &mut Bindings,
-) -> Result<Directive, LessonError> {
-    let argument = entry.expect_argument(match kind {
-        DirectiveKind::Until => "until PREDICATE",
-        DirectiveKind::Do => "do ACTION",
-        DirectiveKind::Assert => "assert PREDICATE",
-    })?;
-    build_directive(kind, argument, entry, bindings)
-}
-
 fn parse_node_list(entry: &Entry<'_>, bindings: &Bindings) -> Result<Vec<String>, LessonError> {
     let names: Vec<String> =
-        entry.expect_argument("highlight NODE | mask NODE")?.split_whitespace().map(str::to_owned).collect();
+        entry.expect_argument("highlight NODE…")?.split_whitespace().map(str::to_owned).collect();
     for name in &names {
         resolve_node(name, &bindings.0, entry.line)?;
     }
     Ok(names)
 }
 
-fn parse_question(block: &Entry<'_>) -> Result<Question, LessonError> {
+fn parse_question(block: &Entry<'_>, has_beats: bool, bindings: &Bindings) -> Result<Question, LessonError> {
     block.expect_no_argument()?;
     let (mut translations, mut options) = (Translations::default(), Vec::new());
+    let mut spotlight = Spotlight::default();
     for entry in &block.children {
-        if translations.accept(entry)? {
+        if translations.accept(entry)? || (has_beats && spotlight.accept(entry, bindings)?) {
             continue;
         }
         match canonical(entry.keyword) {
@@ -194,7 +226,7 @@ fn parse_question(block: &Entry<'_>) -> Result<Question, LessonError> {
     if options.len() < 2 || options.iter().filter(|option| option.is_correct).count() != 1 {
         return Err(block.error(LessonErrorKind::Options));
     }
-    Ok(Question { text: translations.finish(block)?, options })
+    Ok(Question { text: translations.finish(block)?, options, spotlight })
 }
 
 fn parse_choice(block: &Entry<'_>) -> Result<Choice, LessonError> {
@@ -359,11 +391,80 @@ step
         assert!(error("run x:y").1.contains("“step” is missing"));
     }
 
+    const BEATS: &str = "\
+run x:y
+hide c1 logs
+step
+  mask $C verdicts
+  until time >= 1ms
+  beat
+    en: {C} becomes a *candidate*.
+    zh: {C} 成为*候选人*。
+    focus $C seats
+    until any.role = candidate as C
+    note $C seats
+      text: its own vote
+    hold
+  beat
+    en: It holds [dog], not \\[1\\].
+    zh: 它持有 [dog]。
+";
+
+    #[test]
+    fn beats_divide_a_step() {
+        let lesson = Lesson::parse(BEATS).expect("the lesson should parse");
+        let step = &lesson.steps[0];
+        assert_eq!(step.narration.get(Lang::En), "{C} becomes a candidate. It holds dog, not [1].");
+        assert_eq!(step.narration.get(Lang::Zh), "{C} 成为候选人。它持有 dog。");
+        let beats = step.beats.iter().map(|beat| (beat.directives.clone(), beat.has_long_hold));
+        assert_eq!(beats.collect::<Vec<_>>(), [(1..2, true), (2..2, false)]);
+        assert_eq!((step.has_beats, lesson.hidden.len(), step.beats[0].spotlight.lit.len()), (true, 2, 2));
+    }
+
+    #[test]
+    fn step_without_beats_has_no_markup() {
+        let lesson = Lesson::parse("run x:y\nstep\n  text: 2 * [3").expect("the lesson should parse");
+        let step = &lesson.steps[0];
+        assert_eq!((step.has_beats, step.beats.len(), step.narration.get(Lang::En)), (false, 1, "2 * [3"));
+    }
+
+    #[test]
+    fn errors_in_beats_say_what_to_do() {
+        for (from, to, line, part) in [
+            ("    hold", "  hold", 13, "“hold” is out of place"),
+            ("    hold", "  until idle", 13, "“until” is out of place"),
+            ("    hold", "  text: More.", 13, "“text:” is out of place"),
+            ("    hold", "  pace slow", 13, "“pace” is out of place"),
+            ("    hold", "    hodl", 13, "did you mean “hold”?"),
+            ("    hold", "    note n1\n      text: more", 13, "“note” appears twice"),
+            ("a *candidate*", "a *candidate", 6, "is not closed"),
+            ("holds [dog]", "holds [dog", 14, "is not closed"),
+            ("focus $C", "focus $D", 9, "bind it with “as D”"),
+            ("focus $C seats", "focus", 9, "expected focus NODE"),
+            ("note $C seats", "note", 11, "expected note NODE"),
+            ("      text: its own vote\n", "", 11, "“text:” is missing"),
+            ("hide c1", "hide $C", 2, "bind it with “as C”"),
+        ] {
+            let (found_line, message) = error(&BEATS.replacen(from, to, 1));
+            assert!(message.contains(part) && found_line == line, "{to}: {message}");
+        }
+    }
+
+    #[test]
+    fn note_is_limited_in_characters() {
+        let with_note = |length: usize| BEATS.replacen("its own vote", &"票".repeat(length), 1);
+        Lesson::parse(&with_note(80)).expect("the longest note should parse");
+        let (line, message) = error(&with_note(81));
+        assert!(line == 11 && message.contains("longer than 80 characters"), "{message}");
+    }
+
     #[test]
     fn truncated_lesson_never_panics() {
-        for (end, _) in VALID_LESSON.char_indices() {
-            if let Err(error) = Lesson::parse(&VALID_LESSON[..end]) {
-                assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()));
+        for text in [VALID_LESSON, BEATS] {
+            for (end, _) in text.char_indices() {
+                if let Err(error) = Lesson::parse(&text[..end]) {
+                    assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()));
+                }
             }
         }
     }

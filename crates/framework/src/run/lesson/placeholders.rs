@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use serde_json::Value;
 
 use crate::lab::i18n::{Lang, format_list};
-use crate::lab::units::{format_millis, format_scaled, format_thousands};
+use crate::lab::units::{format_duration, format_thousands};
 use crate::run::predicate::Query;
 use crate::run::session::{Session, push_name};
 use crate::strings;
@@ -34,10 +34,7 @@ impl Placeholder {
                 other => other,
             };
         }
-        let resolve = |name: &str| {
-            let bound = bindings.iter().rfind(|(bound, _)| bound == name);
-            bound.map(|&(_, node)| node).or_else(|| name.parse().ok())
-        };
+        let resolve = |name: &str| named_node(name, bindings);
         if let Some(node) = resolve(key) {
             return Self::Filled(session.node_name(node, lang));
         }
@@ -64,6 +61,12 @@ impl Placeholder {
     }
 }
 
+/// Returns the node that has `name` as its id, or to which it was last bound.
+pub(super) fn named_node(name: &str, bindings: &[(String, NodeId)]) -> Option<NodeId> {
+    let bound = bindings.iter().rfind(|(bound, _)| bound == name);
+    bound.map(|&(_, node)| node).or_else(|| name.parse().ok())
+}
+
 fn describe(value: &Value, is_time: bool, session: &Session, lang: Lang) -> String {
     let list = |items: Vec<String>| {
         if items.is_empty() { strings::VALUE_NONE.get(lang).to_owned() } else { format_list(&items, lang) }
@@ -73,11 +76,7 @@ fn describe(value: &Value, is_time: bool, session: &Session, lang: Lang) -> Stri
         Value::Null => list(Vec::new()),
         Value::Bool(value) => value.to_string(),
         Value::Number(number) => match number.as_u64() {
-            Some(us) if is_time && us >= 1_000_000 => {
-                format!("{} s", format_scaled((us + 5_000) / 10_000, 2))
-            }
-            Some(us) if is_time && us >= 10_000 => format_millis((us + 500) / 1_000 * 1_000),
-            Some(us) if is_time => format_millis(us),
+            Some(us) if is_time => format_duration(us),
             Some(number) => format_thousands(number),
             None => number.to_string(),
         },

@@ -1,17 +1,26 @@
 //! Plays a lesson in a session and evaluates its goals.
 
+mod beats;
+mod clip;
+
 use std::sync::Arc;
 
+pub use beats::PlayedBeat;
+use beats::StepRun;
+pub use clip::LessonClip;
 use faultscope_core::NodeId;
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction, SimState};
 
 use super::directive::{Directive, DirectiveKind, parse_predicate, resolve_node};
 use super::model::{Goal, GoalStatus, Lesson, LessonStep, Question, Referee};
 use super::placeholders::{self, Placeholder};
+use super::sentence::{MarkedText, append_sentence};
+use super::step_focus::Named;
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, Miss, is_free_action};
-use crate::lab::Lab;
 use crate::lab::control::Control;
 use crate::lab::i18n::{Lang, LocalizedString};
+use crate::lab::{Lab, Variant};
+use crate::run::focus::Focus;
 use crate::run::playback::{CursorTransition, Pace};
 use crate::run::predicate::{Predicate, PredicateMatcher};
 use crate::run::session::{CursorPosition, Session};
@@ -29,8 +38,11 @@ struct Checkpoint {
     bindings: Vec<(String, NodeId)>,
     /// The text of each placeholder that has one here.
     values: Vec<(String, LocalizedString)>,
-    /// The cursor after each of the step's directives. The last is the step's position.
-    waypoints: Vec<CursorPosition>,
+    beats: Vec<PlayedBeat>,
+    /// The focus at `position`.
+    focus: Focus,
+    /// The nodes and parts that are still hidden.
+    hidden: Named,
 }
 
 impl Checkpoint {
@@ -38,7 +50,8 @@ impl Checkpoint {
         lesson: &Lesson,
         session: &Session,
         bindings: Vec<(String, NodeId)>,
-        waypoints: Vec<CursorPosition>,
+        beats: Vec<PlayedBeat>,
+        hidden: Named,
     ) -> Self {
         let at_us = session.now_us();
         let earliest_action = if session.step() <= session.boot_steps() {
@@ -56,7 +69,9 @@ impl Checkpoint {
             position: session.cursor_position(),
             earliest_action,
             bindings,
-            waypoints,
+            beats,
+            focus: session.focus().clone(),
+            hidden,
         }
     }
 }
@@ -65,6 +80,7 @@ impl Checkpoint {
 #[derive(Clone)]
 pub struct Player {
     lesson: Arc<Lesson>,
+    variant: &'static dyn Variant,
     /// The start, followed by one checkpoint per step reached.
     checkpoints: Vec<Checkpoint>,
     /// The actions of the most recently shown solution.
@@ -76,15 +92,15 @@ impl Player {
     /// Opens a lesson's run, positioned before the first step.
     ///
     /// # Errors
-    /// Returns [`LessonError`] if the run cannot be opened or a step names an unknown property or a renamed
-    /// field.
+    /// Returns [`LessonError`] if the run cannot be opened or a step names an unknown property, part or message
+    /// type, or a renamed field.
     pub fn new(lab: &'static Lab, lesson: &Lesson) -> Result<(Session, Self), LessonError> {
         let mut session = Session::open(lab, &lesson.run).map_err(|error| lesson.run_error(error))?;
         for step in &lesson.steps {
             check_predicates(step, &session)?;
             check_controls(step, &session)?;
-            step.check_message_types(&session)?;
         }
+        lesson.check_names(&session)?;
         let config = session.run().config();
         // A server that joins later is not among the nodes that boot.
         let exists =
@@ -103,11 +119,14 @@ impl Player {
             let [en, zh] = [Lang::En, Lang::Zh].map(|lang| lab.title.get(lang).to_owned());
             lesson.title = LocalizedString { en, zh };
         }
-        let start = Checkpoint::new(&lesson, &session, Vec::new(), Vec::new());
+        let hidden = Named::resolve(&lesson.hidden, &session, &[]);
+        let start = Checkpoint::new(&lesson, &session, Vec::new(), Vec::new(), hidden);
+        let variant = session.variant();
         Ok((
             session,
             Self {
                 lesson: Arc::new(lesson),
+                variant,
                 checkpoints: vec![start],
                 solution_actions: Vec::new(),
                 referee: None,
@@ -143,19 +162,25 @@ impl Player {
         let lesson = self.lesson.clone();
         let Some(step) = lesson.steps.get(self.checkpoints.len() - 1) else { return Ok(false) };
         self.restore(session)?;
-        let (mut bindings, mut waypoints) = (self.bindings().to_vec(), Vec::new());
-        for directive in &step.directives {
-            execute_directive(directive, session, &mut bindings)?;
-            waypoints.push(session.cursor_position());
+        let hidden = self.checkpoints.last().filter(|_| step.goal.is_none()).map(|it| it.hidden.clone());
+        let bindings = self.bindings().to_vec();
+        let mut run = StepRun { step, session: &mut *session, bindings, hidden: hidden.unwrap_or_default() };
+        let mut beats = run.play()?;
+        let mut focus = beats.last().map(|beat| beat.focus.clone()).unwrap_or_default();
+        if let Some(question) = &step.question {
+            check_placeholders(&question.texts(), step.line, run.session, &run.bindings)?;
+            focus = run.light(focus, &question.spotlight)?;
         }
-        // A move has no effect on a node that has not booted.
-        if step.goal.is_some() && session.step() < session.boot_steps() {
-            session.go_to(CursorPosition { step: session.boot_steps(), now_us: 0 }, MAX_UNTIL_STEPS);
-            waypoints.push(session.cursor_position());
+        let StepRun { bindings, hidden, .. } = run;
+        if step.goal.is_some() {
+            focus = step.focus(session, &bindings);
+            // The exercise begins as soon as a task without an event appears.
+            if let Some(task) = beats.last_mut().filter(|last| last.start == last.end) {
+                task.focus = focus.clone();
+            }
         }
-        check_placeholders(step, session, &bindings)?;
-        session.set_focus(step.focus(session, &bindings));
-        self.checkpoints.push(Checkpoint::new(&lesson, session, bindings, waypoints));
+        session.set_focus(focus);
+        self.checkpoints.push(Checkpoint::new(&lesson, session, bindings, beats, hidden));
         Ok(true)
     }
 
@@ -198,7 +223,7 @@ impl Player {
                 .map_err(|error| self.error(LessonErrorKind::Run(error)))?;
         }
         session.set_custom_names(self.lesson.node_names.clone());
-        session.set_focus(self.step().map(|step| step.focus(session, self.bindings())).unwrap_or_default());
+        session.set_focus(checkpoint.focus.clone());
         session.go_to(checkpoint.position, MAX_UNTIL_STEPS);
         Ok(())
     }
@@ -211,36 +236,87 @@ impl Player {
         }
     }
 
-    /// Rewinds a session from the current lesson step to the previous one, discards later simulation steps
-    /// and returns the transition forward.
+    /// Returns the beats of the current step. A step that is written without `beat` has one.
+    pub fn beats(&self) -> &[PlayedBeat] {
+        self.checkpoints.last().map_or(&[], |checkpoint| &checkpoint.beats)
+    }
+
+    /// Rewinds a session from the end of the current lesson step to its start, discards later simulation steps
+    /// and returns the transition forward. It has no time for reading until it is given a
+    /// [lead-in](CursorTransition::with_lead_in).
     pub fn transition(&self, session: &mut Session) -> CursorTransition {
-        let (from, waypoints, pace) = match &self.checkpoints[..] {
-            [.., before, here] => {
-                (before.position, &here.waypoints[..], self.step().map_or(Pace::Instant, |step| step.pace))
+        let (Some(step), Some(first)) = (self.step(), self.beats().first()) else {
+            session.discard_future();
+            return CursorTransition::new(session, session.cursor_position(), &[], Pace::Instant);
+        };
+        let transition = if step.has_beats {
+            let mut plans: Vec<_> = self.beats().iter().map(PlayedBeat::plan).collect();
+            // A closing remark stays on the screen, so nothing need wait for it, except a question.
+            let is_awaited = step.question.is_some();
+            if let Some(last) = plans.last_mut().filter(|last| last.start == last.end && !is_awaited) {
+                last.reading_us = [0; 2];
             }
-            _ => (session.cursor_position(), &[][..], Pace::Instant),
+            let end_focus = self.checkpoints.last().map_or(Focus::NONE, |checkpoint| &checkpoint.focus);
+            CursorTransition::of_beats(session, &plans, end_focus, step.hides_diagram)
+        } else if step.hides_diagram && !first.waypoints.is_empty() {
+            CursorTransition::on_dashboard(session, first.start, first.end, step.pace)
+        } else {
+            CursorTransition::continuing(session, first.start, &first.waypoints, step.pace)
         };
-        // Nodes boot at time 0, and the diagram has nothing to show before that.
-        let from = CursorPosition { step: from.step.max(session.boot_steps().min(session.step())), ..from };
-        let transition = match waypoints.last().filter(|_| self.step().is_some_and(|step| step.hides_diagram))
-        {
-            Some(&end) => CursorTransition::on_dashboard(session, from, end, pace),
-            None => CursorTransition::continuing(session, from, waypoints, pace),
-        };
-        rewind(session, from);
+        session.set_focus(first.focus.clone());
+        rewind(session, first.start);
         transition
     }
 
-    /// Returns the current step's narration, or the title before the first step.
+    /// Returns the focus that suits the session once the current step has played, unless it has a goal. Dimming and
+    /// notes apply only at the step's end, and nothing stays hidden once the reader has acted.
+    pub(crate) fn focus_at(&self, session: &Session) -> Option<Focus> {
+        let (step, here) = self.step().filter(|step| step.goal.is_none()).zip(self.checkpoints.last())?;
+        let has_acted = session.run().actions() != here.run.actions;
+        if !has_acted && session.now_us() == here.position.now_us {
+            return Some(here.focus.clone());
+        }
+        let hidden = if has_acted { Named::default() } else { here.hidden.clone() };
+        let focus = step.focus(session, &here.bindings);
+        Some(Focus { hidden_nodes: hidden.nodes, hidden_parts: hidden.parts, ..focus })
+    }
+
+    /// Returns the position to go back to if the cursor has moved on from `previous` to beyond the current step.
+    pub(crate) fn overshoot(&self, session: &Session, previous: CursorPosition) -> Option<CursorPosition> {
+        let here = self.checkpoints.last()?;
+        let limit = here.position.max(previous);
+        if session.cursor_position() > limit && session.spec_without_cursor() == here.run {
+            return Some(limit);
+        }
+        // The steps of another run cannot be compared with the lesson's.
+        (session.now_us() > here.position.now_us.max(previous.now_us)).then_some(previous)
+    }
+
+    /// Returns the sentences of the current step, or the title before the first step.
     pub fn narration(&self, lang: Lang) -> String {
-        self.interpolate(self.step().map_or(&self.lesson.title, |step| &step.narration), lang)
+        if self.step().is_none() {
+            return self.interpolate(&self.lesson.title, lang);
+        }
+        let mut narration = String::new();
+        self.beats().iter().for_each(|beat| append_sentence(&mut narration, &beat.text(lang)));
+        narration
     }
 
     /// Fills the placeholders in one of the lesson's texts from the state at the end of the current step.
     pub fn interpolate(&self, text: &LocalizedString, lang: Lang) -> String {
-        let values = self.checkpoints.last().map_or(&[][..], |checkpoint| &checkpoint.values);
-        let value = |key: &str| Some(values.iter().find(|(known, _)| known == key)?.1.get(lang).to_owned());
-        placeholders::fill(text.get(lang), &value)
+        placeholders::fill(text.get(lang), &|key| self.value(key, lang))
+    }
+
+    /// Returns the text of the current question. If the step has beats, the names of nodes are marked.
+    pub(crate) fn marked_question(&self, lang: Lang) -> Option<MarkedText> {
+        let (has_beats, text) = (self.step()?.has_beats, self.question()?.text.get(lang));
+        let node = |key: &str| placeholders::named_node(key, self.bindings()).filter(|_| has_beats);
+        Some(MarkedText::plain(text).fill(&|key| self.value(key, lang), &node))
+    }
+
+    fn value(&self, key: &str, lang: Lang) -> Option<String> {
+        let (_, value) = self.checkpoints.last()?.values.iter().find(|(known, _)| known == key)?;
+        Some(value.get(lang).to_owned())
     }
 
     /// Fills the placeholders in `text` from the state at the session's cursor. `extra_bindings` adds names for
@@ -259,16 +335,20 @@ impl Player {
 
     /// Returns the nodes whose labels would reveal the answer to the current question.
     pub fn masked_nodes(&self) -> Vec<NodeId> {
-        self.step().map_or_else(Vec::new, |step| self.nodes(step, &step.masked))
+        let masked = self.step().into_iter().flat_map(|step| &step.masked);
+        masked.filter_map(|(line, name)| resolve_node(name, self.bindings(), *line).ok()).collect()
     }
 
-    fn nodes(&self, step: &LessonStep, named: &[String]) -> Vec<NodeId> {
-        named.iter().filter_map(|name| resolve_node(name, self.bindings(), step.line).ok()).collect()
+    /// Returns the [parts](crate::lab::diagram::parts) that would reveal the answer to the current question.
+    pub fn masked_parts(&self) -> Vec<String> {
+        self.step()
+            .filter(|step| step.question.is_some())
+            .map_or_else(Vec::new, |step| step.masked_parts(self.variant))
     }
 
     /// Returns the nodes that the current step lists under `highlight`.
     pub fn highlighted_nodes(&self) -> Vec<NodeId> {
-        self.step().map_or_else(Vec::new, |step| self.nodes(step, &step.highlighted_nodes))
+        self.beats().first().map_or_else(Vec::new, |beat| beat.focus.highlighted_nodes.clone())
     }
 
     /// Returns the current step's question.
@@ -499,20 +579,19 @@ fn check_controls(step: &LessonStep, session: &Session) -> Result<(), LessonErro
     Ok(())
 }
 
-/// Rejects a placeholder in a step's narration or question that has no value at the session's cursor.
+/// Rejects a placeholder in the texts of a `line` that has no value at the session's cursor.
 fn check_placeholders(
-    step: &LessonStep,
+    texts: &[&LocalizedString],
+    line: usize,
     session: &Session,
     bindings: &[(String, NodeId)],
 ) -> Result<(), LessonError> {
-    for key in
-        step.texts().into_iter().flat_map(|text| [&text.en, &text.zh]).flat_map(|it| placeholders::keys(it))
-    {
+    for key in texts.iter().flat_map(|text| [&text.en, &text.zh]).flat_map(|it| placeholders::keys(it)) {
         if matches!(
             Placeholder::evaluate(key, session, bindings, Lang::En),
             Placeholder::Lost(_) | Placeholder::Unknown
         ) {
-            return Err(LessonError::new(step.line, LessonErrorKind::NoValue(key.to_owned())));
+            return Err(LessonError::new(line, LessonErrorKind::NoValue(key.to_owned())));
         }
     }
     Ok(())

@@ -205,9 +205,9 @@ impl Scanner<'_> {
             self.add_action(world, action, change);
         }
         let entry = self.source.run.index().get(step.number as usize - 1);
-        if entry
-            .is_some_and(|entry| entry.has_violation() || (entry.has_decision() && cause > Cause::Ignored))
-        {
+        let is_followed =
+            cause > Cause::Ignored && step.node.is_none_or(|id| self.source.focus.follows_node(id));
+        if entry.is_some_and(|entry| entry.has_violation() || (entry.has_decision() && is_followed)) {
             self.cues.push(change);
         }
         // A lab may derive a node's appearance from the state of others, such as a coordinator's.
@@ -276,7 +276,7 @@ impl Scanner<'_> {
         let is_new = |message: &&InFlightMessage| message.id >= first_id && message.arrives_us >= at.now_us;
         for message in world.messages_in_flight().filter(is_new).take(max_count) {
             let style = focus.message_style(variant, world, message, Lang::En);
-            if style.is_background && !self.includes_background {
+            if (style.is_background && !self.includes_background) || !focus.follows_message(message) {
                 continue;
             }
             has_foreground |= !style.is_background;
@@ -321,7 +321,7 @@ impl Scanner<'_> {
     /// Adds a cue if the step changed a node's appearance in a way that the viewer follows.
     fn compare(&mut self, world: &World, node: &Node, step: &Step, cause: Cause, change: Cue) {
         let Source { variant, focus, .. } = self.source;
-        if focus.ignored_nodes.contains(&node.id) {
+        if focus.ignored_nodes.contains(&node.id) || !focus.follows_node(node.id) {
             return;
         }
         let (facets, role) = facets(variant, world, node);
@@ -332,7 +332,7 @@ impl Scanner<'_> {
             cause: Cause::Background,
         });
         let (before, earlier) = (std::mem::replace(&mut record.facets, facets), record.cues);
-        let is_highlighted = focus.highlighted_nodes.contains(&node.id);
+        let is_highlighted = focus.highlighted_nodes.contains(&node.id) || focus.lit_nodes.contains(&node.id);
         // Remarks include counters that routine traffic changes all the time.
         let follows_remark = cause > Cause::Background || is_highlighted || !step.notes.is_empty();
         let has_changed = [ROLE, LOG, REMARK].map(|facet| {

@@ -19,6 +19,8 @@ const MAX_EARLIER_CUES: usize = 64;
 pub enum Subject {
     /// The pause in which the reader starts on the text.
     LeadIn,
+    /// The pause after a beat's event.
+    Hold,
     /// Messages of this type are in flight.
     Message(&'static str),
     /// A change stays visible. Holds the name of the note, timer, message or action that caused it.

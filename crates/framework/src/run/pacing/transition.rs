@@ -1,13 +1,19 @@
 //! A planned cursor movement: a mapping from real time to cursor positions.
 
+mod beats;
+
 use std::borrow::Cow;
 
+pub(crate) use beats::BeatPlan;
+pub use beats::BeatTiming;
+use beats::Beats;
 use faultscope_sim::{IndexEntry, Run, RunStats, StepKind};
 
 use super::cues::{Cue, CueKind, Source};
 use super::repetition::{self, Detail};
 use super::schedule::{self, IDLE_US_PER_LATENCY, Segment, Subject, scale};
 use super::{MAX_STEPS_PER_FRAME, MAX_TRANSITION_US, Pace, dashboard};
+use crate::lab::i18n::Lang;
 use crate::run::session::{CursorPosition, Session};
 
 /// The real time between showing a text and starting its animation, in microseconds.
@@ -41,6 +47,7 @@ pub struct CursorTransition {
     /// The statistics at the start, from which repetitions are counted.
     start_stats: Box<RunStats>,
     overrun_us: u64,
+    beats: Option<Box<Beats>>,
 }
 
 /// A passage that plays faster than messages can be followed.
@@ -146,12 +153,7 @@ impl CursorTransition {
         end: CursorPosition,
         pace: Pace,
     ) -> Self {
-        // A silent timer merely coincides with an awaited time.
-        let is_event =
-            |entry: &IndexEntry| entry.has_note() || !matches!(entry.kind, StepKind::Timer | StepKind::Boot);
-        for &at in waypoints.iter().filter(|&&at| from < at) {
-            add_state_cue(source, &mut cues, at, is_event);
-        }
+        add_awaited_cues(source, &mut cues, from, waypoints);
         Self::fitted(source.run, cues, from, waypoints, end, source.latency_us(), pace)
     }
 
@@ -194,7 +196,7 @@ impl CursorTransition {
     ) -> Self {
         let has_repetition = segments.iter().any(|segment| matches!(segment.subject, Subject::Repetition(_)));
         let start_stats = if has_repetition { run.state_after(from.step).stats } else { RunStats::default() };
-        Self { segments, end, latency_us, start_stats: Box::new(start_stats), overrun_us: 0 }
+        Self { segments, end, latency_us, start_stats: Box::new(start_stats), overrun_us: 0, beats: None }
     }
 
     /// Compresses the time between cues as far as needed, and then scales everything to suit the pace.
@@ -222,10 +224,13 @@ impl CursorTransition {
         self
     }
 
-    /// Delays the movement, if there is any, so that the reader can start on the accompanying text.
+    /// Delays the movement, if there is any, so that the reader can start on the accompanying text. Beats are
+    /// each delayed until their sentence has been read, in English unless [another language](Self::set_lang) is set.
     #[must_use]
     pub fn with_lead_in(mut self) -> Self {
-        if let Some(&Segment { from, .. }) = self.segments.first() {
+        if self.beats.is_some() {
+            self.time_reading(Lang::default());
+        } else if let Some(&Segment { from, .. }) = self.segments.first() {
             self.segments.insert(0, Segment::hold(from, LEAD_IN_US, Subject::LeadIn));
         }
         self
@@ -271,6 +276,7 @@ impl CursorTransition {
     /// Moves the cursor to where it is `elapsed_us` of real time after the start. Returns whether it has reached
     /// the end. One call simulates a bounded number of steps, so the cursor may need further calls to catch up.
     pub fn seek(&self, session: &mut Session, elapsed_us: u64) -> bool {
+        self.apply_focus(session, elapsed_us);
         let Some((segment, elapsed_us)) = self.segment_at(elapsed_us) else {
             return session.go_to(self.end, MAX_STEPS_PER_FRAME);
         };
@@ -304,10 +310,20 @@ impl CursorTransition {
     }
 
     /// Returns the segment that plays `elapsed_us` after the start, and for how long it has played.
-    fn segment_at(&self, mut elapsed_us: u64) -> Option<(&Segment, u64)> {
-        for segment in &self.segments {
+    fn segment_at(&self, elapsed_us: u64) -> Option<(&Segment, u64)> {
+        self.locate(elapsed_us).map(|(index, elapsed_us)| (&self.segments[index], elapsed_us))
+    }
+
+    /// Returns what the transition spends its time on `elapsed_us` after the start, unless it has ended.
+    pub fn subject_at(&self, elapsed_us: u64) -> Option<Subject> {
+        self.segment_at(elapsed_us).map(|(segment, _)| segment.subject)
+    }
+
+    /// Like [`Self::segment_at`], but returns the segment's index.
+    fn locate(&self, mut elapsed_us: u64) -> Option<(usize, u64)> {
+        for (index, segment) in self.segments.iter().enumerate() {
             if elapsed_us < segment.real_us {
-                return Some((segment, elapsed_us));
+                return Some((index, elapsed_us));
             }
             elapsed_us -= segment.real_us;
         }
@@ -323,6 +339,21 @@ fn simulated_up_to(session: &Session, end: CursorPosition) -> Cow<'_, Run> {
         run.to_mut().play_until(u64::MAX, missing);
     }
     run
+}
+
+/// Adds a cue for each waypoint after `from` that an event leads to.
+fn add_awaited_cues(
+    source: Source<'_>,
+    cues: &mut Vec<Cue>,
+    from: CursorPosition,
+    waypoints: &[CursorPosition],
+) {
+    // A silent timer merely coincides with an awaited time.
+    let is_event =
+        |entry: &IndexEntry| entry.has_note() || !matches!(entry.kind, StepKind::Timer | StepKind::Boot);
+    for &at in waypoints.iter().filter(|&&at| from < at) {
+        add_state_cue(source, cues, at, is_event);
+    }
 }
 
 /// Adds a cue for the state at `at` if a step that satisfies `is_shown` has just led to it. An awaited state or an

@@ -4,11 +4,13 @@ use faultscope_core::NodeId;
 use faultscope_sim::{SimState, Status};
 use serde_json::Value;
 
-use super::{FieldTest, RUN, field_test, parse_path, status_name, tokenize, value_at};
+use super::{
+    FieldTest, RUN, SETTING, field_test, parse_path, setting_value, status_name, tokenize, value_at,
+};
 use crate::lab::Variant;
 use crate::lab::schema::Settings;
 
-/// A value of a run's state: `time`, `n1.log.len`, `run.missing_keys` or `count role = leader`.
+/// A value of a run's state: `time`, `n1.log.len`, `run.missing_keys`, `setting.servers` or `count role = leader`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Query(QueryKind);
 
@@ -17,6 +19,7 @@ enum QueryKind {
     Time,
     Field(NodeId, Vec<String>),
     Summary(Vec<String>),
+    Setting(Vec<String>),
     Count(FieldTest),
 }
 
@@ -30,6 +33,7 @@ impl Query {
             }
             [field] if !field.is_quoted => match field.text.split_once('.')? {
                 (RUN, path) => QueryKind::Summary(parse_path(path).ok()?),
+                (SETTING, key) => QueryKind::Setting(parse_path(key).ok()?),
                 (node, path) => QueryKind::Field(resolve(node)?, parse_path(path).ok()?),
             },
             _ => return None,
@@ -40,7 +44,7 @@ impl Query {
     pub(crate) fn is_time(&self) -> bool {
         match &self.0 {
             QueryKind::Time => true,
-            QueryKind::Field(_, path) | QueryKind::Summary(path) => {
+            QueryKind::Field(_, path) | QueryKind::Summary(path) | QueryKind::Setting(path) => {
                 path.last().is_some_and(|key| key != "len") && path.iter().any(|key| key.ends_with("_us"))
             }
             QueryKind::Count(_) => false,
@@ -72,6 +76,7 @@ impl Query {
             QueryKind::Time => Some(state.world.now_us().into()),
             QueryKind::Field(id, path) => field(*id, path),
             QueryKind::Summary(path) => value_at(&variant.summary(state, settings), path),
+            QueryKind::Setting(path) => setting_value(settings, path),
             QueryKind::Count(test) => {
                 let values = state.world.servers().filter_map(|node| field(node.id, &test.path));
                 Some(values.filter(|value| test.matches(value)).count().into())

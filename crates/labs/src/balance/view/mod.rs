@@ -14,7 +14,9 @@ mod server;
 use faultscope_framework::lab::diagram::layout::Tier;
 use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Message, REGISTRY, SERVER};
+use faultscope_protocol::balance::{
+    BALANCER, Backend, Balance, Balancer, Command, Message, REGISTRY, SERVER,
+};
 use faultscope_sim::Status as NodeStatus;
 
 use self::appearance::{balancer_appearance, counted, server_appearance};
@@ -47,6 +49,16 @@ impl LabView for BalanceModel {
 
     fn summary(&self, world: World<'_>, history: &BalanceHistory, _: &Settings) -> Map<String, Value> {
         fields::summary(world, history)
+    }
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let Balance::Client(client) = node.machine()? else { return None };
+        let is_same = match *command {
+            Command::Rate { per_second } => per_second == client.rate,
+            Command::Users { count } => count == client.users,
+            _ => false,
+        };
+        is_same.then_some(strings::SAME_LOAD)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -243,8 +255,6 @@ fn draw_client(
         if !world.node(client.address).is_some_and(query::is_responsive) {
             diagram.mark_unanswered(node.id, client.address);
         }
-    } else {
-        diagram.link(node.id, client.address);
     }
     let lang = diagram.lang();
     let mut widgets = diagram.widgets(node.id);

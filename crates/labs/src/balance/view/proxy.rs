@@ -31,7 +31,6 @@ pub(super) fn draw_proxy(
             true => strings::algorithm(&params.algorithm, lang),
             false => strings::STANDBY.get(lang).to_owned(),
         };
-        params.registry().into_iter().for_each(|registry| diagram.link(node.id, registry));
     }
     let mut inside = diagram.node(node.id, rect, &style);
     let mut widgets = diagram.widgets(node.id);
@@ -140,7 +139,7 @@ fn draw_table(
         let [pointer, name, open, health] = columns(row);
         widgets.pen().line(row.at(0.0, 0.0), row.at(1.0, 0.0), Style::stroke(ColorToken::Hair, 1.0));
         if index == usize::from(balancer.last_picked) {
-            widgets.pen().arrowhead(
+            widgets.nested("pointer").pen().arrowhead(
                 pointer.at(0.0, 0.5),
                 pointer.at(0.75, 0.5),
                 8.0,
@@ -202,5 +201,5 @@ fn draw_health(
         tint: Tint::Ok,
         ..Vote::default()
     };
-    widgets.tally(rect, &(0..limit).map(vote).collect::<Vec<_>>(), limit as usize);
+    widgets.nested(backend.id).tally(rect, &(0..limit).map(vote).collect::<Vec<_>>(), limit as usize);
 }

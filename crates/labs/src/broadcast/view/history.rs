@@ -4,7 +4,7 @@
 //! always depends causally on its question.
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::broadcast::{BroadcastId, Note, Process};
+use faultscope_protocol::broadcast::{BroadcastId, Note, Order, Process, SEQUENCER};
 
 use crate::broadcast::query::{Causality, Delivery, process_index};
 use crate::broadcast::{MAX_PROCESSES, Step, World, strings};
@@ -54,6 +54,8 @@ pub(super) struct Bubble {
     pub(super) content: Option<Content>,
     /// A message that happened before this one, but had not been delivered.
     pub(super) overtaken: Option<BroadcastId>,
+    /// The sequencer's number for the message, if it had one when it was delivered.
+    pub(super) position: Option<u32>,
 }
 
 #[derive(Clone, Default)]
@@ -67,6 +69,8 @@ struct Member {
 pub(in crate::broadcast) struct Chat {
     /// The newest is first.
     contents: Vec<(BroadcastId, Content)>,
+    /// The sequencer's latest numbers, the oldest first.
+    positions: Vec<(BroadcastId, u32)>,
     causality: Causality,
     members: [Member; MAX_PROCESSES],
     next_topic: u8,
@@ -112,8 +116,21 @@ impl Chat {
         self.contents.insert(0, (id, content));
     }
 
+    fn position(&self, id: BroadcastId) -> Option<u32> {
+        self.positions.iter().find(|(other, _)| *other == id).map(|&(_, position)| position)
+    }
+
+    /// Gives a message the next number, unless it has one.
+    fn number(&mut self, id: BroadcastId) {
+        if self.position(id).is_none() {
+            let next = self.positions.last().map_or(1, |&(_, last)| last.saturating_add(1));
+            self.positions.push_bounded((id, next), MAX_CONTENTS);
+        }
+    }
+
     fn deliver(&mut self, &Delivery { process, id, missing, .. }: &Delivery) {
-        let bubble = Bubble { id, content: self.content(id), overtaken: missing };
+        let bubble =
+            Bubble { id, content: self.content(id), overtaken: missing, position: self.position(id) };
         let member = &mut self.members[process_index(process)];
         if let Some(Content::Question(topic)) = bubble.content
             && id.sender != process
@@ -131,13 +148,21 @@ impl History<Process> for Chat {
             && node.machine().is_some_and(|process| process.queue.log.is_empty())
         {
             self.members[process_index(node.id)].bubbles.clear();
+            if node.id == SEQUENCER {
+                self.positions.clear();
+            }
         }
         for note in step.notes() {
             if let Note::Broadcast { id } = *note {
                 self.broadcast(id);
             }
         }
+        let has_sequencer = world.params().is_some_and(|params| params.order == Order::Sequencer);
         for delivery in self.causality.observe(world, step) {
+            // The sequencer numbers the messages in the order in which it delivers them.
+            if has_sequencer && delivery.process == SEQUENCER {
+                self.number(delivery.id);
+            }
             self.deliver(&delivery);
         }
     }

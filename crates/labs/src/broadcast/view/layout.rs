@@ -12,13 +12,15 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    pub(super) fn new(diagram: &Diagram<'_>, count: usize) -> Self {
+    pub(super) fn new(diagram: &Diagram<'_>, count: usize, has_queues: bool) -> Self {
         let mut area = diagram.area().inflated(4.0).centered(1_000.0, 620.0);
         let height = area.height;
         let footer = area.take_bottom(15.0);
         let network = area.take_bottom((0.15 * height).max(58.0));
-        let queues = area.take_bottom((0.21 * height).clamp(58.0, 116.0));
-        area.take_bottom(if diagram.is_short() { 8.0 } else { 15.0 });
+        let queues = area.take_bottom(if has_queues { (0.21 * height).clamp(58.0, 116.0) } else { 0.0 });
+        if has_queues {
+            area.take_bottom(if diagram.is_short() { 8.0 } else { 15.0 });
+        }
         Self { phones: area, queues, network, footer, count, is_wide: diagram.is_wide() }
     }
 
@@ -28,7 +30,9 @@ impl Layout {
 
     pub(super) fn phone(&self, index: usize) -> Rect {
         let column = Rect { y: self.phones.y, height: self.phones.height, ..self.queue(index) };
-        column.centered(212.0, column.height)
+        // The caption of a swap needs a wide gap between the phones, which is left if their screens stay large.
+        let narrowed = column.width - 46.0;
+        column.centered(if narrowed >= 174.0 { narrowed.min(212.0) } else { 212.0 }, column.height)
     }
 
     /// Returns the Bézier curve between two queues. A longer link passes below the shorter ones.

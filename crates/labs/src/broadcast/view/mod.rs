@@ -1,5 +1,5 @@
-//! The view, a group chat. Each process is a phone that shows what it has delivered, above its hold-back queue.
-//! Messages travel between the queues.
+//! The view, a group chat. Each process is a phone that shows what it has delivered, above its hold-back queue
+//! if the algorithm needs one. Messages travel below them.
 
 mod fields;
 mod history;
@@ -9,7 +9,7 @@ mod phone;
 mod queue;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::broadcast::{Dependency, Message, Order, Process, SEQUENCER};
+use faultscope_protocol::broadcast::{Dependency, Message, Order, Process, Reliability, SEQUENCER};
 
 use self::history::Chat;
 use self::layout::Layout;
@@ -23,6 +23,8 @@ impl LabView for BroadcastModel {
     const FORMATTERS: Formatters<Process> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Process> = fields::state;
+    const PARTS: &'static [&'static str] = &["queues", "counters", "composers"];
+    const ANSWER_PARTS: &'static [&'static str] = &["swaps", "hint", "anomalies", "drafts", "reasons"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
         strings::process_name(node.id).to_owned()
@@ -39,20 +41,29 @@ impl LabView for BroadcastModel {
     }
 
     fn draw(&self, world: World<'_>, chat: &Chat, diagram: &mut Diagram<'_>) {
-        let layout = Layout::new(diagram, world.servers().len());
+        let holds_back = self.order != Order::Unordered
+            || world.params().is_some_and(|params| params.reliability == Reliability::Uniform);
+        let layout = Layout::new(diagram, world.servers().len(), holds_back);
         let mut left_rows = phone::Rows::new();
         for (index, node) in world.servers().enumerate() {
             let (phone, tray) = (layout.phone(index), layout.queue(index));
             let rows = phone::draw(diagram, phone, node, chat);
-            queue::draw(diagram, tray, node, chat);
-            diagram.widgets(node.id).arrow(tray.at(0.5, 0.0), phone.at(0.5, 1.0), ColorToken::Control);
+            if holds_back {
+                diagram.part("queues", |diagram| {
+                    queue::draw(diagram, tray, node, chat);
+                    diagram.widgets(node.id).arrow(
+                        tray.at(0.5, 0.0),
+                        phone.at(0.5, 1.0),
+                        ColorToken::Control,
+                    );
+                });
+            }
             for (left, peer) in world.servers().enumerate().take(index) {
                 diagram.route(peer.id, node.id, layout.link(left, index));
-                diagram.link(peer.id, node.id);
             }
-            if index > 0 && !diagram.options.is_question_open && diagram.options.dragged.is_empty() {
+            if index > 0 && diagram.options.dragged.is_empty() {
                 let gap = Rect::from_corners(layout.phone(index - 1).at(1.0, 0.0), phone.at(0.0, 1.0));
-                phone::draw_swap(diagram, gap, &left_rows, &rows);
+                diagram.part("swaps", |diagram| phone::draw_swap(diagram, gap, node.id, &left_rows, &rows));
             }
             left_rows = rows;
         }
@@ -60,9 +71,7 @@ impl LabView for BroadcastModel {
         if diagram.may_suggest("hold") || diagram.may_suggest("release") {
             diagram.hold_messages_on_tap();
         }
-        if !diagram.options.is_question_open {
-            draw_hint(diagram, layout.footer, world);
-        }
+        diagram.part("hint", |diagram| draw_hint(diagram, layout.footer, world));
     }
 
     fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {

@@ -14,7 +14,7 @@ use crate::broadcast::strings::{self, command_name, message_name, property};
 pub(super) type Rows = Vec<(Bubble, f64)>;
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &Chat) -> Rows {
-    let (lang, shows_verdicts) = (diagram.lang(), !diagram.options.is_question_open);
+    let (lang, shows_verdicts) = (diagram.lang(), !diagram.is_masked("anomalies"));
     let is_sequencer =
         node.id == SEQUENCER && node.params().is_some_and(|params| params.order == Order::Sequencer);
     let style = NodeStyle {
@@ -26,7 +26,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     };
     let mut screen = diagram.node(node.id, rect, &style);
     let is_large = screen.width >= 150.0 && screen.height >= 205.0;
-    draw_composer(diagram, screen.take_bottom(if is_large { 30.0 } else { 24.0 }), node, chat);
+    let composer = screen.take_bottom(if is_large { 30.0 } else { 24.0 });
+    diagram.part("composers", |diagram| draw_composer(diagram, composer, node, chat));
 
     let slots = (screen.height / if is_large { 43.0 } else { 32.0 }).floor().max(3.0);
     let (pitch, bubbles) = (screen.height / slots, chat.bubbles(node.id));
@@ -44,10 +45,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     if let Some(id) = missed {
         let rect = screen.take_top(pitch - 3.0);
         widgets.bubble(rect, &label::chip(id).with_state(ChipState::Absent), strings::VIEW_MISSED.get(lang));
-        draw_cross(&mut widgets, rect);
     } else if shows_verdicts {
-        let is_holding = node.machine().is_some_and(|process| process.queue.held_back().next().is_some());
-        draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, is_holding, lang);
+        draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, lang);
     }
     rows
 }
@@ -62,10 +61,6 @@ fn missed_message(diagram: &Diagram<'_>, node: Node<'_>, chat: &Chat) -> Option<
         .filter(|&id| current_state(node).is_none_or(|process| !process.queue.has_delivered(id)))
 }
 
-fn draw_cross(widgets: &mut WidgetPainter<'_>, bubble: Rect) {
-    widgets.badge(bubble.at(1.0, 0.0) + Point::new(-5.0, 5.0), Icon::Cross, ColorToken::Danger);
-}
-
 fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, is_own: bool, lang: Lang) {
     let text = bubble.content.map_or("", |content| content.text().get(lang));
     let mut chip = label::chip(bubble.id);
@@ -73,43 +68,28 @@ fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, i
         let explained =
             fill!(strings::VIEW_BEFORE, lang, message = chip.label, missing = message_name(&missing));
         chip = label::relabeled(chip, &[explained], row.width - 10.0).with_state(ChipState::Lost);
+    } else if let Some(position) = bubble.position {
+        let labels = [format!("seq={position} · {}", chip.label), format!("seq={position} {}", bubble.id)];
+        chip = label::relabeled(chip, &labels, row.width);
     }
     let width = TextStyle::sans(14.0).width_of(text).max(chip.width()) + 16.0;
     let rect = if is_own { row.take_right(width) } else { row.take_left(width) };
     widgets.bubble(rect, &chip, text);
-    if bubble.overtaken.is_some() {
-        draw_cross(widgets, rect);
-    }
 }
 
-/// Explains the latest message that is out of order, or else why the screen lags, as far as there is room.
-fn draw_verdict(
-    widgets: &mut WidgetPainter<'_>,
-    mut rect: Rect,
-    bubbles: &[Bubble],
-    is_holding: bool,
-    lang: Lang,
-) {
-    let early = bubbles.iter().rev().find_map(|bubble| Some((bubble, bubble.overtaken?)));
-    let (titles, detail, color) = match early {
-        Some((bubble, missing)) => {
-            let (title, detail) = match bubble.content.and_then(Content::question) == Some(missing) {
-                true => (strings::VIEW_EARLY_ANSWER, strings::VIEW_EARLY_ANSWER_DETAIL),
-                false => (strings::VIEW_OUT_OF_ORDER, strings::VIEW_OUT_OF_ORDER_DETAIL),
-            };
-            (
-                [title, strings::VIEW_OUT_OF_ORDER],
-                fill!(detail, lang, message = message_name(&bubble.id), missing = message_name(&missing)),
-                ColorToken::Danger,
-            )
-        }
-        None if is_holding => {
-            let detail = strings::VIEW_IN_ORDER_DETAIL.get(lang).to_owned();
-            ([strings::VIEW_NOTHING_OUT_OF_ORDER, strings::VIEW_IN_ORDER], detail, ColorToken::Ok)
-        }
-        None => return,
+/// Explains the latest message that is out of order, as far as there is room.
+fn draw_verdict(widgets: &mut WidgetPainter<'_>, mut rect: Rect, bubbles: &[Bubble], lang: Lang) {
+    let Some((bubble, missing)) = bubbles.iter().rev().find_map(|bubble| Some((bubble, bubble.overtaken?)))
+    else {
+        return;
     };
-    widgets.first_fitting(rect.take_top(20.0), &titles.map(|title| title.get(lang)), font::TITLE, color);
+    let (title, detail) = match bubble.content.and_then(Content::question) == Some(missing) {
+        true => (strings::VIEW_EARLY_ANSWER, strings::VIEW_EARLY_ANSWER_DETAIL),
+        false => (strings::VIEW_OUT_OF_ORDER, strings::VIEW_OUT_OF_ORDER_DETAIL),
+    };
+    let titles = [title, strings::VIEW_OUT_OF_ORDER].map(|title| title.get(lang));
+    let detail = fill!(detail, lang, message = message_name(&bubble.id), missing = message_name(&missing));
+    widgets.first_fitting(rect.take_top(20.0), &titles, font::TITLE, ColorToken::Danger);
     // Wrapping wastes part of each line.
     if font::BODY.width_of(&detail) <= (rect.width - 26.0) * (rect.height / 16.0).floor() {
         widgets.paragraph(rect, &detail, font::BODY, ColorToken::InkSoft);
@@ -121,7 +101,7 @@ fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &C
     let (lang, is_up) = (diagram.lang(), node.status == Status::Up);
     let outline = if diagram.is_hovered(rect) { ColorToken::Accent } else { ColorToken::Rule };
     let send = strings::VIEW_SEND.get(lang);
-    let draft = if diagram.options.is_question_open { send } else { chat.draft(node.id).text().get(lang) };
+    let draft = if diagram.is_masked("drafts") { send } else { chat.draft(node.id).text().get(lang) };
     let (mut widgets, mut field) = (diagram.widgets(node.id), rect);
     let (center, radius) = (field.take_right(rect.height).center(), rect.height / 2.0);
     let button = Style::fill(if is_up { ColorToken::Accent } else { ColorToken::Control });
@@ -139,7 +119,7 @@ fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &C
 }
 
 /// Joins the latest two messages that neighbouring screens show in opposite orders, across the `gap` between them.
-pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, left: &Rows, right: &Rows) {
+pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, right_id: NodeId, left: &Rows, right: &Rows) {
     // Two messages that both screens delivered in causal order can only be swapped if they are concurrent.
     let on_both = |&(bubble, left_y): &(Bubble, f64)| {
         let &(other, right_y) = right.iter().find(|(other, _)| other.id == bubble.id)?;
@@ -152,13 +132,17 @@ pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, left: &Rows, right
         true => (strings::VIEW_NOT_TOTAL, ColorToken::Danger),
         false => (strings::VIEW_SWAPPED_DETAIL, ColorToken::InkSoft),
     };
-    let mut widgets = diagram.widgets(None).exact();
+    let mut widgets = diagram.widgets(None);
     for &(id, left_y, right_y) in pair {
         let (from, to) = (Point::new(ends.x, left_y), Point::new(ends.right(), right_y));
         let (bend, color) = (Point::new(ends.width / 2.0, 0.0), label::tint(id).stroke());
         let curve = vec![Segment::Move(from), Segment::Cubic(from + bend, to - bend, to)];
-        widgets.pen().path(curve, Style::stroke(color, 1.75));
-        widgets.pen().circle(from, 3.0, Style::fill(color)).circle(to, 3.0, Style::fill(color));
+        // The curve and its ends follow the bubbles as each screen scrolls.
+        let mut swap = widgets.nested((right_id, id));
+        swap.pen().path(curve, Style::stroke(color, 1.75));
+        for (side, at) in [("left", from), ("right", to)] {
+            swap.nested(side).pen().circle(at, 3.0, Style::fill(color));
+        }
     }
     let mut caption = Rect { y: pair[0].1.min(pair[1].2) - 56.0, height: 48.0, ..gap.inset(3.0, 0.0) };
     if caption.width >= 64.0 && caption.y >= gap.y {

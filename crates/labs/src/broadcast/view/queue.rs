@@ -14,7 +14,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     diagram.panel(node.id, rect);
     let queue = query::current_state(node).map(|process| &process.queue);
     let length = queue.map_or(0, |queue| queue.held_back().count());
-    let (lang, shows_reasons) = (diagram.lang(), !diagram.options.is_question_open);
+    let (lang, shows_reasons) = (diagram.lang(), !diagram.is_masked("reasons"));
     let style = match length == 0 {
         true => Style::fill(ColorToken::Paper).with_stroke(ColorToken::Rule, 1.0),
         false => Style::fill(ColorToken::WarnWash).with_stroke(ColorToken::Warn, 1.5),
@@ -24,12 +24,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     widgets.reserve(rect);
     let mut body = rect.inset(if rect.width > ROOMY_WIDTH { 8.0 } else { 3.0 }, 3.0);
     let Some(queue) = queue else { return };
-    draw_heading(&mut widgets, &mut body, queue, lang);
-    if length == 0 {
-        let choices = [strings::VIEW_NOTHING_WAITING, strings::VIEW_EMPTY].map(|text| text.get(lang));
-        widgets.first_fitting(body, &choices, font::BODY.middle(), ColorToken::InkSoft);
-        return;
-    }
+    draw_heading(diagram, node.id, &mut body, queue);
+    let mut widgets = diagram.widgets(node.id);
     let slots = ((body.height / 29.0) as usize).max(1);
     for (index, (id, stamp, dependency)) in queue.held_back().take(slots).enumerate() {
         let reason = &label::dependency(dependency, lang);
@@ -59,15 +55,11 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
             );
         }
     }
-    if length < slots {
-        let (row, text) = (body.row(slots - 1, slots, 2.0), strings::VIEW_NOT_DELIVERED.get(lang));
-        widgets.first_fitting(row, &[text], font::BODY, ColorToken::InkSoft);
-    }
 }
 
 /// Takes the title and the vector of deliveries from the top of `body`.
-fn draw_heading(widgets: &mut WidgetPainter<'_>, body: &mut Rect, queue: &HoldBackQueue, lang: Lang) {
-    let (count, is_roomy) = (queue.delivered.len(), body.width >= ROOMY_WIDTH);
+fn draw_heading(diagram: &mut Diagram<'_>, id: NodeId, body: &mut Rect, queue: &HoldBackQueue) {
+    let (lang, count, is_roomy) = (diagram.lang(), queue.delivered.len(), body.width >= ROOMY_WIDTH);
     let mut title = body.take_top(if is_roomy { (body.height / 4.0).clamp(18.0, 26.0) } else { 14.0 });
     let vector = match is_roomy {
         true => Some(title.take_right(34.0 * count as f64)),
@@ -77,7 +69,9 @@ fn draw_heading(widgets: &mut WidgetPainter<'_>, body: &mut Rect, queue: &HoldBa
         let Some(cell) = vector.map(|vector| vector.column(index, count, 1.0).inset(0.0, 2.0)) else { break };
         let named = format!("{:.1}:{delivered}", strings::process_name(NodeId::server(index as u16 + 1)));
         let text = if font::CAPTION.width_of(&named) <= cell.width { named } else { delivered.to_string() };
-        widgets.chip(cell, &Chip::new(text, Tint::owner(index)));
+        diagram.part("counters", |diagram| {
+            diagram.widgets(id).chip(cell, &Chip::new(text, Tint::owner(index)));
+        });
     }
     let length = match queue.held_back().count() {
         0 => String::new(),
@@ -86,5 +80,5 @@ fn draw_heading(widgets: &mut WidgetPainter<'_>, body: &mut Rect, queue: &HoldBa
     let [long, short] =
         [strings::VIEW_QUEUE, strings::VIEW_QUEUE_SHORT].map(|text| text.get(lang).to_owned() + &length);
     let font = if is_roomy { font::BODY } else { font::CAPTION }.bold();
-    widgets.first_fitting(title, &[&long, &short, &length], font, ColorToken::Ink);
+    diagram.widgets(id).first_fitting(title, &[&long, &short, &length], font, ColorToken::Ink);
 }

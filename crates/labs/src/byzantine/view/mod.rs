@@ -23,6 +23,8 @@ impl LabView for GeneralsModel {
     const FORMATTERS: Formatters<General> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<General> = fields::state;
+    const PARTS: &'static [&'static str] = &["orders", "relays", "values", "switches", "attempts"];
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome", "choices"];
 
     fn summary(&self, _: World<'_>, attempts: &Attempts, _: &Settings) -> Map<String, Value> {
         merge_fields([json!({ "messages": attempts.messages })])

@@ -84,7 +84,7 @@ pub(super) fn draw_values(diagram: &mut Diagram<'_>, rect: Rect, situation: Situ
     let (lang, count) = (diagram.lang(), situation.sources(id).count());
     for (index, from) in situation.sources(id).enumerate().filter(|_| situation.general(id).is_some()) {
         let mut cell = rect.centered(rect.width, 80.0).column(index, count, 0.0);
-        let mut widgets = diagram.widgets(id).named(from);
+        let mut widgets = diagram.widgets(id);
         let (heard, is_forged) = (situation.heard(from, id), situation.is_forged(from, id));
         let font =
             if cell.width >= 64.0 && cell.height >= 60.0 { font::BODY } else { font::CAPTION }.middle();
@@ -164,6 +164,9 @@ pub(super) fn draw_switch(
     traitor: NodeId,
     to: NodeId,
 ) {
+    if diagram.is_hidden("switches") {
+        return;
+    }
     let lang = diagram.lang();
     let is_enabled = situation.general(traitor).is_some() && diagram.may_suggest("do");
     let outline = if is_enabled { ColorToken::Ink } else { ColorToken::Rule };
@@ -172,7 +175,7 @@ pub(super) fn draw_switch(
         let half = if rect.height >= 48.0 { rect.row(index, 2, 0.0) } else { rect.column(index, 2, 0.0) };
         let (is_selected, is_hovered) =
             (selected_order(situation, traitor, to) == Some(order), diagram.is_hovered(half));
-        let mut widgets = diagram.widgets(None).named((traitor, to, order));
+        let mut widgets = diagram.widgets(None);
         if is_selected || is_hovered {
             let style = if is_selected { filled(tint(order), 2.0) } else { Style::fill(ColorToken::Sunk) };
             widgets.pen().rect(half.inset(3.0, 3.0), 4.0, style);

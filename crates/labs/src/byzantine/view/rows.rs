@@ -19,8 +19,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, situation: Situation<'_>, attempts
         true => area.take_left(220.0),
         false => area.take_top(if diagram.is_short() { 44.0 } else { 88.0 }),
     };
-    verdict::draw(diagram, header.take_top(120.0), situation, attempts);
-    if !diagram.options.is_question_open {
+    diagram.part("headline", |diagram| verdict::draw(diagram, header.take_top(120.0), situation, attempts));
+    if !diagram.is_masked("outcome") && !diagram.has_focus() {
         let text = diagram.localize(verdict::explanation(situation));
         diagram.widgets(None).paragraph(header, text, TextStyle::serif(14.0), ColorToken::InkSoft);
     }
@@ -43,10 +43,10 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, situation: Situation<'_>, attempts
             let (side, reach) = if params.is_traitor(from) { (0.0, -margin) } else { (1.0, margin) };
             let (start, end, out) = (one.at(side, 0.5), other.at(side, 0.5), Point::new(1.1 * reach, 0.0));
             diagram.route(from, to, [start, start + out, end + out, end]);
-            if from == COMMANDER || params.is_traitor(from) {
-                let color =
-                    situation.sent(from, to).map_or(ColorToken::Link, |order| parts::tint(order).stroke());
-                diagram.styled_link(from, to, Style::stroke(color, 1.5));
+            if let Some(order) =
+                situation.sent(from, to).filter(|_| from == COMMANDER || params.is_traitor(from))
+            {
+                diagram.styled_link(from, to, Style::stroke(parts::tint(order).stroke(), 1.5));
             }
         }
     }
@@ -84,7 +84,7 @@ fn draw_row(
                 ColorToken::Quiet,
             );
         }
-        parts::draw_switch(diagram, switch, situation, traitor, id);
+        diagram.part("switches", |diagram| parts::draw_switch(diagram, switch, situation, traitor, id));
         rect.take_left(GAP);
     }
     let has_status = is_tall && rect.width >= 190.0;
@@ -99,5 +99,5 @@ fn draw_row(
             parts::draw_tag(&mut diagram.widgets(id), tag, order, "");
         }
     }
-    parts::draw_values(diagram, inside, situation, id);
+    diagram.part("values", |diagram| parts::draw_values(diagram, inside, situation, id));
 }

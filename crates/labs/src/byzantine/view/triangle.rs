@@ -99,13 +99,17 @@ pub(super) fn draw(
     }
     for to in situation.params.lieutenants() {
         for from in situation.sources(to) {
-            draw_wire(diagram, &layout, situation, from, to);
+            let part = if from == COMMANDER { "orders" } else { "relays" };
+            diagram.part(part, |diagram| draw_wire(diagram, &layout, situation, from, to));
         }
     }
     let mut top = Rect { height: 118.0, ..area };
-    verdict::draw(diagram, top.take_left(230.0), situation, attempts);
-    if !diagram.options.is_question_open {
-        verdict::draw_attempts(diagram, top.take_right(230.0), situation, attempts);
+    diagram.part("headline", |diagram| verdict::draw(diagram, top.take_left(230.0), situation, attempts));
+    // A beat's sentence takes the place of the commentary.
+    if !diagram.is_masked("outcome") && !diagram.has_focus() {
+        diagram.part("attempts", |diagram| {
+            verdict::draw_attempts(diagram, top.take_right(230.0), situation, attempts);
+        });
         let (rect, size) = match layout.has_center {
             true => (Rect::from_center(area.at(0.5, 0.845), 0.46 * area.width, 18.0), 14.0),
             false => (Rect::from_center(area.at(0.5, 0.58), 0.34 * area.width, 110.0), 15.0),
@@ -129,7 +133,7 @@ fn draw_tent(diagram: &mut Diagram<'_>, rect: Rect, situation: Situation<'_>, id
             ColorToken::InkSoft,
         );
     } else {
-        parts::draw_values(diagram, inside.inset(-7.0, 0.0), situation, id);
+        diagram.part("values", |diagram| parts::draw_values(diagram, inside.inset(-7.0, 0.0), situation, id));
     }
     // A frozen general shows its fault there instead.
     if let Some(order) = decision.filter(|_| situation.is_up(id)) {
@@ -141,8 +145,9 @@ fn draw_tent(diagram: &mut Diagram<'_>, rect: Rect, situation: Situation<'_>, id
 
 fn draw_traitor(diagram: &mut Diagram<'_>, layout: &Layout, situation: Situation<'_>) {
     let (id, lang) = (layout.traitor, diagram.lang());
+    let is_invited = diagram.is_lit("switches") || !(diagram.has_focus() || diagram.is_hidden("switches"));
     let (body, may_choose) =
-        (layout.body(id), diagram.may_suggest("do") && !diagram.options.is_question_open);
+        (layout.body(id), is_invited && diagram.may_suggest("do") && !diagram.is_masked("choices"));
     diagram.node(id, body, &NodeStyle { icon: Some(Icon::Mask), ..NodeStyle::default() });
     let beside = |x, y| Rect::from_center(body.center() + Point::new(x, y), 130.0, 36.0);
     let (across, down) = (body.width / 2.0 + 66.0, body.height / 2.0 + 22.0);
@@ -177,20 +182,22 @@ fn draw_wire(diagram: &mut Diagram<'_>, layout: &Layout, situation: Situation<'_
     diagram.route(from, to, points);
     if from == layout.traitor {
         let rect = Rect::from_center(label, 0.21 * area.width, area.height / 14.0);
-        parts::draw_switch(diagram, rect, situation, from, to);
+        diagram.part("switches", |diagram| parts::draw_switch(diagram, rect, situation, from, to));
+    } else if situation.sent(from, to).is_none() {
+        return;
     }
     if diagram.options.dragged.iter().any(|(id, ..)| [from, to].contains(id)) {
         return diagram.styled_link(from, to, Style::stroke(color, width));
     }
     let [start, out, back, end] = points;
     let curve = vec![Segment::Move(start), Segment::Cubic(out, back, end.towards(back, 8.0))];
-    let mut widgets = diagram.widgets(None).named((from, to)).behind();
+    let mut widgets = diagram.widgets(None).behind();
     widgets.pen().path(curve, Style::stroke(color, width));
     widgets.pen().arrowhead(back, end, 8.0 + width, 7.0 + width, Style::fill(color));
     let has_room = from != layout.traitor && (layout.place(to) != Place::Center || from == COMMANDER);
     if let Some(order) = situation.heard(from, to).and(situation.sent(from, to)).filter(|_| has_room) {
         let (rect, text) =
             (Rect::from_center(label, 74.0, area.height / 21.0), strings::order_name(&order, diagram.lang()));
-        parts::draw_tag(&mut diagram.widgets(None).named((from, to)), rect, order, &text);
+        parts::draw_tag(&mut diagram.widgets(None), rect, order, &text);
     }
 }

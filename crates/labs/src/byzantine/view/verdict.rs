@@ -11,7 +11,7 @@ use crate::byzantine::strings::{self, setting};
 /// Draws a headline, the state of the instance and, given the height, how the traitor wins. Until the user
 /// has played, a lieutenant that cannot win is offered three generals instead.
 pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situation<'_>, attempts: &Attempts) {
-    if diagram.options.is_question_open {
+    if diagram.is_masked("outcome") {
         return;
     }
     let (lang, params, outcome) = (diagram.lang(), situation.params, situation.outcome());
@@ -124,6 +124,9 @@ pub(super) fn draw_attempts(
                 ColorToken::Quiet,
             );
         }
+        return;
+    }
+    if attempts.tried.is_empty() {
         return;
     }
     let total = 1_usize << rows;

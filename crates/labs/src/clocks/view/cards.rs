@@ -74,7 +74,10 @@ pub(super) fn draw_comparison(
     let lang = diagram.lang();
     let Some(Focus { selected: (second, _), compared: Some((first, _)) }) = focus else {
         let prompt = if focus.is_some() { strings::PROMPT_SECOND } else { strings::PROMPT_PAIR };
-        return draw_empty(diagram, rect, strings::COMPARISON, prompt);
+        let [upper, _] =
+            frame(diagram, rect, strings::COMPARISON.get(lang), Style::stroke(ColorToken::Rule, 1.0));
+        diagram.widgets(None).text(upper, prompt.get(lang), font::BODY, ColorToken::InkSoft);
+        return;
     };
     let names = [("first", &*first.name()), ("second", &*second.name())];
     let is_wrong = is_violation(diagram, first, second);
@@ -96,7 +99,7 @@ pub(super) fn draw_comparison(
     };
     let answer = answer.fill(lang, &names);
     let flagged = fill!(strings::WRONG_TIMESTAMPS, lang, answer);
-    let (implied, verdict) = match (diagram.options.is_question_open, is_wrong) {
+    let (implied, verdict) = match (diagram.is_masked("comparison"), is_wrong) {
         (true, _) => ("", Verdict("?", ColorToken::InkSoft)),
         (_, true) => (implied.get(lang), Verdict(&flagged, ColorToken::Danger)),
         _ => (implied.get(lang), Verdict(&answer, color)),
@@ -104,15 +107,9 @@ pub(super) fn draw_comparison(
     let scalars = format!("{} {sign} {}", scalar(one), scalar(other));
     row(diagram, upper, scalar_name(one), &[Text(&scalars), Verdict(implied, ColorToken::InkSoft)]);
     let Some((one, other)) = vectors else { return row(diagram, lower, strings::IN_FACT, &[verdict]) };
-    let cells = |vector, other| Cells(vector, if diagram.options.is_question_open { vector } else { other });
+    let cells = |vector, other| Cells(vector, if diagram.is_masked("comparison") { vector } else { other });
     let parts = [cells(one, other), Text(strings::VERSUS.get(lang)), cells(other, one), verdict];
     row(diagram, lower, strings::VECTOR, &parts);
-}
-
-fn draw_empty(diagram: &mut Diagram<'_>, rect: Rect, title: LocalizedText, text: LocalizedText) {
-    let lang = diagram.lang();
-    let [upper, _] = frame(diagram, rect, title.get(lang), Style::stroke(ColorToken::Rule, 1.0));
-    diagram.widgets(None).text(upper, text.get(lang), font::BODY, ColorToken::InkSoft);
 }
 
 /// Draws how a receipt gets its timestamp under the rules that are enabled.
@@ -124,7 +121,7 @@ pub(super) fn draw_receipt(
     is_preview: bool,
 ) {
     let Some((entry, sent)) = receipt.and_then(|entry| Some((entry, entry.event.kind.received()?))) else {
-        return draw_empty(diagram, rect, strings::RECEIVE_RULE, strings::NO_RECEIPT);
+        return;
     };
     let (lang, own, result) = (diagram.lang(), entry.previous, entry.event.timestamp);
     let (title, outline) = match is_preview {

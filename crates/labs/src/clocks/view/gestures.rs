@@ -144,7 +144,7 @@ pub(super) fn add_slots(
         8.0,
         Style::fill(ColorToken::Accent),
     );
-    let mut to = target.filter(|_| !diagram.options.is_question_open)?;
+    let mut to = target.filter(|_| !diagram.is_masked("preview"))?;
     if from.is_present() {
         to.at_us = to.at_us.saturating_add(world.network().latency.range_us.start);
     }

@@ -27,6 +27,8 @@ impl LabView for LogicalModel {
     const FORMATTERS: Formatters<Process> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Process> = fields::state;
+    const PARTS: &'static [&'static str] = &["timelines", "path", "pair", "rule", "gestures"];
+    const ANSWER_PARTS: &'static [&'static str] = &["comparison", "preview", "regions"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
         strings::process_name(node.id).to_owned()
@@ -61,31 +63,41 @@ impl LabView for LogicalModel {
             area.take_top(if shows_time { 46.0 } else { 30.0 });
         }
         let layout = Layout::new(area, !is_wide, world.servers().len(), &history.entries);
-        let focus = Focus::choose(diagram, &layout);
-        if let Some(focus) = focus.filter(|_| !diagram.options.is_question_open) {
-            regions::draw(diagram, &layout, focus.selected, key);
+        let focus = Focus::choose(diagram, &layout).filter(|_| !diagram.is_hidden("pair"));
+        if let Some(focus) = focus.filter(|_| !diagram.is_masked("regions")) {
+            diagram.part("regions", |diagram| regions::draw(diagram, &layout, focus.selected, key));
+        }
+        if diagram.is_lit("path") {
+            diagram.part("path", |diagram| timelines::draw_path(diagram, &layout));
         }
         timelines::draw_processes(diagram, &layout, world, shows_time);
         timelines::draw_messages(diagram, &layout);
         timelines::draw_events(diagram, &layout, focus);
-        let preview = gestures::add_slots(diagram, &layout, world, history);
-        gestures::add_events(diagram, &layout, world);
-        gestures::draw_prompt(diagram, prompt);
+        let preview = diagram.part("gestures", |diagram| {
+            let preview = gestures::add_slots(diagram, &layout, world, history);
+            gestures::add_events(diagram, &layout, world);
+            gestures::draw_prompt(diagram, prompt);
+            preview
+        });
         if let Some([send, receipt]) = &preview {
             timelines::draw_preview(diagram, &layout, [(&send.0, send.1), (&receipt.0, receipt.1)]);
         }
 
         let card = |index| if is_wide { footer.column(index, 2, 12.0) } else { footer };
-        let prefers_comparison = focus.is_some() && preview.is_none();
+        let prefers_comparison = focus.is_some() && preview.is_none() && !diagram.is_lit("rule");
         if is_wide || prefers_comparison {
-            cards::draw_comparison(diagram, card(0), focus, self.infers_causality);
+            diagram.part("pair", |diagram| {
+                cards::draw_comparison(diagram, card(0), focus, self.infers_causality);
+            });
         }
         if is_wide || !prefers_comparison {
             let chosen =
                 preview.as_ref().map(|[_, receipt]| &receipt.0).or(focus.map(|focus| focus.selected.0));
             let receipt =
                 history.entries.iter().chain(chosen).rfind(|entry| entry.event.kind.received().is_some());
-            cards::draw_receipt(diagram, card(1), params, receipt, preview.is_some());
+            diagram.part("rule", |diagram| {
+                cards::draw_receipt(diagram, card(1), params, receipt, preview.is_some());
+            });
         }
         if is_wide {
             draw_key(diagram, key, &layout, self.clock);

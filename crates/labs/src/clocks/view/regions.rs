@@ -68,14 +68,12 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, selected: Pla
         let (fill, mut outline) = (Style::fill(color).faded(opacity), edge(index));
         outline.extend(edge(index + 1).into_iter().rev());
         let mut widgets = diagram.widgets(None).behind().named(("region", index));
-        widgets.pen().polyline(&outline, true, fill).polyline(
-            &edge(index),
-            false,
-            Style::stroke(ColorToken::Sheet, 2.5),
-        );
+        widgets.pen().polyline(&outline, true, fill);
+        widgets.nested("border").pen().polyline(&edge(index), false, Style::stroke(ColorToken::Sheet, 2.5));
         let count =
             layout.events().filter(|&it| it.0.id != selected.0.id && region(it, selected) == index).count();
         let mut rect = Rect::from_corners(layout.point(top(index), 4.0), layout.point(top(index + 1), 40.0));
+        let mut widgets = widgets.named("title");
         if layout.is_vertical {
             rect = key.column(index, 3, 2.0);
             widgets.pen().rect(rect, 3.0, fill);

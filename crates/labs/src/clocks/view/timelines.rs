@@ -9,6 +9,27 @@ use super::regions::CONCURRENT;
 use super::stamp::{CELL_HEIGHT, draw_vector, scalar, vector_width};
 use crate::clocks::{World, strings};
 
+/// Adds what `draw` draws to the part `timelines` if a lesson lights all of `processes`.
+fn on_timelines<'a>(diagram: &mut Diagram<'a>, processes: &[NodeId], draw: impl FnOnce(&mut Diagram<'a>)) {
+    if processes.iter().all(|&process| diagram.is_node_lit(process)) {
+        diagram.part("timelines", draw);
+    } else {
+        draw(diagram);
+    }
+}
+
+/// Marks a path along timelines and messages that ends at the latest event.
+pub(super) fn draw_path(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
+    let path = std::iter::successors(layout.events().next_back(), |later| {
+        layout.events().rfind(|(entry, _)| entry.happened_before(later.0))
+    });
+    let points: Vec<Point> = path.map(|placed| layout.marker(placed).center()).collect();
+    if points.len() > 1 {
+        let style = Style::stroke(ColorToken::Accent, 12.0).faded(0.3);
+        diagram.widgets(None).behind().pen().polyline(&points, false, style);
+    }
+}
+
 pub(super) fn draw_processes(
     diagram: &mut Diagram<'_>,
     layout: &Layout<'_>,
@@ -20,7 +41,13 @@ pub(super) fn draw_processes(
     for node in world.servers() {
         let (tint, center) = (Tint::owner(process_index(node.id)), layout.on_line(node.id, offset));
         let start = layout.on_line(node.id, if layout.is_vertical { -4.0 } else { offset + size / 2.0 });
-        diagram.widgets(None).behind().arrow(start, layout.on_line(node.id, layout.length), tint.stroke());
+        on_timelines(diagram, &[node.id], |diagram| {
+            diagram.widgets(None).behind().arrow(
+                start,
+                layout.on_line(node.id, layout.length),
+                tint.stroke(),
+            );
+        });
         let style =
             NodeStyle { tint, reserves_timer_arc: false, ..diagram.node_style(node.id, NodeShape::Disc) };
         diagram.node(node.id, Rect::from_center(center, size, size), &style);
@@ -68,14 +95,16 @@ pub(super) fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
         let start =
             send.map_or(Rect::from_center(layout.on_line(from, 0.0), 1.0, 1.0), |send| layout.marker(send));
         let end = layout.marker((entry, offset));
-        let mut widgets = diagram.widgets(None).behind().named(("message", entry.id));
-        let bend = detour(layout, start, end);
-        let mut tail = edge(start, bend.unwrap_or(end.center()));
-        if let Some(bend) = bend {
-            widgets.pen().line(tail, bend, Style::stroke(color, 1.5));
-            tail = bend;
-        }
-        widgets.arrow(tail, edge(end, tail), color);
+        on_timelines(diagram, &[from, entry.event.process], |diagram| {
+            let mut widgets = diagram.widgets(None).behind().named(("message", entry.id));
+            let bend = detour(layout, start, end);
+            let mut tail = edge(start, bend.unwrap_or(end.center()));
+            if let Some(bend) = bend {
+                widgets.pen().line(tail, bend, Style::stroke(color, 1.5));
+                tail = bend;
+            }
+            widgets.arrow(tail, edge(end, tail), color);
+        });
     }
     diagram.message_paths(&|message| {
         let send = layout.events().find(|(entry, _)| {
@@ -91,9 +120,17 @@ pub(super) fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
 pub(super) fn draw_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, focus: Option<Focus<'_>>) {
     for &placed in &layout.entries {
         let is_selected = focus.is_some_and(|focus| focus.selected.0.id == placed.0.id);
-        draw_event(diagram, layout, placed, Style::stroke(ColorToken::Ink, 1.5), is_selected);
+        on_timelines(diagram, &[placed.0.event.process], |diagram| {
+            draw_event(diagram, layout, placed, Style::stroke(ColorToken::Ink, 1.5), is_selected);
+        });
     }
-    let Some(Focus { selected, compared }) = focus else { return };
+    if let Some(focus) = focus {
+        diagram.part("pair", |diagram| draw_rings(diagram, layout, focus));
+    }
+}
+
+/// Rings and names the events that are compared.
+fn draw_rings(diagram: &mut Diagram<'_>, layout: &Layout<'_>, Focus { selected, compared }: Focus<'_>) {
     let is_wrong = compared.is_some_and(|compared| is_violation(diagram, compared.0, selected.0));
     for (placed, color) in [(Some(selected), ColorToken::Accent), (compared, CONCURRENT)] {
         let Some(placed) = placed else { continue };

@@ -1,4 +1,4 @@
-//! A bank: its money, its locks and pending change, and its vote or decision.
+//! A bank: its money, its locks and pending change, its latest log record, and its vote or decision.
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Decision};
@@ -7,7 +7,7 @@ use super::MONEY;
 use super::history::Transfer;
 use super::money::Money;
 use crate::commit::Node;
-use crate::commit::query::{self, TransactionStatus};
+use crate::commit::query::{self, EntryKind, TransactionStatus};
 use crate::commit::strings::{self, bank_letter, dollars, signed_dollars};
 
 /// Draws a bank whose accounts hold `balance` dollars together.
@@ -52,6 +52,10 @@ pub(super) fn draw(
     let mut inside = diagram.node(node.id, rect, &style);
 
     let has_several_accounts = money.accounts > 1;
+    if !has_several_accounts && inside.height >= 86.0 && inside.width >= 80.0 {
+        let row = inside.take_bottom(22.0);
+        diagram.part("logs", |diagram| draw_record(diagram, row.inset(0.0, 2.0), node, transfer));
+    }
     let is_pending = status.is_some() && status != Some(TransactionStatus::Committed) && !is_aborted;
     let is_pending = is_pending && transfer.is_some_and(|transfer| holds_changes(node, transfer));
     let locks = node.machine().and_then(Commit::as_participant).map_or(0, |bank| bank.locks.len());
@@ -121,6 +125,26 @@ pub(super) fn draw(
     } else if is_locked {
         widgets.icon(text.centered(16.0, 16.0), Icon::Lock, lock_color);
     }
+}
+
+/// Draws the bank's latest log record for a transfer, which is dashed until it is on disk.
+fn draw_record(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, transfer: Option<&Transfer>) {
+    let id = transfer.map(|transfer| transfer.id);
+    let Some(entry) = query::entries(node).into_iter().rfind(|entry| Some(entry.transaction) == id) else {
+        return;
+    };
+    let (label, tint) = match entry.kind {
+        EntryKind::Committed => ("COMMIT", Tint::Ok),
+        EntryKind::Aborted => ("ABORT", Tint::Neutral),
+        EntryKind::PreCommitted => ("PRE-COMMIT", Tint::Epoch(1)),
+        _ => ("PREPARED", Tint::Neutral),
+    };
+    let mut widgets = diagram.widgets(node.id);
+    if rect.width >= font::CAPTION.width_of(label) + 20.0 {
+        widgets.icon(rect.take_left(16.0), Icon::Cylinder, ColorToken::InkSoft);
+        rect.take_left(3.0);
+    }
+    widgets.chip(rect, &Chip::new(label, tint).pending_if(!entry.is_durable));
 }
 
 /// Returns the bank's status in a transfer, using the history if the bank has discarded the transaction.

@@ -5,6 +5,7 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, State, TransactionId, Variant, Vote,
 };
+use faultscope_scene::{Identity, MarkRole, digest};
 
 use super::history::Transfer;
 use crate::commit::Node;
@@ -60,19 +61,31 @@ pub(super) fn draw(
     let style =
         NodeStyle { status: status.unwrap_or_default(), ..diagram.node_style(node.id, NodeShape::Box) };
     let mut inside = diagram.node(node.id, rect, &style);
-    let mut widgets = diagram.widgets(node.id);
+    let draw_summary = |diagram: &mut Diagram<'_>, rect| {
+        diagram.part("votes", |diagram| {
+            diagram.widgets(node.id).first_fitting(
+                rect,
+                &[&summary.0, &summary.1],
+                font::BODY,
+                ColorToken::InkSoft,
+            );
+        });
+    };
     if inside.width >= 200.0 && inside.height >= 44.0 {
         let mut captions = inside.take_bottom((0.3 * inside.height).clamp(15.0, 22.0));
         let mut row = inside.centered(inside.width, 36.0);
         let width = (0.42 * row.width).max(92.0);
         let slot = row.take_right(width).inset(0.0, 1.0);
-        let used = widgets.tally(Rect { width: row.width - 16.0, ..row }, &tally, tally.len());
+        let used =
+            diagram.widgets(node.id).tally(Rect { width: row.width - 16.0, ..row }, &tally, tally.len());
         row.take_left(used + 4.0);
-        let color = if decision.state == ChipState::Absent { ColorToken::Link } else { ColorToken::Ink };
-        widgets.arrow(row.at(0.0, 0.5), row.inset(4.0, 0.0).at(1.0, 0.5), color);
-        draw_decision(&mut widgets, slot, &decision);
         let mut caption = captions.take_right(width);
-        if let Some(text) = storage.map(|text| text.get(lang)) {
+        draw_decision(diagram, node.id, slot, &decision);
+        diagram.part("decision", |diagram| {
+            let mut widgets = diagram.widgets(node.id);
+            let color = if decision.state == ChipState::Absent { ColorToken::Link } else { ColorToken::Ink };
+            widgets.arrow(row.at(0.0, 0.5), row.inset(4.0, 0.0).at(1.0, 0.5), color);
+            let Some(text) = storage.map(|text| text.get(lang)) else { return };
             let color =
                 if decision.state == ChipState::Lost { ColorToken::Danger } else { ColorToken::InkSoft };
             if text == strings::ON_DISK.get(lang) {
@@ -80,38 +93,46 @@ pub(super) fn draw(
                 widgets.icon(caption.take_left(15.0), Icon::Cylinder, color);
             }
             widgets.text(caption, text, font::BODY.middle(), color);
-        }
-        widgets.first_fitting(captions, &[&summary.0, &summary.1], font::BODY, ColorToken::InkSoft);
-        return;
+        });
+        return draw_summary(diagram, captions);
     }
     if rect.height >= TWO_ROWS_HEIGHT && inside.height < 16.0 {
         // The only row takes the box's padding too, and the decision replaces the votes that led to it.
         inside = Rect { y: rect.bottom() - 19.0, height: 16.0, ..inside };
         if decision.state != ChipState::Absent {
-            return draw_decision(&mut widgets, inside, &decision.with_state(ChipState::Stored));
+            return draw_decision(diagram, node.id, inside, &decision.with_state(ChipState::Stored));
         }
     }
     if inside.height >= 40.0 {
         let slot = inside.take_bottom((0.4 * inside.height).min(26.0));
         inside.take_bottom(4.0);
         if has_decision {
-            draw_decision(&mut widgets, slot, &decision);
+            draw_decision(diagram, node.id, slot, &decision);
         } else {
-            widgets.first_fitting(slot, &[&summary.0, &summary.1], font::BODY, ColorToken::InkSoft);
+            draw_summary(diagram, slot);
         }
     }
     if inside.height >= 10.0 {
-        widgets.tally(inside.centered(inside.width, 32.0), &tally, tally.len());
+        diagram.widgets(node.id).tally(inside.centered(inside.width, 32.0), &tally, tally.len());
     }
 }
 
-/// Draws the decision as a chip with a heavier label.
-fn draw_decision(widgets: &mut WidgetPainter<'_>, rect: Rect, decision: &Chip) {
-    if decision.state == ChipState::Absent || rect.height < 20.0 || decision.state == ChipState::Lost {
-        return widgets.chip(rect, decision);
-    }
-    widgets.chip(rect, &Chip { label: String::new(), ..decision.clone() });
-    widgets.text(rect, &decision.label, font::TITLE.middle(), ColorToken::Ink);
+/// Draws the decision as a chip, which is solid once no crash can undo it.
+fn draw_decision(diagram: &mut Diagram<'_>, owner: NodeId, rect: Rect, decision: &Chip) {
+    diagram.part("decision", |diagram| {
+        let (mut widgets, font) = (diagram.widgets(owner), font::TITLE.middle());
+        let has_room = rect.height >= 20.0 && font.width_of(&decision.label) <= rect.width;
+        if decision.state != ChipState::Emphasized || !has_room {
+            return widgets.chip(rect, decision);
+        }
+        let (solid, baseline) = (decision.tint.text(), Point::new(0.0, 0.325 * f64::from(font.size)));
+        widgets.reserve(rect);
+        let mut pen = widgets.pen();
+        // A chip keeps its label while its node is dimmed.
+        pen.identify(Identity { name: 0, datum: digest(&decision.label), role: MarkRole::Chip });
+        pen.rect(rect, 3.0, Style::fill(solid).with_stroke(solid, 1.5));
+        pen.text(rect.center() + baseline, decision.label.clone(), font, Style::fill(ColorToken::Sheet));
+    });
 }
 
 /// Returns what the node is doing for a transaction, apart from collecting votes.

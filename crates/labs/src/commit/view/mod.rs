@@ -33,6 +33,8 @@ struct Layout {
     coordinator: Rect,
     /// The space for the acceptors or, without them, the headline.
     side: Rect,
+    /// The space that messages cross on their way to the banks.
+    between: Rect,
     banks: Rect,
     footer: Rect,
 }
@@ -62,10 +64,11 @@ impl Layout {
         let request = Rect { height: 44.0, ..header.take_left(if is_wide { left } else { 0.0 }) };
         Self {
             phases: header.take_left(if is_wide { top.width.max(340.0) } else { width }),
-            request: Rect { width: (request.width - 16.0).max(0.0), ..request }.inset(0.0, 2.0),
+            request: Rect { width: (request.width - 6.0).max(0.0), ..request }.inset(0.0, 2.0),
             clients,
             coordinator: top,
             side,
+            between: area,
             banks: row.centered(270.0 * banks as f64 - 50.0, row.height),
             footer,
         }
@@ -81,6 +84,8 @@ impl LabView for CommitModel {
     const EPOCH_LABEL: fn(u64) -> String = |epoch| {
         query::epoch_to_transaction(epoch).map(|transaction| transaction.to_string()).unwrap_or_default()
     };
+    /// `request` describes the transfer, and `commit-point` is drawn only while it is lit.
+    const PARTS: &'static [&'static str] = &["request", "decision", "commit-point", "banks", "total"];
 
     /// Returns a node's name. The coordinator counts as the first acceptor, so the others start at 2.
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -168,22 +173,18 @@ impl LabView for CommitModel {
             );
             coordinator::draw(diagram, cell, acceptor, focus, &banks);
         }
-        if let Some(acceptor) = acceptors.first() {
-            diagram.link(coordinator.id, acceptor.id);
-        }
 
         let gap = if diagram.is_wide() { 0.2 * layout.banks.width / banks.len() as f64 } else { 6.0 };
         for (index, (&node, &balance)) in banks.iter().zip(&money.balances).enumerate() {
             let blocked = query::blocked_transaction(node).and_then(|id| history.transfer(id));
-            bank::draw(
-                diagram,
-                layout.banks.column(index, banks.len(), gap),
-                node,
-                blocked.or(focus),
-                balance,
-                &money,
-            );
-            diagram.link(coordinator.id, node.id);
+            let rect = layout.banks.column(index, banks.len(), gap);
+            diagram
+                .part("banks", |diagram| bank::draw(diagram, rect, node, blocked.or(focus), balance, &money));
+        }
+        let is_committed =
+            |transfer: &Transfer| transfer.decisions.get(&coordinator.id) == Some(&Decision::Commit);
+        if diagram.is_lit("commit-point") && focus.is_some_and(is_committed) {
+            diagram.part("commit-point", |diagram| draw_commit_point(diagram, layout.between));
         }
 
         let headline = headline(world, history, focus, diagram);
@@ -199,13 +200,20 @@ impl LabView for CommitModel {
             // The total already shows a violation, but says nothing about blocking.
             Some((figure, caption, Tint::Warn)) => {
                 let (full, font) = (format!("{figure} {caption}"), font::TITLE.middle());
-                diagram.widgets(None).first_fitting(layout.footer, &[&full, &figure], font, ColorToken::Warn);
+                diagram.part("headline", |diagram| {
+                    diagram.widgets(None).first_fitting(
+                        layout.footer,
+                        &[&full, &figure],
+                        font,
+                        ColorToken::Warn,
+                    );
+                });
                 return;
             }
             _ => {}
         }
         if diagram.is_wide() || !draw_ballot(diagram, layout.footer, &acceptors, focus) {
-            money.draw_total(diagram, layout.footer);
+            diagram.part("total", |diagram| money.draw_total(diagram, layout.footer));
         }
     }
 
@@ -254,6 +262,7 @@ impl LabView for CommitModel {
             }
             Message::Yes { .. } => MessageStyle::default().with_payload(Chip::new(style.label, Tint::Ok)),
             Message::No { .. } => MessageStyle::default().with_payload(Chip::new(style.label, Tint::Danger)),
+            Message::Commit { .. } | Message::DoCommit { .. } => style.with_tint(Tint::Ok),
             // A bank that has aborted sends this too, so its name in the protocol would contradict the bank's status.
             Message::HaveCommitted { .. } => MessageStyle::labeled("ACK"),
             Message::Phase1a { .. } => MessageStyle::labeled(strings::PROMISE_REQUEST.get(lang)),
@@ -308,6 +317,21 @@ impl LabView for CommitModel {
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         query::newest_transaction(world).map_or(0, transaction_to_epoch)
+    }
+}
+
+/// Names the moment at which the coordinator's decision became final.
+fn draw_commit_point(diagram: &mut Diagram<'_>, rect: Rect) {
+    let size = (0.4 * rect.height as f32).clamp(18.0, 44.0).round();
+    let lines = [
+        (strings::COMMIT_POINT, TextStyle { size, ..font::NUMERAL }),
+        (strings::DECISION_IS_FINAL, TextStyle { size: (0.4 * size).max(15.0), ..font::NOTE }),
+    ];
+    let heights = lines.map(|(_, font)| 1.2 * f64::from(font.size));
+    let mut rect = rect.centered(rect.width, heights[0] + heights[1]);
+    for ((text, font), height) in lines.into_iter().zip(heights) {
+        let text = diagram.localize(text);
+        diagram.widgets(None).text(rect.take_top(height), text, font.middle(), ColorToken::Ok);
     }
 }
 
@@ -428,11 +452,12 @@ fn draw_clients(diagram: &mut Diagram<'_>, layout: &Layout, world: World<'_>, fo
             cell.y += 16.0_f64.min(layout.clients.bottom() - cell.bottom());
         }
         diagram.captioned_disc(node.id, cell, &style);
-        diagram.link(node.id, NodeId::server(1));
     }
     if let Some(transfer) = focus {
         let description = describe(diagram, transfer);
-        diagram.widgets(None).paragraph(layout.request, &description, font::TITLE, ColorToken::Ink);
+        diagram.part("request", |diagram| {
+            diagram.widgets(None).paragraph(layout.request, &description, font::TITLE, ColorToken::Ink);
+        });
     }
 }
 

@@ -135,9 +135,9 @@ fn draw_toggle(
     let (fill, thumb, x) =
         if is_on { (ink, ColorToken::Sheet, 0.73) } else { (ColorToken::Sheet, ink, 0.27) };
     let (caption, track) = (diagram.localize(caption), rect.take_right(40.0).centered(30.0, 16.0));
-    let mut widgets = diagram.widgets(owner).named("toggle");
+    let mut widgets = diagram.widgets(owner);
     widgets.pen().rect(track, 8.0, Style::fill(fill).with_stroke(ink, 1.25));
-    widgets.pen().circle(track.at(x, 0.5), 5.5, Style::fill(thumb));
+    widgets.nested("thumb").pen().circle(track.at(x, 0.5), 5.5, Style::fill(thumb));
     widgets.reserve(track);
     widgets.text(rect, caption, font::BODY.end(), color);
 }

@@ -6,7 +6,7 @@
 use faultscope_core::Command as _;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
-    Character, Command, Data, Item, Kind, MAX_TEXT_LENGTH, Rule, State, Text, WINDOW,
+    Character, Command, Data, DataType, Item, Kind, MAX_TEXT_LENGTH, Rule, State, Text, WINDOW,
 };
 
 use super::frame::Frame;
@@ -140,13 +140,15 @@ impl Screen<'_> {
         hotspot: Option<Hotspot>,
     ) {
         let color = if hotspot.is_some() { ColorToken::Accent } else { ColorToken::Quiet };
-        if diagram.is_hovered(rect) {
-            diagram.widgets(self.id).pen().rect(rect, 4.0, Style::fill(ColorToken::Wash));
-        }
-        diagram.widgets(self.id).text(rect, label, font, color);
-        if let Some(hotspot) = hotspot {
-            diagram.hotspot(self.id, rect, hotspot);
-        }
+        diagram.part("buttons", |diagram| {
+            if diagram.is_hovered(rect) {
+                diagram.widgets(self.id).pen().rect(rect, 4.0, Style::fill(ColorToken::Wash));
+            }
+            diagram.widgets(self.id).text(rect, label, font, color);
+            if let Some(hotspot) = hotspot {
+                diagram.hotspot(self.id, rect, hotspot);
+            }
+        });
     }
 
     fn draw_list(&self, diagram: &mut Diagram<'_>, rect: Rect) {
@@ -212,20 +214,44 @@ impl Screen<'_> {
         let count = keys.len();
         for (at, (label, command)) in keys.into_iter().enumerate() {
             let hotspot = command.and_then(|command| self.edit(command)).map(Hotspot::keeping_selection);
-            diagram.button(Some(self.id), row.column(at, count, 2.0), &label, false, hotspot);
+            let key = row.column(at, count, 2.0);
+            diagram.part("buttons", |diagram| diagram.button(Some(self.id), key, &label, false, hotspot));
         }
         if self.is_inline && (is_beside || rect.height >= 48.0) {
             let table = if is_beside { beside.inset(6.0, 0.0) } else { rect.take_bottom(0.55 * rect.height) };
-            stored::draw(&mut diagram.widgets(self.id), table, self.frame, self.state);
+            diagram.part("stored", |diagram| {
+                stored::draw(&mut diagram.widgets(self.id), table, self.frame, self.state);
+            });
         }
         rect
     }
 
     fn draw_number(&self, diagram: &mut Diagram<'_>, rect: Rect, commands: &[Command]) {
         let keys = commands.iter().map(|&command| (short_command(command, self.frame.lang), Some(command)));
-        let rect = self.draw_keys(diagram, rect, keys.collect());
-        let value = strings::value_text(&self.state.value(), self.frame.lang);
+        let mut rect = self.draw_keys(diagram, rect, keys.collect());
+        if self.frame.params.data_type == DataType::MvRegister {
+            self.draw_winner(diagram, rect.take_bottom((rect.height - 14.0).min(16.0)));
+        }
+        let value = match &self.state.data {
+            Data::Register(writes) if writes.is_empty() => "–".to_owned(),
+            _ => strings::value_text(&self.state.value(), self.frame.lang),
+        };
         diagram.widgets(self.id).value(rect, &value, 44.0, Anchor::Middle, ColorToken::Ink);
+    }
+
+    /// Says which of several concurrent writes has the highest timestamp, which is all that an LWW register would keep.
+    fn draw_winner(&self, diagram: &mut Diagram<'_>, rect: Rect) {
+        let Data::Register(writes) = &self.state.data else { return };
+        let Some(last) = writes.iter().max().filter(|_| writes.len() > 1) else { return };
+        let winner = fill!(text::LWW_KEEPS, self.frame.lang, value = last.value);
+        diagram.part("winner", |diagram| {
+            diagram.widgets(self.id).first_fitting(
+                rect,
+                &[&winner],
+                font::BODY.bold().middle(),
+                ColorToken::Warn,
+            );
+        });
     }
 
     fn draw_editor(&self, diagram: &mut Diagram<'_>, rect: Rect, stored: &Text) {

@@ -5,7 +5,7 @@ use faultscope_protocol::crdt::{Command, Params, REPLICAS, Replica, Tag};
 
 use super::history::Edits;
 use crate::crdt::World;
-use crate::crdt::query::replica_index;
+use crate::crdt::query::{current_state, replica_index};
 
 pub(super) struct Frame<'a> {
     pub(super) world: World<'a>,
@@ -16,7 +16,25 @@ pub(super) struct Frame<'a> {
     pub(super) replicas: [&'a Replica; 3],
 }
 
-impl Frame<'_> {
+impl<'a> Frame<'a> {
+    /// Creates a frame in which a replica that has no state yet is `empty`.
+    pub(super) fn new(
+        world: World<'a>,
+        params: &'a Params,
+        edits: &'a Edits,
+        lang: Lang,
+        empty: &'a Replica,
+    ) -> Self {
+        let replicas = REPLICAS.map(|id| world.node(id).and_then(current_state).unwrap_or(empty));
+        Self { world, params, edits, lang, replicas }
+    }
+
+    /// Returns how many different values the replicas have, from 1 to 3.
+    pub(super) fn distinct_values(&self) -> u32 {
+        let [a, b, c] = self.replicas.map(|replica| replica.state.value());
+        1 + u32::from(b != a) + u32::from(c != a && c != b)
+    }
+
     pub(super) fn replica(&self, id: NodeId) -> &Replica {
         self.replicas[replica_index(id)]
     }
@@ -36,6 +54,12 @@ impl Frame<'_> {
     pub(super) fn has_same_edits(&self) -> bool {
         let version = self.replicas[0].state.version;
         self.replicas.iter().all(|replica| replica.state.version == version && replica.early.is_empty())
+    }
+
+    /// Returns whether two replicas each have an edit that the other lacks.
+    pub(super) fn has_concurrent_edits(&self) -> bool {
+        let [a, b, c] = self.replicas.map(|replica| replica.state.version);
+        [(a, b), (b, c), (a, c)].into_iter().any(|(one, other)| !one.covers(other) && !other.covers(one))
     }
 
     /// Returns the recent edits that some replica lacks, the oldest first.

@@ -2,7 +2,7 @@
 
 use faultscope_core::Message as _;
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::crdt::{Command, Data, Message, Tag, TaggedSet};
+use faultscope_protocol::crdt::{Command, Data, Message, State, Tag, Value};
 
 use crate::crdt::query::replica_index;
 use crate::crdt::{Node, World, strings};
@@ -18,55 +18,47 @@ pub(super) fn short_command(command: Command, lang: Lang) -> String {
     }
 }
 
-/// Labels a message with the edits that it brings. Anti-entropy that brings none is routine traffic.
+/// The most items of a list that a message's label spells out.
+const MAX_LISTED_ITEMS: usize = 2;
+
+/// Labels a message with the state or operations that it brings. Anti-entropy that brings no edit is routine traffic.
 pub(super) fn message_style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
     let (from, to) = (sent.from, sent.to);
-    let mut label = sent.body.name().to_owned();
-    let tags: Vec<Tag> = match sent.body {
-        Message::Update { state } => {
-            let tag = Tag { replica: from, sequence: state.version.get(from) };
-            if let Data::TaggedSet(set) = &state.data {
-                label = match set.elements.iter().find(|element| element.tag == tag) {
-                    Some(added) => strings::item_name(&added.item, lang),
-                    None => return removal_style(world, to, set, lang),
-                };
-            } else if let Data::Register(_) = state.data {
-                label = strings::value_text(&state.value(), lang);
-            }
-            vec![tag]
-        }
-        Message::Operation { operation } => {
-            label = short_command(operation.command, lang);
-            vec![operation.tag]
-        }
-        Message::Repair { operations } => operations.iter().map(|operation| operation.tag).take(2).collect(),
-        Message::Gossip { state } if !world.is_partitioned(from, to) => {
-            let recipient = world.node(to).and_then(Node::machine);
-            state
-                .version
-                .difference(recipient.map_or(state, |replica| &replica.state).version)
-                .take(2)
-                .collect()
-        }
-        Message::Gossip { .. } | Message::Digest { .. } => Vec::new(),
+    let is_news = |state: &State| {
+        let recipient = world.node(to).and_then(Node::machine);
+        !world.is_partitioned(from, to) && recipient.is_some_and(|it| !it.state.version.covers(state.version))
     };
-    let Some(first) = tags.first() else { return MessageStyle::background() };
-    let more = if tags.len() > 1 { "+" } else { "" };
-    MessageStyle::labeled(label)
-        .with_payload(Chip::new(format!("{first}{more}"), Tint::owner(replica_index(first.replica))))
+    let whole =
+        |state| MessageStyle::labeled(state_text(state, lang)).with_tint(Tint::owner(replica_index(from)));
+    let carrying = |label: String, tag: Tag, more: &str| {
+        let chip = Chip::new(format!("{tag}{more}"), Tint::owner(replica_index(tag.replica)));
+        MessageStyle::labeled(label).with_payload(chip)
+    };
+    match sent.body {
+        Message::Update { state } => whole(state),
+        Message::Gossip { state } if is_news(state) => whole(state),
+        Message::Operation { operation } => {
+            carrying(short_command(operation.command, lang), operation.tag, "")
+        }
+        Message::Repair { operations } => operations.first().map_or_else(MessageStyle::background, |first| {
+            carrying(sent.body.name().to_owned(), first.tag, if operations.len() > 1 { "+" } else { "" })
+        }),
+        Message::Gossip { .. } | Message::Digest { .. } => MessageStyle::background(),
+    }
 }
 
-/// Labels a remove with its item, if the state has tombstones for only one item that the recipient still lists.
-fn removal_style(world: World<'_>, to: NodeId, set: &TaggedSet, lang: Lang) -> MessageStyle {
-    let recipient = world.node(to).and_then(Node::machine).map(|replica| &replica.state.data);
-    let mut removed = set.elements.iter().filter(|element| {
-        element.is_removed
-            && matches!(recipient, Some(Data::TaggedSet(own)) if own.live_tags(element.item).any(|tag| tag == element.tag))
-    });
-    MessageStyle::labeled(
-        match removed.next().filter(|first| removed.all(|other| other.item == first.item)) {
-            Some(element) => strings::command(&Command::Remove(element.item), lang),
-            None => strings::view::REMOVE.get(lang).to_owned(),
-        },
-    )
+/// Describes a whole state, such as `[milk, eggs]` or a counter's entries.
+fn state_text(state: &State, lang: Lang) -> String {
+    match (&state.data, state.value()) {
+        (Data::Counter { increments, decrements }, _) if decrements.total() == 0 => {
+            strings::version_text(increments)
+        }
+        (Data::Counter { increments, decrements }, _) => {
+            format!("{} − {}", strings::version_text(increments), strings::version_text(decrements))
+        }
+        (_, Value::Set(items)) if items.len() > MAX_LISTED_ITEMS => {
+            fill!(strings::view::WHOLE_LIST, lang, count = items.len())
+        }
+        (_, value) => strings::value_text(&value, lang),
+    }
 }

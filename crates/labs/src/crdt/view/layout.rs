@@ -18,7 +18,7 @@ impl Layout {
         let (height, is_stacked) = (area.height, !diagram.is_wide());
         let given = |min_height, length| if !is_stacked && height >= min_height { length } else { 0.0 };
         let header = area.take_top(26.0 + given(0.0, 4.0));
-        let preview = area.take_bottom(given(350.0, 76.0));
+        let preview = area.take_bottom(if diagram.is_hidden("preview") { 0.0 } else { given(350.0, 76.0) });
         let key = area.take_bottom(given(0.0, 28.0));
         // The line of a partition extends beyond the devices.
         area.take_bottom(given(0.0, 10.0));

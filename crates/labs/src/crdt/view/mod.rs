@@ -11,13 +11,13 @@ mod stored;
 mod verdict;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::crdt::{Kind, Message, REPLICAS, Replica};
+use faultscope_protocol::crdt::{Data, Message, REPLICAS, Replica};
 
 use self::frame::Frame;
 use self::history::Edits;
 use self::layout::Layout;
 use super::model::CrdtModel;
-use super::{Node, World, query, strings};
+use super::{Node, World, strings};
 
 impl LabView for CrdtModel {
     type History = Edits;
@@ -25,6 +25,8 @@ impl LabView for CrdtModel {
     const FORMATTERS: Formatters<Replica> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Replica> = fields::state;
+    const PARTS: &'static [&'static str] = &["stored", "preview", "buttons"];
+    const ANSWER_PARTS: &'static [&'static str] = &["key", "winner", "outcome"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
         strings::replica_name(node.id).to_owned()
@@ -39,34 +41,52 @@ impl LabView for CrdtModel {
     fn draw(&self, world: World<'_>, edits: &Edits, diagram: &mut Diagram<'_>) {
         let Some(params) = world.params() else { return };
         let empty = Replica::new(params.data_type);
-        let replicas = REPLICAS.map(|id| world.node(id).and_then(query::current_state).unwrap_or(&empty));
-        let frame = Frame { world, params, edits, lang: diagram.lang(), replicas };
+        let frame = Frame::new(world, params, edits, diagram.lang(), &empty);
         let mut layout = Layout::new(diagram);
         for (index, node) in world.servers().enumerate() {
             device::draw(diagram, &layout, &frame, node);
             if let Some(rect) = layout.stored(index) {
-                stored::draw_panel(diagram, rect, &frame, node.id);
+                diagram.part("stored", |diagram| stored::draw_panel(diagram, rect, &frame, node.id));
             }
             for (earlier, peer) in REPLICAS.into_iter().enumerate().take(index) {
-                let line = Style::stroke(ColorToken::Control, 1.25);
                 let is_cut = world.is_partitioned(peer, node.id) || world.is_partitioned(node.id, peer);
                 diagram.route(peer, node.id, layout.link(earlier, index));
-                diagram.styled_link(peer, node.id, if is_cut { line.dashed(2.0, 4.0) } else { line });
+                if is_cut {
+                    let line = Style::stroke(ColorToken::Control, 1.25).dashed(2.0, 4.0);
+                    diagram.styled_link(peer, node.id, line);
+                }
             }
         }
-        // A counter's key states its merge rule, for which a question may ask.
-        let is_key_hidden = diagram.options.is_question_open && self.data_type.kind() == Kind::Counter;
-        if !layout.is_stacked && !is_key_hidden {
-            stored::draw_key(&mut diagram.widgets(None).exact(), layout.key, &frame);
+        if !layout.is_stacked {
+            diagram.part("key", |diagram| {
+                stored::draw_key(&mut diagram.widgets(None).exact(), layout.key, &frame);
+            });
         }
-        if !diagram.options.is_question_open {
-            // Lessons and stored runs have no automatic edits to take over from.
-            if params.is_automatic && diagram.options.exercise_verbs.is_none() {
-                let width = if layout.is_stacked { 72.0 } else { 136.0 };
-                controls::draw_automatic_toggle(diagram, layout.header.take_right(width), &frame);
-            }
-            draw_verdicts(diagram, &layout, &frame);
+        // Lessons and stored runs have no automatic edits to take over from.
+        if params.is_automatic && diagram.options.exercise_verbs.is_none() {
+            let rect = layout.header.take_right(if layout.is_stacked { 72.0 } else { 136.0 });
+            diagram.part("buttons", |diagram| controls::draw_automatic_toggle(diagram, rect, &frame));
         }
+        diagram.part("outcome", |diagram| draw_verdicts(diagram, &layout, &frame));
+    }
+
+    fn summary(&self, world: World<'_>, edits: &Edits, _: &Settings) -> Map<String, Value> {
+        let Some(params) = world.params() else { return Map::new() };
+        let empty = Replica::new(params.data_type);
+        let frame = Frame::new(world, params, edits, Lang::En, &empty);
+        let sizes = frame.replicas.map(|replica| match &replica.state.data {
+            Data::Register(writes) => writes.len() as u64,
+            _ => 0,
+        });
+        let figures = json!({
+            "distinct": frame.distinct_values(),
+            "synced": frame.has_same_edits(),
+            "conflict": frame.has_concurrent_edits(),
+            "automatic": frame.replicas.iter().any(|replica| replica.is_automatic(params)),
+            "most_values": sizes.into_iter().max(),
+            "overrides_remove": verdict::overrides_remove(&frame),
+        });
+        figures.as_object().cloned().unwrap_or_default()
     }
 
     fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
@@ -81,19 +101,20 @@ impl LabView for CrdtModel {
 /// Draws everything that could reveal the answer to a question.
 fn draw_verdicts(diagram: &mut Diagram<'_>, layout: &Layout, frame: &Frame<'_>) {
     let violation = verdict::violated_intent(diagram);
-    verdict::draw_headline(&mut diagram.widgets(None).named("headline"), layout.header, frame, violation);
+    verdict::draw_headline(&mut diagram.widgets(None), layout.header, frame, violation);
     if layout.is_stacked {
         return;
     }
-    if layout.preview.height > 0.0 {
-        let has_hint = diagram.may_suggest("cut");
-        verdict::draw_preview(&mut diagram.widgets(None).exact(), layout.preview, frame, has_hint);
+    if layout.preview.height > 0.0 && !frame.has_same_edits() {
+        diagram.part("preview", |diagram| {
+            verdict::draw_preview(&mut diagram.widgets(None).exact(), layout.preview, frame);
+        });
     }
     if diagram.options.dragged.is_empty() {
         for left in 0..2 {
             let gap =
                 Rect::from_corners(layout.device(left).at(1.0, 0.52), layout.device(left + 1).at(0.0, 1.0));
-            verdict::draw_comparison(&mut diagram.widgets(None).named(left), gap, frame, left);
+            verdict::draw_comparison(&mut diagram.widgets(None), gap, frame, left);
         }
     }
 }

@@ -71,13 +71,8 @@ pub(super) fn draw(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Fram
             format!("= {}", vector.total()),
         )
     };
-    let write = |label, Timestamp { time, tag }| {
-        let remark = match frame.params.data_type {
-            DataType::MvRegister => String::new(),
-            _ => fill!(text::TIME, lang, time),
-        };
-        (label, vec![Entry::tag(tag, false)], remark)
-    };
+    let write =
+        |label, Timestamp { time, tag }| (label, vec![Entry::tag(tag, false)], fill!(text::TIME, lang, time));
     let mut rows: Vec<(String, Vec<Entry>, String)> = Vec::new();
     match &state.data {
         Data::TaggedSet(_) => {
@@ -95,7 +90,8 @@ pub(super) fn draw(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Fram
             rows.extend(state.latest.map(|at| write(text::LAST_EDIT.get(lang).to_owned(), at)));
         }
         &Data::Counter { increments, decrements } => {
-            rows = vec![counts("+", increments), counts("−", decrements)];
+            rows.push(counts("+", increments));
+            rows.extend((decrements.total() > 0).then(|| counts("−", decrements)));
         }
         Data::Number(number) => {
             rows.push((text::NUMBER.get(lang).to_owned(), Vec::new(), number.to_string()));
@@ -111,6 +107,7 @@ pub(super) fn draw(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Fram
     let label_width = rows.iter().map(|(label, ..)| font::BODY.width_of(label)).fold(0.0, f64::max);
     for (label, entries, remark) in rows {
         let mut row = rect.take_top(pitch);
+        let widgets = &mut widgets.nested(&label);
         widgets.text(row.take_left(label_width + 6.0), &label, font::BODY, ColorToken::Ink);
         row.take_left(draw_entries(widgets, row, &entries));
         widgets.first_fitting(row, &[&remark], font::BODY.end(), ColorToken::InkSoft);

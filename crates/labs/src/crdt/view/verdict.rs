@@ -25,9 +25,7 @@ pub(super) fn draw_headline(
     frame: &Frame<'_>,
     violation: Option<&str>,
 ) {
-    let lang = frame.lang;
-    let [a, b, c] = frame.replicas.map(|replica| replica.state.value());
-    let count = 1 + u32::from(b != a) + u32::from(c != a && c != b);
+    let (lang, count) = (frame.lang, frame.distinct_values());
     let (title, summary, tint) = match (frame.has_same_edits(), count) {
         (true, 1) => (text::CONVERGED, text::ALL_EQUAL.get(lang).to_owned(), Tint::Ok),
         (true, _) => (text::DIVERGED, text::SAME_EDITS.get(lang).to_owned(), Tint::Danger),
@@ -96,21 +94,13 @@ fn merged(frame: &Frame<'_>, first: usize) -> [Replica; 3] {
 }
 
 /// Draws the result of running the protocol's own merge on copies of the replicas.
-pub(super) fn draw_preview(widgets: &mut WidgetPainter<'_>, rect: Rect, frame: &Frame<'_>, has_hint: bool) {
+pub(super) fn draw_preview(widgets: &mut WidgetPainter<'_>, rect: Rect, frame: &Frame<'_>) {
     widgets.pen().rect(rect, 7.0, Style::stroke(ColorToken::Control, 1.25).dashed(5.0, 4.0));
     let (lang, mut body) = (frame.lang, rect.inset(12.0, 6.0));
     let heading = body.take_top(19.0);
     let outcomes = [0, 1, 2].map(|first| merged(frame, first));
     let (state, value) = (&outcomes[0][0].state, outcomes[0][0].state.value());
-    let title = if frame.has_same_edits() {
-        widgets.text(
-            body,
-            if has_hint { text::HINT.get(lang) } else { "" },
-            TextStyle::sans(14.0),
-            ColorToken::InkSoft,
-        );
-        text::NOTHING_TO_MERGE.get(lang).to_owned()
-    } else if outcomes.iter().flatten().any(|replica| replica.state.value() != value) {
+    let title = if outcomes.iter().flatten().any(|replica| replica.state.value() != value) {
         for (at, replica) in outcomes[0].iter().enumerate() {
             let mut cell = body.column(at, 3, 12.0);
             widgets.text(cell.take_left(44.0), replica_name(REPLICAS[at]), font::TITLE, ColorToken::Ink);
@@ -169,6 +159,15 @@ fn draw_merged_list(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Fra
         );
         stored::draw_entries(widgets, cell, &stored::tags(merged, item));
     }
+}
+
+/// Returns whether a merge would now keep an item that a replica has removed.
+pub(super) fn overrides_remove(frame: &Frame<'_>) -> bool {
+    if frame.params.data_type.kind() != Kind::Set || frame.has_same_edits() {
+        return false;
+    }
+    let [replica, ..] = merged(frame, 0);
+    Item::ALL.into_iter().any(|item| explain(frame, &replica.state, item).1)
 }
 
 /// Returns what the merge does to an item, and whether that overrides a remove.

@@ -43,8 +43,8 @@ impl PeerEvidence<'_> {
         let rect = match self.params.method {
             // Every result moves up one place in each round, so blending a place would show crosses as successes.
             DetectionMethod::Ping => self.draw_pings(&mut diagram.widgets(OBSERVER).exact(), lane, lang),
-            DetectionMethod::Phi => self.draw_phi(&mut diagram.widgets(OBSERVER), lane, now_us, lang),
-            _ => self.draw_heartbeats(&mut diagram.widgets(OBSERVER), lane, now_us, lang),
+            DetectionMethod::Phi => self.draw_phi(&mut diagram.widgets(OBSERVER).exact(), lane, now_us, lang),
+            _ => self.draw_heartbeats(&mut diagram.widgets(OBSERVER).exact(), lane, now_us, lang),
         };
         let mut widgets = diagram.widgets(OBSERVER);
         let (verdict, color) = match self.view.status {

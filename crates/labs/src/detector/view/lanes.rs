@@ -143,7 +143,6 @@ fn draw_peer(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, node: 
     let tint = Tint::from(severity);
     let style = NodeStyle { reserves_timer_arc: false, tint, ..diagram.node_style(node.id, NodeShape::Disc) };
     diagram.node(node.id, disc, &style);
-    diagram.link(node.id, OBSERVER);
     let state_font = if severity == Severity::Normal { font::BODY } else { font::BODY.bold() };
     let mut widgets = diagram.widgets(node.id);
     widgets.text(labels.take_top(15.0), state.get(lang), state_font.anchored(anchor), tint.text());
@@ -164,7 +163,7 @@ fn draw_lane_title(
     view: &Peer,
 ) {
     let (lang, id) = (diagram.lang(), node.id.to_string());
-    let error = detection_error(diagram, node, view).filter(|_| !diagram.options.is_question_open);
+    let error = detection_error(diagram, node, view).filter(|_| !diagram.is_masked("errors"));
     let subject = match params.method {
         DetectionMethod::Ping if params.is_enabled(Rule::ProcessAnswers) => strings::PINGS_TO,
         DetectionMethod::Ping => strings::CONNECTIONS_TO,
@@ -235,6 +234,6 @@ fn draw_summary(
         if cell.width >= 44.0 {
             widgets.first_fitting(cell.take_left(28.0), &[&id.to_string()], font::CAPTION, tint.text());
         }
-        widgets.bar(cell.centered(cell.width, 8.0), progress, 0.0, tint);
+        widgets.nested(id).bar(cell.centered(cell.width, 8.0), progress, 0.0, tint);
     }
 }

@@ -104,10 +104,7 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>) {
     for ((&node, slot), votes) in members.iter().zip(slots).zip(&votes) {
         draw_member(diagram, node, slot, votes.tint(observers));
     }
-    for (index, node) in members.iter().enumerate() {
-        for other in &members[..index] {
-            diagram.styled_link(node.id, other.id, Style::stroke(ColorToken::Hair, 1.0));
-        }
+    for node in &members {
         // An outstanding probe stays visible after its ping has been lost.
         if let Some(probe) = node.machine().and_then(|member| member.swim.probe) {
             let color =
@@ -197,7 +194,7 @@ fn draw_spread(
     let tint = if suspects.is_empty() { Tint::Neutral } else { Tint::Danger };
     widgets.headline(rect.take_top(50.0), &figure, strings::MEMBERS_SUSPECTED.get(lang), tint);
     for (id, votes) in suspects.into_iter().take((rect.height / ROW_HEIGHT) as usize) {
-        let mut row = rect.take_top(ROW_HEIGHT);
+        let (mut row, mut widgets) = (rect.take_top(ROW_HEIGHT), widgets.nested(id));
         let detail = fill!(strings::SPREAD, lang, suspect = votes.suspected, faulty = votes.faulty);
         widgets.titled_line(
             row.take_top(16.0),

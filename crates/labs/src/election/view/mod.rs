@@ -29,6 +29,7 @@ impl LabView for ElectionModel {
     const FORMATTERS: Formatters<Election> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Election> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["woken"];
     const EPOCH_LABEL: fn(u64) -> String = appearance::epoch_label;
 
     /// Returns the numbers of messages sent in the latest election.

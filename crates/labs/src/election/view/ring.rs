@@ -80,7 +80,7 @@ fn draw_trails(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, c
         let hops = f64::from(trail.hops).max(hops_in_flight(world, history, trail, diagram.now_us()));
         let (lane, start, sweep) = (radius - index * spacing, index / count, hops / count);
         let color = common::own_tint(world, trail.origin).stroke();
-        let mut widgets = diagram.widgets(None);
+        let mut widgets = diagram.widgets(None).exact();
         let mut pen = widgets.pen();
         pen.arc(center, lane, start, sweep, Style::stroke(color, (spacing as f32 / 3.0).max(1.0)));
         if spacing >= 6.0 {

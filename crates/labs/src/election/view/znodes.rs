@@ -105,7 +105,7 @@ fn draw_candidate(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, r
 /// Draws the number of candidates that the last deletion woke, which is more than one under the herd effect.
 pub(super) fn draw_woken(history: &History, diagram: &mut Diagram<'_>, rect: Rect) {
     let (text, color) = match history.woken.len() {
-        _ if diagram.options.is_question_open => return,
+        _ if diagram.is_masked("woken") => return,
         0 => return,
         1 => (strings::WOKE_ONE, ColorToken::InkSoft),
         _ => (strings::WOKE_MANY, ColorToken::Danger),

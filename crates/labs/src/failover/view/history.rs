@@ -4,6 +4,7 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Failover, View};
 use faultscope_protocol::replication::{Log, Write};
 
+use super::recovery::{Order, Recovery};
 use crate::failover::{Step, World, query};
 
 /// The number of ranges of consecutive acknowledged writes kept. A client starts a new range only after a crash.
@@ -24,6 +25,7 @@ pub(in crate::failover) struct History {
     pub(super) lost: Vec<Write>,
     /// The end of the active site's log when it took over, after which the lost writes are missing.
     pub(super) takeover_lsn: u64,
+    pub(super) recovery: Recovery,
 }
 
 impl History {
@@ -33,6 +35,11 @@ impl History {
             first.client == write.client && (first.serial..=last).contains(&write.serial)
         };
         self.acknowledged.iter().any(contains)
+    }
+
+    /// Returns whether the active site lacks an order whose acknowledgement has reached its client.
+    pub(super) fn is_lost(&self, world: World<'_>, order: Order) -> bool {
+        self.latest.is_some_and(|view| !order.is_at(world, view.active)) && self.is_acknowledged(order.write)
     }
 
     fn acknowledge(&mut self, write: Write) {
@@ -64,6 +71,7 @@ impl History {
 
 impl faultscope_sim::History<Failover> for History {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        self.recovery.record(world, step, &self.lost, self.lost_count);
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
         if let Some(Failover::Client(client)) = node.machine() {
             let Some(write) = client.last_acknowledged.filter(|&write| !self.is_acknowledged(write)) else {

@@ -1,5 +1,5 @@
 //! The view, whose diagram shows clients and the witness above two data centres with their logs, and below them
-//! the cost of the last disaster in data (RPO) and in time (RTO).
+//! a time axis with the cost of the last disaster, in data and in time.
 //!
 //! An order has the colour of the epoch in which it was accepted.
 
@@ -8,6 +8,7 @@ mod fields;
 mod history;
 mod recovery;
 mod site;
+mod timeline;
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Failover, Message, Rule, SITES, WITNESS_ID};
@@ -26,10 +27,13 @@ impl LabView for FailoverModel {
     const FORMATTERS: Formatters<Failover> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Failover> = fields::state;
+    const PARTS: &'static [&'static str] = &["timeline", "rpo", "rto", "replication", "ttl", "wires"];
+    const ANSWER_PARTS: &'static [&'static str] = &["losses"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format_epoch(epoch as u32);
 
     fn summary(&self, world: World<'_>, history: &History, _: &Settings) -> Map<String, Value> {
-        recovery::summary(world, history)
+        let outage_us = history.recovery.disaster.as_ref().map_or(0, |it| it.outage_us(world.now_us()));
+        merge_fields([json!({ "lost": history.lost_count, "outage_us": outage_us })])
     }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -61,10 +65,12 @@ impl LabView for FailoverModel {
     fn draw(&self, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
         let mut area = diagram.area().centered(1_000.0, f64::MAX);
         let (is_short, is_wide) = (diagram.is_short(), diagram.is_wide());
-        recovery::draw(world, history, diagram, area.take_bottom(if is_short { 62.0 } else { 96.0 }));
-        area.take_bottom(if is_short { 6.0 } else { 12.0 });
-        let mut top = area.take_top(if is_short { 62.0 } else { 84.0 });
-        let mut sites = area.take_bottom((area.height - if is_short { 30.0 } else { 56.0 }).min(210.0));
+        let (top_height, gap) = if is_short { (62.0, 28.0) } else { (84.0, 44.0) };
+        let mut top = area.take_top(top_height);
+        let axis = area.take_bottom((area.height - gap - 116.0).clamp(96.0, 250.0));
+        diagram.part("timeline", |diagram| timeline::draw(world, history, diagram, axis));
+        area.take_bottom(if is_short { 4.0 } else { 8.0 });
+        let mut sites = area.take_bottom((area.height - gap).min(130.0));
 
         let count = world.clients().len();
         let witness_width = (0.24 * top.width).clamp(112.0, 190.0);
@@ -93,11 +99,10 @@ impl LabView for FailoverModel {
         for (id, rect) in SITES.into_iter().zip(rects) {
             if let Some(node) = world.node(id) {
                 draw_site(world, history, diagram, node, rect);
-                diagram.link(id, WITNESS_ID);
                 route_to_site(world, diagram, id, is_centered);
             }
         }
-        draw_replication(world, diagram, wan);
+        diagram.part("replication", |diagram| draw_replication(world, diagram, wan));
     }
 
     /// Styles a message. Heartbeats and the sites' routine exchanges with the witness are background traffic.
@@ -164,7 +169,7 @@ impl LabView for FailoverModel {
     }
 }
 
-/// Sets the paths from the clients and the witness to the top of a site, clear of the data centre's title.
+/// Sets the paths from the clients and the witness to the top of a site, clear of its name.
 fn route_to_site(world: World<'_>, diagram: &mut Diagram<'_>, site: NodeId, is_centered: bool) {
     let Some(target) = diagram.placement(site).map(|placement| placement.bounds) else { return };
     for id in world.clients().map(|node| node.id).chain([WITNESS_ID]) {
@@ -228,7 +233,8 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     let mut inside = diagram.node(node.id, rect, &style);
     let Some(Failover::Client(client)) = node.machine() else { return };
     let is_down = client.site.and_then(|site| world.node(site)).is_some_and(|site| site.status != Status::Up);
-    if let Some(site) = client.site {
+    diagram.part("wires", |diagram| {
+        let Some(site) = client.site else { return };
         if is_down {
             diagram.styled_link(node.id, site, Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0));
             diagram.mark_unanswered(node.id, site);
@@ -242,7 +248,7 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
                 Style::stroke(Tint::Epoch(epoch.into()).stroke(), width).faded(0.55),
             );
         }
-    }
+    });
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let mut widgets = diagram.widgets(node.id);
     let line_height = (inside.height / 3.0).max(13.0);
@@ -264,11 +270,14 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     if let Some(timer) = node.timers().find(|timer| node.timer_name(timer) == timer_name::TTL) {
         let left = timer.fires_us.saturating_sub(now_us) as f64
             / timer.fires_us.saturating_sub(timer.set_us).max(1) as f64;
-        if inside.height >= 13.0 && inside.width >= 70.0 {
-            widgets.text(inside.take_left(28.0), "TTL", font::CAPTION, ColorToken::InkSoft);
-        }
-        let bar = Rect::new(inside.x, inside.center().y - 0.5, inside.width, 4.0);
-        widgets.exact().bar(bar, left, 0.0, Tint::Neutral);
+        diagram.part("ttl", |diagram| {
+            let mut widgets = diagram.widgets(node.id);
+            if inside.height >= 13.0 && inside.width >= 70.0 {
+                widgets.text(inside.take_left(28.0), "TTL", font::CAPTION, ColorToken::InkSoft);
+            }
+            let bar = Rect::new(inside.x, inside.center().y - 0.5, inside.width, 4.0);
+            widgets.exact().bar(bar, left, 0.0, Tint::Neutral);
+        });
     }
 }
 

@@ -1,20 +1,173 @@
-//! The cost of the last disaster: the acknowledged orders that were lost, and the outage by phase.
+//! The latest disaster in virtual time: its cause, the phases of the outage, and the orders around it.
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::failover::{FailoverMilestones, Rule, Site, peer_of};
+use faultscope_protocol::failover::{FailoverMilestones, Note, Rule, SITES, Site, peer_of};
+use faultscope_protocol::replication::Write;
 
-use super::history::History;
-use crate::failover::{Node, World, query, strings};
+use crate::failover::{Node, Step, World, query};
 
-/// The completed and current phases of an outage.
-pub(super) struct RecoveryPhases {
-    /// The duration of each phase so far, in microseconds.
-    pub(super) phases_us: Vec<u64>,
-    pub(super) is_complete: bool,
+/// The number of orders kept from before a disaster, and also from after it.
+const MAX_ORDERS: usize = 48;
+
+/// An order that a site has acknowledged.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Order {
+    pub(super) write: Write,
+    pub(super) epoch: u32,
+    lsn: u64,
+    pub(super) at_us: u64,
 }
 
-/// Returns the outage in progress or, if there is none, the last one.
-pub(super) fn recovery(world: World<'_>, now_us: u64) -> Option<RecoveryPhases> {
+impl Order {
+    /// Returns whether a site has the order in its log.
+    pub(super) fn is_at(self, world: World<'_>, site: NodeId) -> bool {
+        let record = world.node(site).and_then(query::log_of).and_then(|log| log.get(self.lsn));
+        record.is_some_and(|record| record.write == Some(self.write))
+    }
+}
+
+/// What began an outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Cause {
+    SiteFailure(NodeId),
+    Partition,
+    /// A timeout without a failure, as on a slow link.
+    Silence,
+    Operator,
+}
+
+/// An outage, and the orders that were acknowledged shortly before and after it began.
+#[derive(Clone, Debug)]
+pub(super) struct Disaster {
+    pub(super) cause: Cause,
+    pub(super) at_us: u64,
+    /// The site that records the outage and, on its clock, its last contact with its peer. `None` if no site is up.
+    pub(super) observer: Option<(NodeId, u64)>,
+    /// The ends of the completed phases: detection, decision, start-up and redirection.
+    pub(super) ends_us: Vec<u64>,
+    pub(super) orders: Vec<Order>,
+    /// The number of orders that had been lost already.
+    pub(super) earlier_losses: u64,
+}
+
+impl Disaster {
+    pub(super) fn is_over(&self) -> bool {
+        self.ends_us.len() == 4
+    }
+
+    /// Returns the start and end of each phase so far, in microseconds since the disaster.
+    pub(super) fn phases_us(&self, now_us: u64) -> Vec<(u64, u64)> {
+        let mut start_us = 0;
+        let ends_us = self.ends_us.iter().copied().chain([now_us]).take(4);
+        let phase = |end_us: u64| {
+            let end_us = end_us.saturating_sub(self.at_us).max(start_us);
+            (std::mem::replace(&mut start_us, end_us), end_us)
+        };
+        ends_us.map(phase).collect()
+    }
+
+    /// Returns the length of the outage so far, rounded to hundredths of a second.
+    pub(super) fn outage_us(&self, now_us: u64) -> u64 {
+        self.phases_us(now_us).last().map_or(0, |&(_, end_us)| rounded_us(end_us))
+    }
+}
+
+/// Rounds a duration in microseconds to hundredths of a second.
+pub(super) const fn rounded_us(us: u64) -> u64 {
+    us.saturating_add(5_000) / 10_000 * 10_000
+}
+
+/// The latest orders and the latest disaster.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Recovery {
+    pub(super) orders: Vec<Order>,
+    pub(super) disaster: Option<Disaster>,
+    /// The faults that now separate the sites, oldest first, each with the time at which it began.
+    faults: Vec<(Cause, u64)>,
+}
+
+impl Recovery {
+    /// Records a step, before which `lost_count` orders had been lost, the latest of them in `lost`.
+    pub(super) fn record(&mut self, world: World<'_>, step: Step<'_>, lost: &[Write], lost_count: u64) {
+        self.record_faults(world);
+        self.record_outage(world, lost, lost_count);
+        let Some(site) = step.node.and_then(|id| world.node(id)).and_then(query::site_of) else { return };
+        for note in step.notes() {
+            let Note::Acknowledged { write, .. } = *note else { continue };
+            // A retry is acknowledged again.
+            if self.orders.iter().any(|order| order.write == write) {
+                continue;
+            }
+            let found = site.log.iter().rev().find(|(_, record)| record.write == Some(write));
+            let Some((lsn, record)) = found else { continue };
+            let order = Order { write, epoch: record.epoch, lsn, at_us: world.now_us() };
+            self.orders.push_bounded(order, MAX_ORDERS);
+            if let Some(disaster) = self.disaster.as_mut().filter(|it| it.orders.len() < 2 * MAX_ORDERS) {
+                disaster.orders.push(order);
+            }
+        }
+    }
+
+    fn record_faults(&mut self, world: World<'_>) {
+        let [one, other] = SITES;
+        let failure = |id| (Cause::SiteFailure(id), world.node(id).is_some_and(has_failed));
+        let is_partitioned = world.is_partitioned(one, other) || world.is_partitioned(other, one);
+        for (cause, is_present) in [(Cause::Partition, is_partitioned), failure(one), failure(other)] {
+            if !is_present {
+                self.faults.retain(|(known, _)| *known != cause);
+            } else if self.faults.iter().all(|(known, _)| *known != cause) {
+                self.faults.push((cause, world.now_us()));
+            }
+        }
+    }
+
+    fn record_outage(&mut self, world: World<'_>, lost: &[Write], lost_count: u64) {
+        let now_us = world.now_us();
+        let (observer, start, ends_us) = match relevant_outage(world) {
+            Some((node, outage)) => {
+                let local_now_us = node.clock.wall_us(now_us);
+                let virtual_us = |local_us: u64| now_us.saturating_sub(local_now_us.saturating_sub(local_us));
+                let ends = [outage.detected_us, outage.decided_us, outage.started_us, outage.served_us];
+                let ends_us: Vec<u64> = ends.into_iter().take_while(|&us| us > 0).map(virtual_us).collect();
+                let detected_us = ends_us.first().copied().unwrap_or(now_us);
+                let fault = self.faults.iter().copied().rfind(|&(_, at_us)| at_us <= detected_us);
+                let start = match fault {
+                    _ if outage.heard_us == outage.detected_us => (Cause::Operator, detected_us),
+                    Some(fault) => fault,
+                    None => (Cause::Silence, virtual_us(outage.heard_us)),
+                };
+                (Some((node.id, outage.heard_us)), start, ends_us)
+            }
+            None if SITES.into_iter().filter_map(|id| world.node(id)).all(has_failed) => {
+                let is_ongoing = self.disaster.as_ref().is_some_and(|disaster| !disaster.is_over());
+                let Some(&fault) = self.faults.last().filter(|_| !is_ongoing) else { return };
+                (None, fault, Vec::new())
+            }
+            None => {
+                self.disaster = None;
+                return;
+            }
+        };
+        let (cause, at_us) = start;
+        match &mut self.disaster {
+            Some(known) if known.at_us == at_us || (observer.is_some() && known.observer == observer) => {
+                (known.observer, known.ends_us) = (observer, ends_us);
+            }
+            disaster => {
+                let orders = self.orders.iter().copied().filter(|it| !lost.contains(&it.write)).collect();
+                *disaster =
+                    Some(Disaster { cause, at_us, observer, ends_us, orders, earlier_losses: lost_count });
+            }
+        }
+    }
+}
+
+fn has_failed(node: Node<'_>) -> bool {
+    matches!(node.status, Status::Down | Status::Paused)
+}
+
+/// Returns the outage in progress or, if there is none, the last one, with the site that records it.
+fn relevant_outage(world: World<'_>) -> Option<(Node<'_>, FailoverMilestones)> {
     let waits_for_standby = world.params()?.is_enabled(Rule::BothSites);
     let active = query::active_site(world)
         .filter(|(id, _)| world.node(*id).is_some_and(|node| node.status == Status::Up));
@@ -34,105 +187,18 @@ pub(super) fn recovery(world: World<'_>, now_us: u64) -> Option<RecoveryPhases> 
             // With asynchronous replication, losing the standby interrupts nothing.
             _ => waits_for_standby || site.leading.is_none() || has_taken_over,
         };
-        is_relevant.then_some((outage, node.clock.wall_us(now_us)))
+        is_relevant.then_some((node, outage))
     });
-    let (outage, local_us) = candidates.max_by_key(|(outage, _)| (outage.heard_us, outage.decided_us))?;
-    let mut phases_us: Vec<u64> =
-        query::outage_phases(outage).into_iter().map_while(|phase_us| phase_us).collect();
-    let is_complete = phases_us.len() == 4;
-    if !is_complete {
-        let elapsed_us = local_us.saturating_sub(outage.heard_us);
-        phases_us.push(elapsed_us.saturating_sub(phases_us.iter().sum()));
-    }
-    Some(RecoveryPhases { phases_us, is_complete })
+    candidates.max_by_key(|(_, outage)| (outage.heard_us, outage.decided_us))
 }
 
-/// Returns a site's record of an outage. One that the site has not detected yet starts at its last contact.
+/// Returns a site's record of an outage. One that the site has not detected yet has only its last contact.
 fn current_outage(world: World<'_>, node: Node<'_>, site: &Site) -> Option<FailoverMilestones> {
     let peer = world.node(peer_of(node.id))?;
-    let is_silent =
-        matches!(peer.status, Status::Down | Status::Paused) || world.is_partitioned(peer.id, node.id);
+    let is_silent = has_failed(peer) || world.is_partitioned(peer.id, node.id);
     let is_known = site.outage.detected_us > site.heard_us || (site.leading.is_some() && site.view.is_alone);
     if is_silent && !is_known {
         return Some(FailoverMilestones { heard_us: site.heard_us, ..FailoverMilestones::default() });
     }
     (site.outage.detected_us > 0).then_some(site.outage)
-}
-
-/// Rounds a duration in microseconds to hundredths of a second.
-const fn rounded_us(us: u64) -> u64 {
-    us.saturating_add(5_000) / 10_000 * 10_000
-}
-
-fn format_duration(us: u64) -> String {
-    format_seconds(rounded_us(us))
-}
-
-/// Returns the number of lost orders and the length of the outage, as the diagram shows them.
-pub(super) fn summary(world: World<'_>, history: &History) -> Map<String, Value> {
-    let outage_us = recovery(world, world.now_us()).map_or(0, |outage| outage.phases_us.iter().sum());
-    merge_fields([json!({ "lost": history.lost_count, "outage_us": rounded_us(outage_us) })])
-}
-
-pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, mut rect: Rect) {
-    let (lang, is_wide, is_tall) = (diagram.lang(), diagram.is_wide(), rect.height >= 90.0);
-    let recovery = recovery(world, diagram.now_us());
-    let lost = if diagram.options.is_question_open && history.lost_count > 0 {
-        None
-    } else {
-        Some(history.lost_count)
-    };
-    let mut widgets = diagram.widgets(None);
-    let mut left = rect.take_left(if is_wide { 0.24 * rect.width } else { 0.5 * rect.width });
-    let mut right = rect;
-    // On a narrow screen, the phases use the full width below both figures.
-    let phases_height = if is_tall { 42.0 } else { 32.0 };
-    let mut phases = right.take_bottom(phases_height);
-    if !is_wide {
-        phases = left.take_bottom(phases_height).union(phases);
-    }
-    let heading = font::CAPTION.bold();
-    let figure_height = if is_tall { 34.0 } else { 17.0 };
-    widgets.text(left.take_top(13.0), strings::DATA_LOST.get(lang), heading, ColorToken::InkSoft);
-    if let Some(lost) = lost {
-        let mut row = left.take_top(if is_wide { 34.0 } else { figure_height });
-        let color = if lost > 0 { ColorToken::Danger } else { ColorToken::Ink };
-        let used = widgets.value(row, &lost.to_string(), 28.0, Anchor::Start, color);
-        row.take_left(used + 4.0);
-        let unit = if lost == 1 { strings::ORDER } else { strings::ORDERS };
-        widgets.text(row, unit.get(lang), font::BODY, ColorToken::InkSoft);
-    }
-    widgets.text(right.take_top(13.0), strings::DOWNTIME.get(lang), heading, ColorToken::InkSoft);
-    let mut row = right.take_top(figure_height);
-    let Some(RecoveryPhases { phases_us, is_complete }) = recovery else {
-        widgets.text(row, strings::NO_OUTAGE.get(lang), font::BODY, ColorToken::Quiet);
-        return;
-    };
-    let total_us: u64 = phases_us.iter().sum();
-    let color = if is_complete { ColorToken::Ink } else { ColorToken::Warn };
-    let used = widgets.value(row, &format_duration(total_us), 28.0, Anchor::Start, color);
-    if !is_complete {
-        row.take_left(used.max(if is_tall { 84.0 } else { 44.0 }) + 6.0);
-        widgets.first_fitting(row, &[strings::AND_COUNTING.get(lang)], font::BODY, color);
-    }
-
-    // Each phase gets enough width for its label, and the rest of the width is shared by duration.
-    let names = [strings::DETECT, strings::DECIDE, strings::START_UP, strings::REDIRECT];
-    let base = (phases.width / 4.0).min(if is_wide { 64.0 } else { 58.0 });
-    let shared = phases.width - 4.0 * base;
-    for (index, name) in names.into_iter().enumerate() {
-        let phase_us = phases_us.get(index).copied();
-        let mut cell =
-            phases.take_left(base + shared * phase_us.unwrap_or(0) as f64 / total_us.max(1) as f64);
-        cell.take_right(3.0);
-        let (bar, text) = match phase_us {
-            None => (ColorToken::Hair, ColorToken::Quiet),
-            Some(_) if !is_complete && index + 1 == phases_us.len() => (ColorToken::Warn, ColorToken::Warn),
-            Some(_) => (ColorToken::InkSoft, ColorToken::InkSoft),
-        };
-        let line_height = (cell.height - 6.0) / 2.0;
-        widgets.text(cell.take_top(line_height), name.get(lang), font::CAPTION, text);
-        widgets.pen().rect(cell.take_top(6.0).inset(0.0, 0.5), 2.0, Style::fill(bar));
-        widgets.text(cell, &phase_us.map_or_else(String::new, format_duration), font::CAPTION, text);
-    }
 }

@@ -18,9 +18,6 @@ pub(super) fn draw_site(
     rect: Rect,
 ) {
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
-    let title = if rect.height >= 140.0 && rect.width >= 200.0 { strings::DATA_CENTRE.get(lang) } else { "" };
-    let mut zone = diagram.widgets(None).zone(rect, title, Tint::Neutral);
-    zone.take_top(if title.is_empty() { 0.0 } else { 4.0 });
     let mut style = NodeStyle { icon: Some(Icon::Cylinder), ..diagram.node_style(node.id, NodeShape::Box) };
     let summary = FailoverModel.appearance(world, node, lang);
     let is_split = query::is_split_brain(world);
@@ -28,13 +25,13 @@ pub(super) fn draw_site(
     if is_split {
         style.tint = Tint::Danger;
     }
-    if zone.width < 190.0 {
+    if rect.width < 190.0 {
         style.icon = None;
     }
-    let mut inside = diagram.node(node.id, zone, &style);
+    let mut inside = diagram.node(node.id, rect, &style);
     let (Some(log), Some(peer)) = (query::log_of(node), world.node(peer_of(node.id))) else { return };
     let peer_log = query::log_of(peer);
-    let shows_losses = !diagram.options.is_question_open;
+    let shows_losses = !diagram.is_masked("losses");
     let is_active = query::active_site(world).is_some_and(|(id, _)| id == node.id);
     let mut widgets = diagram.widgets(node.id);
     let mut line = inside.take_bottom(if inside.height >= 66.0 { 18.0 } else { 14.0 });
@@ -144,6 +141,7 @@ fn draw_bracket(
     let bracket = row.take_top((row.height - 13.0).clamp(4.0, 9.0));
     let bracket = Rect { x: left + 1.5, width: right - left - 3.0, ..bracket };
     let points = [(0.0, 0.45), (0.0, 0.9), (1.0, 0.9), (1.0, 0.45)].map(|(x, y)| bracket.at(x, y));
+    let mut widgets = widgets.nested(("bracket", color));
     widgets.pen().polyline(&points, false, Style::stroke(color, 1.5));
     let font = font::CAPTION.bold().middle();
     if let Some(text) = texts.iter().find(|text| font.width_of(text) <= row.width) {

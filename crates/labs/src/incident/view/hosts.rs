@@ -19,9 +19,11 @@ pub(super) fn draw_machines(
 ) {
     for (number, (zone, title_rect)) in (1..).zip(layout.machines) {
         let title = fill!(strings::MACHINE, diagram.lang(), number);
-        let mut widgets = diagram.widgets(None);
-        widgets.zone(zone, "", Tint::Neutral);
-        widgets.text(title_rect, &title, font::CAPTION.bold(), ColorToken::InkSoft);
+        diagram.part("machines", |diagram| {
+            let mut widgets = diagram.widgets(None);
+            widgets.zone(zone, "", Tint::Neutral);
+            widgets.text(title_rect, &title, font::CAPTION.bold(), ColorToken::InkSoft);
+        });
     }
     for &(id, rect) in &layout.hosts {
         if let Some(node) = world.node(id) {

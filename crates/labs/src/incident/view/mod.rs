@@ -37,6 +37,7 @@ impl LabView for IncidentModel {
     const FORMATTERS: Formatters<IncidentNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<IncidentNode> = fields::state;
+    const PARTS: &'static [&'static str] = &["purchases", "replicas", "machines", "streams", "stages"];
 
     /// Returns the console's contents, or `None` if remediation is automatic.
     fn console(&self, world: World<'_>, lang: Lang) -> Option<OnCallConsole> {
@@ -115,12 +116,15 @@ impl LabView for IncidentModel {
         draw_balancer(world, diagram, layout.balancer);
         hosts::draw_machines(world, params, history, diagram, &layout);
         panels::draw_monitor(world, params, diagram, layout.monitor);
-        panels::draw_replicas(world, params, diagram, layout.replicas);
-        if layout.chart.height > 0.0 {
+        diagram.part("replicas", |diagram| panels::draw_replicas(world, params, diagram, layout.replicas));
+        // While every request succeeds at once, the chart says nothing that the streams do not.
+        let has_trouble = history.requests.values().any(|counts| counts[1] > 0 || counts[2] > 0);
+        if layout.chart.height > 0.0 && has_trouble {
             panels::draw_requests(history, diagram, layout.chart);
         }
         layout.route(diagram);
-        draw_streams(params, history, diagram, if layout.is_landscape { 26.0 } else { 16.0 });
+        let max_width = if layout.is_landscape { 26.0 } else { 16.0 };
+        diagram.part("streams", |diagram| draw_streams(params, history, diagram, max_width));
     }
 
     fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {

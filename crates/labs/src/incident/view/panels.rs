@@ -3,7 +3,7 @@
 
 use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::incident::{CONSOLE, IncidentMilestones, MONITOR_ID, Params, Service};
+use faultscope_protocol::incident::{CONSOLE, IncidentMilestones, MONITOR_ID, Monitor, Params, Service};
 
 use super::history::{BUCKET_US, IncidentHistory};
 use super::layout::Layout;
@@ -58,6 +58,19 @@ pub(super) fn draw_monitor(world: World<'_>, params: &Params, diagram: &mut Diag
     }
     let inside = diagram.node(MONITOR_ID, rect, &style).centered(rect.width, 60.0);
     let current = (incident.is_open() || is_detecting).then(|| durations.len() - 1);
+    diagram.part("stages", |diagram| draw_stages(diagram, inside, monitor, params, &durations, current));
+}
+
+/// Draws the four stages with the durations of those that have begun. `current` is the index of one in progress.
+fn draw_stages(
+    diagram: &mut Diagram<'_>,
+    inside: Rect,
+    monitor: &Monitor,
+    params: &Params,
+    durations: &[u64],
+    current: Option<usize>,
+) {
+    let (lang, incident) = (diagram.lang(), &monitor.incident);
     let mut widgets = diagram.widgets(MONITOR_ID);
     for (index, name) in
         [strings::DETECT, strings::LOCATE, strings::RECOVER, strings::RESTORE].iter().enumerate()
@@ -75,7 +88,7 @@ pub(super) fn draw_monitor(world: World<'_>, params: &Params, diagram: &mut Diag
         let used = widgets.value(line, &time, font::BODY.size, Anchor::Start, ColorToken::InkSoft);
         line.take_left(used.max(48.0) + 4.0);
         if index == 0 && f64::from(params.hold) * 12.0 + 6.0 <= line.width {
-            let failed = if is_detecting { monitor.bad_checks } else { params.hold };
+            let failed = if current == Some(0) { monitor.bad_checks } else { params.hold };
             let vote = |check| Vote {
                 state: if check < failed { VoteState::No } else { VoteState::Missing },
                 ..Vote::default()
@@ -114,6 +127,10 @@ pub(super) fn draw_customers(
         let cell = cell.centered(cell.width, if layout.is_landscape { 58.0 } else { 26.0 });
         diagram.captioned_disc(node.id, cell, &diagram.node_style(node.id, NodeShape::Disc));
     }
+    diagram.part("purchases", |diagram| draw_purchases(world, history, diagram, layout));
+}
+
+fn draw_purchases(world: World<'_>, history: &IncidentHistory, diagram: &mut Diagram<'_>, layout: &Layout) {
     let (lang, mut rect) = (diagram.lang(), layout.purchases);
     let mut widgets = diagram.widgets(None);
     widgets.text(
@@ -172,7 +189,7 @@ pub(super) fn draw_replicas(world: World<'_>, params: &Params, diagram: &mut Dia
             ColorToken::Ink,
         );
         if row.width >= 90.0 {
-            let used = widgets.tally(Rect { width: row.width - 50.0, ..row }, &votes, desired);
+            let used = widgets.nested(index).tally(Rect { width: row.width - 50.0, ..row }, &votes, desired);
             row.take_left(used + 4.0);
         }
         widgets.text(

@@ -38,7 +38,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         diagram.panel(node.id, column);
         diagram.widgets(None).behind().pen().rect(column, 6.0, Style::fill(ColorToken::Sunk).faded(0.6));
         draw_header(diagram, cell(headers, index), node, frame.story);
-        controls::draw_session_buttons(diagram, cell(buttons, index), node, frame);
+        diagram.part("buttons", |diagram| {
+            controls::draw_session_buttons(diagram, cell(buttons, index), node, frame);
+        });
         let (from, to) = if diagram.is_wide() {
             (
                 cell(lane, index).at(0.15, 0.45),
@@ -50,7 +52,6 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         let bend =
             Point::new(from.lerp(to, 0.8).x, if diagram.is_wide() { from.y } else { from.lerp(to, 0.5).y });
         diagram.route(node.id, DATABASE, [from, Point::new(from.lerp(to, 0.3).x, bend.y), bend, to]);
-        diagram.link(node.id, DATABASE);
     }
 
     let entries = &frame.round.entries;
@@ -62,7 +63,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         let row = steps.row(index - first, rows, 0.0);
         let row = row.inset(0.0, if row.height >= 30.0 { 1.5 } else { 0.5 });
         draw_number(diagram, Rect { x: gutter.x, width: 22.0, ..row }, index + 1, index + 1 == entries.len());
-        draw_entry(diagram, cell(row, usize::from(entry.txn.session) - 1), entry, frame.story);
+        draw_entry(diagram, cell(row, usize::from(entry.txn.session) - 1), index + 1, entry, frame.story);
     }
     let pages = [
         ("↑", text::EARLIER, steps.y - 24.0, first.saturating_sub(rows)),
@@ -79,11 +80,11 @@ fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, story:
     let session = node.id.number();
     let mut style = NodeStyle { tint: story::tint(session), ..diagram.node_style(node.id, NodeShape::Box) };
     // The graph and the table name a session's later transactions T1.2, T1.3 and so on.
-    let txn = query::session(node).map_or(TxnId::first(session), |session| session.txn);
+    let txn = story.name(query::session(node).map_or(TxnId::first(session), |session| session.txn));
     if story.person(session).is_some() {
         style.name = format!("{} · {txn}", style.name);
     } else if style.name == TxnId::first(session).to_string() {
-        style.name = txn.to_string();
+        style.name = txn;
     }
     if rect.height < 60.0 {
         diagram.node(node.id, rect, &NodeStyle { icon: None, ..style });
@@ -114,7 +115,7 @@ fn draw_number(diagram: &mut Diagram<'_>, rect: Rect, number: usize, is_latest: 
 }
 
 /// Draws a statement and its outcome, with as much SQL as fits.
-fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, entry: &Entry, story: Story) {
+fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, number: usize, entry: &Entry, story: Story) {
     let tint = match entry.outcome {
         Outcome::WaitsFor(_) => Tint::Warn,
         Outcome::Aborted(AbortReason::Rollback) => Tint::Neutral,
@@ -122,7 +123,7 @@ fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, entry: &Entry, story: Story
         _ => story::tint(entry.txn.session),
     };
     let style = Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.0);
-    let mut widgets = diagram.widgets(entry.txn.node()).named((entry.txn, &entry.statement));
+    let mut widgets = diagram.widgets(entry.txn.node()).named((entry.txn, number));
     widgets.pen().rect(rect, 4.0, if tint == Tint::Warn { style.dashed(4.0, 3.0) } else { style });
     let mut inside = rect.inset(if rect.width >= 160.0 { 7.0 } else { 3.0 }, 0.0);
     let notation = entry.statement.notation(entry.txn.session);

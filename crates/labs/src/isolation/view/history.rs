@@ -2,7 +2,7 @@
 //!
 //! A round begins only while no transaction is open, so no dependency cycle spans two rounds.
 
-use faultscope_protocol::isolation::{AbortReason, Isolation, Note, Statement, TxnId, Version};
+use faultscope_protocol::isolation::{AbortReason, Command, Isolation, Note, Statement, TxnId, Version};
 use faultscope_sim::History;
 
 use crate::isolation::query::{self, checker_id};
@@ -36,8 +36,21 @@ impl Entry {
     }
 }
 
+/// How many transactions each session had begun before it was last reset.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Numbering([u32; MAX_TRANSACTIONS + 1]);
+
+impl Numbering {
+    /// Returns the id under which `txn` is shown. After a reset, a session's transactions count from 1 again.
+    pub(super) fn shown(self, txn: TxnId) -> TxnId {
+        let earlier = self.0.get(usize::from(txn.session)).filter(|&&earlier| earlier < txn.number);
+        TxnId { number: txn.number - earlier.unwrap_or(&0), ..txn }
+    }
+}
+
 #[derive(Clone, Default)]
 pub(in crate::isolation) struct Round {
+    pub(super) numbering: Numbering,
     pub(super) entries: Vec<Entry>,
     /// The transactions, in the order in which they began.
     pub(super) transactions: Vec<TxnId>,
@@ -100,7 +113,7 @@ impl Round {
         };
         let is_quiescent = self.transactions.iter().all(|&other| self.end_of(other).is_some());
         if is_quiescent && self.transactions.iter().any(is_repeat) {
-            *self = Self { reset_ts: self.reset_ts, ..Self::default() };
+            *self = Self { reset_ts: self.reset_ts, numbering: self.numbering, ..Self::default() };
         }
         // A database that has lost its disk can reuse an id.
         self.remove(txn);
@@ -138,11 +151,17 @@ impl Round {
 
 impl History<Isolation> for Round {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        if step.command() == Some(&Command::Reset)
+            && let Some(session) = step.node.and_then(|id| query::session(world.node(id)?))
+            && let Some(earlier) = self.numbering.0.get_mut(usize::from(session.txn.session))
+        {
+            *earlier = session.txn.number - 1;
+        }
         for note in step.notes() {
             match *note {
                 // Session 0 is the database itself, which restores the rows on `reset`.
                 Note::Committed { txn: TxnId { session: 0, .. }, commit_ts } => {
-                    *self = Self { reset_ts: commit_ts, ..Self::default() };
+                    *self = Self { reset_ts: commit_ts, numbering: self.numbering, ..Self::default() };
                 }
                 Note::Began { txn } if txn.session > 0 => self.begin(txn, world),
                 Note::Read { txn, ref versions } => {

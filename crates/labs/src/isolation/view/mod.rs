@@ -12,11 +12,13 @@ mod table;
 mod verdict;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::isolation::{DATABASE, Isolation, Message, Response, Scenario, TxnId};
+use faultscope_protocol::isolation::{
+    Command, DATABASE, Isolation, Message, Response, Scenario, Statement, TxnId,
+};
 
 use self::frame::Frame;
 use self::graph::Graph;
-use self::history::Round;
+use self::history::{Numbering, Round};
 use self::story::Story;
 use self::verdict::Verdict;
 use super::model::IsolationModel;
@@ -32,10 +34,13 @@ impl LabView for IsolationModel {
     const FORMATTERS: Formatters<Isolation> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Isolation> = fields::state;
+    const PARTS: &'static [&'static str] = &["locks", "graph", "buttons"];
+    const ANSWER_PARTS: &'static [&'static str] = &["anomaly"];
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match world.params().filter(|_| node.id != DATABASE) {
-            Some(params) => Story { scenario: params.scenario, lang }.actor(TxnId::first(node.id.number())),
+            Some(params) => Story { scenario: params.scenario, lang, numbering: Numbering::default() }
+                .actor(TxnId::first(node.id.number())),
             None => text::DATABASE.get(lang).to_owned(),
         }
     }
@@ -57,11 +62,11 @@ impl LabView for IsolationModel {
 
     fn draw(&self, world: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
         let Some(params) = world.params() else { return diagram.peers() };
-        let story = Story { scenario: params.scenario, lang: diagram.lang() };
+        let story = Story { scenario: params.scenario, lang: diagram.lang(), numbering: round.numbering };
         let [tab, scroll] = [0, 1].map(|index| diagram.selection().get(index).copied().unwrap_or(0));
         let frame = &Frame { world, params, engine: query::engine(world), round, story, tab, scroll };
         let graph =
-            Graph { frame, verdict: &Verdict::new(frame), hides_verdict: diagram.options.is_question_open };
+            Graph { frame, verdict: &Verdict::new(frame), hides_verdict: diagram.is_masked("anomaly") };
         let mut area = diagram.area();
         let (database, buttons) = if diagram.is_wide() {
             let side = area.take_right(0.45 * area.width);
@@ -79,7 +84,7 @@ impl LabView for IsolationModel {
         if params.scenario == Scenario::Schedule && params.schedule.operations.is_empty() {
             draw_schedule_help(diagram, area.centered(area.width - 80.0, 110.0));
         }
-        controls::draw_mode_buttons(diagram, buttons, world);
+        diagram.part("buttons", |diagram| controls::draw_mode_buttons(diagram, buttons, world));
     }
 
     fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
@@ -87,6 +92,20 @@ impl LabView for IsolationModel {
             Message::Query { statement, .. } => MessageStyle::labeled(story::keyword(statement)),
             Message::Turn { .. } => MessageStyle::background(),
             _ => MessageStyle::labeled(strings::message(sent.body, false)),
+        }
+    }
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let session = query::session(node)?;
+        // A command waits for a pending statement, so what counts is the state after that.
+        let is_ending = session
+            .steps
+            .last()
+            .is_some_and(|step| matches!(step.statement, Statement::Commit | Statement::Abort));
+        match (command, is_ending || session.has_ended()) {
+            (Command::Next | Command::Abort, true) => Some(text::HAS_ENDED),
+            (Command::Retry, false) => Some(text::STILL_RUNNING),
+            _ => None,
         }
     }
 
@@ -102,9 +121,11 @@ fn draw_side_panel(diagram: &mut Diagram<'_>, mut rect: Rect, graph: &Graph<'_>)
     if let Some(headline) = frame.engine.map(|engine| frame.story.headline(engine, frame.round)) {
         let color =
             if headline.is_wrong && !graph.hides_verdict { ColorToken::Danger } else { ColorToken::Ink };
-        let mut widgets = diagram.widgets(None);
-        top.take_right(widgets.text(top, &headline.caption, font::BODY.end(), ColorToken::InkSoft) + 8.0);
-        widgets.value(top, &headline.figure, 26.0, Anchor::Start, color);
+        diagram.part("headline", |diagram| {
+            let mut widgets = diagram.widgets(None);
+            top.take_right(widgets.text(top, &headline.caption, font::BODY.end(), ColorToken::InkSoft) + 8.0);
+            widgets.value(top, &headline.figure, 26.0, Anchor::Start, color);
+        });
     }
     draw_summary(diagram, rect.take_top(if is_short { 22.0 } else { 30.0 }).take_top(20.0), graph);
     let database = rect.take_top(0.42 * rect.height);
@@ -115,28 +136,32 @@ fn draw_side_panel(diagram: &mut Diagram<'_>, mut rect: Rect, graph: &Graph<'_>)
     } else {
         text::DEPENDENCY_GRAPH
     });
-    let mut widgets = diagram.widgets(None);
-    widgets.text(
-        rect.take_top(if is_short { 22.0 } else { 36.0 }),
-        title,
-        font::CAPTION.bold(),
-        ColorToken::InkSoft,
-    );
-    graph.draw(&mut widgets, rect);
+    diagram.part("graph", |diagram| {
+        let mut widgets = diagram.widgets(None);
+        widgets.text(
+            rect.take_top(if is_short { 22.0 } else { 36.0 }),
+            title,
+            font::CAPTION.bold(),
+            ColorToken::InkSoft,
+        );
+        graph.draw(&mut widgets, rect);
+    });
     database
 }
 
 /// Draws the table or the graph within the database, and returns its bounds. Until the user chooses, the graph is
-/// shown while it has a cycle.
+/// shown while a lesson lights it or, if nothing is lit, while it has a cycle.
 fn draw_tabs(diagram: &mut Diagram<'_>, bar: Rect, mut rect: Rect, graph: &Graph<'_>) -> Rect {
     let frame = graph.frame;
     let has_cycle = graph.verdict.arrows.iter().any(|arrow| arrow.is_in_cycle);
-    let shows_graph = frame.tab == GRAPH_TAB || (frame.tab != TABLE_TAB && has_cycle);
+    let is_subject = if diagram.has_focus() { diagram.is_lit("graph") } else { has_cycle };
+    let shows_graph =
+        !diagram.is_hidden("graph") && (frame.tab == GRAPH_TAB || (frame.tab != TABLE_TAB && is_subject));
     let tabs = [(text::TABLE_TAB, TABLE_TAB), (text::GRAPH_TAB, GRAPH_TAB)].map(|(label, tab)| {
         let label = diagram.localize(label);
         (label.to_owned(), Hotspot::new(label, Interaction::Select(vec![tab, frame.scroll])))
     });
-    diagram.segmented(None, bar, tabs.into(), shows_graph.into());
+    diagram.part("graph", |diagram| diagram.segmented(None, bar, tabs.into(), shows_graph.into()));
     draw_summary(diagram, rect.take_top(if diagram.is_short() { 18.0 } else { 24.0 }), graph);
     let headline = frame.engine.map(|engine| frame.story.headline(engine, frame.round));
     let (status, tint) = headline.map_or_else(Default::default, |headline| {
@@ -148,7 +173,7 @@ fn draw_tabs(diagram: &mut Diagram<'_>, bar: Rect, mut rect: Rect, graph: &Graph
     });
     let inside = draw_database(diagram, rect, status, tint);
     if shows_graph {
-        graph.draw(&mut diagram.widgets(DATABASE), inside.inset(0.0, -2.0));
+        diagram.part("graph", |diagram| graph.draw(&mut diagram.widgets(DATABASE), inside.inset(0.0, -2.0)));
     } else {
         table::draw(diagram, inside, frame);
     }
@@ -168,10 +193,12 @@ fn draw_summary(diagram: &mut Diagram<'_>, rect: Rect, graph: &Graph<'_>) {
         Some(warning) => (warning, ColorToken::Warn),
         None => (format!("{title} · {detail}"), tint.text()),
     };
-    let mut widgets = diagram.widgets(None);
-    if widgets.first_fitting(rect, &[&line], font::BODY.bold(), color) == 0.0 {
-        widgets.first_fitting(rect, &[&line, title], font::CAPTION, color);
-    }
+    diagram.part("graph", |diagram| {
+        let mut widgets = diagram.widgets(None);
+        if widgets.first_fitting(rect, &[&line], font::BODY.bold(), color) == 0.0 {
+            widgets.first_fitting(rect, &[&line, title], font::CAPTION, color);
+        }
+    });
 }
 
 /// Explains the notation of schedules, below the error in the one that was typed.

@@ -3,7 +3,7 @@
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{AbortReason, Engine, Key, Scenario, Statement, TxnId};
 
-use super::history::{Outcome, Round};
+use super::history::{Numbering, Outcome, Round};
 use crate::isolation::strings::{self, view as text};
 
 /// Returns the colour of a session and of everything that it writes.
@@ -33,6 +33,7 @@ pub(super) struct Headline {
 pub(super) struct Story {
     pub(super) scenario: Scenario,
     pub(super) lang: Lang,
+    pub(super) numbering: Numbering,
 }
 
 impl Story {
@@ -42,8 +43,12 @@ impl Story {
         (self.scenario == Scenario::Doctors).then(|| name.get(self.lang))
     }
 
+    pub(super) fn name(self, txn: TxnId) -> String {
+        self.numbering.shown(txn).to_string()
+    }
+
     pub(super) fn actor(self, txn: TxnId) -> String {
-        self.person(txn.session).map_or_else(|| txn.to_string(), str::to_owned)
+        self.person(txn.session).map_or_else(|| self.name(txn), str::to_owned)
     }
 
     /// Returns what a session's program is meant to do.

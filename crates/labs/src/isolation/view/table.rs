@@ -15,14 +15,16 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_>) {
     let keys = frame.params.scenario.keys();
     for (index, &key) in keys.iter().enumerate() {
         let mut row = rect.row(index, keys.len(), 2.0);
-        let mut widgets = diagram.widgets(DATABASE).named(key);
         let has_names = frame.story.person(1).is_some();
         let name = row.take_left(if has_names { 40.0 } else { 18.0 });
-        widgets.text(name, frame.story.row(key), font::TITLE, ColorToken::Ink);
+        diagram.widgets(DATABASE).named(key).text(name, frame.story.row(key), font::TITLE, ColorToken::Ink);
         let locks = row.take_right(if rect.width >= 290.0 { 98.0 } else { 62.0 });
         if frame.engine.is_some() {
-            draw_locks(&mut widgets, locks, frame, engine, key);
+            diagram.part("locks", |diagram| {
+                draw_locks(&mut diagram.widgets(DATABASE).named(key), locks, frame, engine, key);
+            });
         }
+        let mut widgets = diagram.widgets(DATABASE).named(key);
         // A crash discards uncommitted versions, and those before a reset are no longer of interest.
         let is_shown = |version: &&Version| {
             version.commit_ts.map_or(frame.engine.is_some(), |ts| {
@@ -37,7 +39,14 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_>) {
                 let tip = cell.at(0.0, 0.5);
                 widgets.arrow(tip + Point::new(-VERSION_GAP, 0.0), tip, ColorToken::Control);
             }
-            draw_version(&mut widgets, cell, frame, version, **version == engine.committed(key));
+            let is_current = **version == engine.committed(key);
+            draw_version(
+                &mut widgets.nested((version.number, version.writer)),
+                cell,
+                frame,
+                version,
+                is_current,
+            );
         }
     }
 }
@@ -57,7 +66,7 @@ fn draw_version(
             reads.any(|(reader, read)| (reader, read.key, read.writer) == (txn, version.key, version.writer))
         };
         let readers = frame.round.transactions.iter().filter(|&&txn| has_read(txn));
-        let readers = readers.map(ToString::to_string).collect::<Vec<_>>().join(", ");
+        let readers = readers.map(|&txn| frame.story.name(txn)).collect::<Vec<_>>().join(", ");
         let (band, height) = (cell.inset(-3.0, 0.0), (cell.height / 3.6).max(13.0));
         let (above, below) =
             (cell.take_top(height).inset(-6.0, 0.0), cell.take_bottom(height).inset(-6.0, 0.0));
@@ -67,7 +76,8 @@ fn draw_version(
             widgets.first_fitting(above, &[&full, &readers], font::CAPTION.middle(), ColorToken::InkSoft);
         }
         let number = format!("v{}", version.number);
-        let origin = writer.map_or_else(|| number.clone(), |txn| format!("{number} {txn}"));
+        let origin =
+            writer.map_or_else(|| number.clone(), |txn| format!("{number} {}", frame.story.name(txn)));
         let state = if version.commit_ts.is_some() { text::COMMITTED } else { text::PENDING };
         let full = format!("{origin} {}", state.get(lang));
         widgets.first_fitting(below, &[&full, &origin, &number], font::CAPTION.middle(), ColorToken::InkSoft);

@@ -54,7 +54,7 @@ impl Verdict {
         let (title, tint) =
             if cycle.is_empty() { (text::NO_DEADLOCK, Tint::Warn) } else { (text::DEADLOCK, Tint::Danger) };
         let detail = match cycle.iter().find(|&&txn| round.end_of(txn).is_some()) {
-            Some(victim) => fill!(text::VICTIM, lang, txn = victim),
+            Some(victim) => fill!(text::VICTIM, lang, txn = frame.story.name(*victim)),
             None if cycle.is_empty() => arrows.first()?.meaning.clone(),
             None => text::ALL_WAIT.get(lang).to_owned(),
         };
@@ -71,7 +71,8 @@ impl Verdict {
         let (cycle, title, detail, tint) = match committed.and_then(|_| graph.verdict()) {
             Ok(order) if order.is_empty() => (Vec::new(), String::new(), String::new(), Tint::Neutral),
             Ok(order) => {
-                let order = order.iter().map(|&id| txn_id(id).to_string()).collect::<Vec<_>>().join(", ");
+                let order =
+                    order.iter().map(|&id| frame.story.name(txn_id(id))).collect::<Vec<_>>().join(", ");
                 let (title, tint) = match (round.is_truncated, is_final) {
                     (true, _) => (text::NO_RECENT_CYCLE, Tint::Neutral),
                     (false, true) if round.was_altered() => (text::SERIALIZABLE_AS_RUN, Tint::Ok),
@@ -98,13 +99,14 @@ impl Verdict {
 }
 
 fn wait(frame: &Frame<'_>, from: TxnId, to: TxnId, is_in_cycle: bool) -> Arrow {
-    let meaning = fill!(text::WAIT_EDGE, frame.story.lang, from, to);
+    let meaning =
+        fill!(text::WAIT_EDGE, frame.story.lang, from = frame.story.name(from), to = frame.story.name(to));
     Arrow { from, to, kind: "", meaning, cause: String::new(), is_in_cycle }
 }
 
 fn dependency(story: Story, edge: &Edge, is_in_cycle: bool) -> Arrow {
     let (from, to, kind) = (txn_id(edge.from), txn_id(edge.to), edge.kind.abbreviation());
-    let meaning = fill!(text::BEFORE, story.lang, from, to);
+    let meaning = fill!(text::BEFORE, story.lang, from = story.name(from), to = story.name(to));
     let cause = match edge.kind {
         Dependency::WriteWrite => text::WRITE_WRITE,
         Dependency::WriteRead => text::WRITE_READ,

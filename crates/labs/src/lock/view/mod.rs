@@ -34,6 +34,8 @@ impl LabView for LockModel {
     const FORMATTERS: Formatters<Lock> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Lock> = fields::state;
+    const PARTS: &'static [&'static str] = &["timeline"];
+    const ANSWER_PARTS: &'static [&'static str] = &["warnings"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("c{epoch}");
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -89,7 +91,9 @@ impl LabView for LockModel {
         if params.variant != Variant::None && (has_height || is_compact) {
             let height =
                 if is_compact { 84.0 } else { (spare - needed).clamp(MIN_TIMELINE_HEIGHT, max_timeline) };
-            timeline::draw(world, history, diagram, area.take_bottom(height));
+            diagram.part("timeline", |diagram| {
+                timeline::draw(world, history, diagram, area.take_bottom(height));
+            });
             area.take_bottom(6.0);
         }
         let mut service = area.take_top(service_height);
@@ -106,17 +110,6 @@ impl LabView for LockModel {
         service::draw(world, params, diagram, service);
         for (&client, rect) in clients.iter().zip(client_rects) {
             draw_client(world, params, diagram, client, rect);
-            diagram.link(client.id, params.resource());
-            match params.variant {
-                Variant::LocalMutex => diagram.link(client.id, params.machine_of(client.id)),
-                Variant::Store | Variant::SetExFirst => {
-                    let primary = query::as_client(client).map(|client| client.primary);
-                    if let Some(store) = primary.or_else(|| params.stores().next()) {
-                        diagram.link(client.id, store);
-                    }
-                }
-                _ => {}
-            }
         }
         if let Some(node) = world.servers().find(|node| node.role() == RESOURCE) {
             draw_counter(history, diagram, node, counter);
@@ -244,7 +237,7 @@ fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, nod
     let tint = client_tint(node.id);
     let mut style = NodeStyle { tint, ..diagram.node_style(node.id, NodeShape::Box) };
     let mut warning = std::mem::take(&mut style.status);
-    if diagram.options.is_question_open {
+    if diagram.is_masked("warnings") {
         warning.clear();
     }
     if !warning.is_empty() {

@@ -25,7 +25,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     // The axis zooms out from the first grant until it has its full length, and then slides.
     let from_us = now_us.saturating_sub(window_us(params)).max(history.first_us.unwrap_or(now_us));
     let until_us = now_us.max(from_us.saturating_add(MIN_WINDOW_US));
-    let mut widgets = diagram.widgets(None);
+    let mut widgets = diagram.widgets(None).exact();
     let rule = rect.take_top(5.0);
     widgets.pen().line(rule.at(0.0, 0.5), rule.at(1.0, 0.5), Style::stroke(ColorToken::Hair, 1.0));
     let mut header = rect.take_top(15.0);

@@ -21,7 +21,7 @@ fn list(workers: &[NodeId]) -> String {
 }
 
 /// Draws chips in rows, at the largest size at which all fit. Any that still overflow are shown as a count.
-fn draw_words(diagram: &mut Diagram<'_>, rect: Rect, chips: &[Chip]) {
+fn draw_words(diagram: &mut Diagram<'_>, rect: Rect, card: (&str, u16), chips: &[Chip]) {
     let layout = |(height, font, padding): (f64, TextStyle, f64), reserved: f64| {
         let (mut rest, mut cells) = (rect, Vec::new());
         let mut row = rest.take_top(height);
@@ -46,9 +46,11 @@ fn draw_words(diagram: &mut Diagram<'_>, rect: Rect, chips: &[Chip]) {
         layouts.find(|(cells, _)| cells.len() == chips.len()).unwrap_or_else(|| layout(smallest, 28.0));
     let mut widgets = diagram.widgets(None);
     if rect.height >= 3.0 {
-        for (&cell, chip) in cells.iter().zip(chips) {
+        for (index, (&cell, chip)) in cells.iter().zip(chips).enumerate() {
+            // Equal words are interchangeable, so their order tells them apart.
+            let copy = chips[..index].iter().filter(|other| other.label == chip.label).count();
             let label = elide(&chip.label, font::CAPTION, cell.width).unwrap_or_default();
-            widgets.chip(cell, &Chip { label, ..*chip });
+            widgets.nested((card, copy)).chip(cell, &Chip { label, ..*chip });
         }
     }
     if cells.len() < chips.len() {
@@ -232,7 +234,7 @@ pub(super) fn draw_map(
     };
     let chip =
         |word: &Arc<str>| Chip::new(&**word, Tint::owner(job.partition_of(word).into())).with_state(state);
-    draw_words(diagram, inside, &map.output.iter().map(chip).collect::<Vec<_>>());
+    draw_words(diagram, inside, ("map", split), &map.output.iter().map(chip).collect::<Vec<_>>());
     if map.output.is_empty() && shows_input {
         diagram.widgets(None).paragraph(
             inside,
@@ -254,7 +256,7 @@ pub(super) fn draw_reduce(
     let mut inside = draw_task(job, diagram, rect, reduce, None);
     let output = output_chips(job, part, reduce);
     if shows_output && !output.is_empty() {
-        return draw_words(diagram, inside, &output);
+        return draw_words(diagram, inside, ("output", part), &output);
     }
     let tint = Tint::owner(part.into());
     let splits = 0..job.maps.len() as u16;
@@ -265,7 +267,7 @@ pub(super) fn draw_reduce(
     };
     let (lang, is_tall) = (diagram.lang(), inside.height >= 74.0);
     let mut row = inside.take_top(if is_tall { 22.0 } else { 18.0 });
-    let used = diagram.widgets(None).tally(row, &splits.clone().map(vote).collect::<Vec<_>>(), 0);
+    let used = diagram.widgets(None).named(part).tally(row, &splits.clone().map(vote).collect::<Vec<_>>(), 0);
     row.take_left(used);
     inside.take_top(4.0);
     let awaited: Vec<String> =
@@ -291,7 +293,12 @@ pub(super) fn draw_reduce(
         None => Vec::new(),
     };
     sort(&mut words);
-    draw_words(diagram, inside, &words.into_iter().map(|word| Chip::new(word, tint)).collect::<Vec<_>>());
+    draw_words(
+        diagram,
+        inside,
+        ("reduce", part),
+        &words.into_iter().map(|word| Chip::new(word, tint)).collect::<Vec<_>>(),
+    );
 }
 
 /// Returns a partition's counts: pending until they are published, and red if lost or wrong.
@@ -351,5 +358,5 @@ pub(super) fn draw_output(
         String::new()
     };
     draw_title(diagram, &mut inside, &title, &holder, (&[status], tint.text()));
-    draw_words(diagram, inside, &chips);
+    draw_words(diagram, inside, ("output", part), &chips);
 }

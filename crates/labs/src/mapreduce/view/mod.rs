@@ -30,6 +30,7 @@ impl LabView for MapReduceModel {
     const FORMATTERS: Formatters<MapReduce> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<MapReduce> = fields::state;
+    const PARTS: &'static [&'static str] = &["inputs", "maps", "shuffle", "reduces", "outputs"];
     const EPOCH_LABEL: fn(u64) -> String = appearance::job_label;
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -72,30 +73,33 @@ impl LabView for MapReduceModel {
         let is_full = inputs.width > 0.0;
         inputs.take_right(ARROW_WIDTH);
         outputs.take_left(ARROW_WIDTH);
+        // A narrow card needs the height for a second row of words.
+        let gap = if is_short || !is_full { 4.0 } else { 10.0 };
         let row = |column: Rect, index: usize, count: usize| {
-            column.row(index, count, if is_short { 4.0 } else { 10.0 }).centered(column.width, 170.0)
+            column.row(index, count, gap).centered(column.width, 170.0)
         };
         let map_cards: Vec<Rect> =
             (0..job.maps.len()).map(|index| row(maps, index, job.maps.len())).collect();
         let reduce_cards: Vec<Rect> =
             (0..job.reduces.len()).map(|index| row(reduces, index, job.reduces.len())).collect();
         for ((split, map), &card) in (0..).zip(&job.maps).zip(&map_cards) {
-            cards::draw_map(&job, diagram, card, (split, map), !is_full);
+            diagram.part("maps", |diagram| cards::draw_map(&job, diagram, card, (split, map), !is_full));
             if is_full {
                 let input = row(inputs, usize::from(split), job.maps.len());
-                cards::draw_input(&job, diagram, input, split);
+                diagram.part("inputs", |diagram| cards::draw_input(&job, diagram, input, split));
                 diagram.widgets(None).arrow(input.at(1.01, 0.5), card.at(0.0, 0.5), ColorToken::Control);
             }
         }
         for ((part, reduce), &card) in (0..).zip(&job.reduces).zip(&reduce_cards) {
-            cards::draw_reduce(&job, diagram, card, (part, reduce), !is_full);
+            diagram
+                .part("reduces", |diagram| cards::draw_reduce(&job, diagram, card, (part, reduce), !is_full));
             if is_full {
                 let output = row(outputs, usize::from(part), job.reduces.len());
-                cards::draw_output(&job, diagram, output, (part, reduce));
+                diagram.part("outputs", |diagram| cards::draw_output(&job, diagram, output, (part, reduce)));
                 diagram.widgets(None).arrow(card.at(1.01, 0.5), output.at(0.0, 0.5), ColorToken::Control);
             }
         }
-        shuffle::draw(&job, diagram, &map_cards, &reduce_cards);
+        diagram.part("shuffle", |diagram| shuffle::draw(&job, diagram, &map_cards, &reduce_cards));
     }
 
     /// Labels task assignments, reports and input blocks. Shuffle messages are background traffic, because their

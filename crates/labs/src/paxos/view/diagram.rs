@@ -1,5 +1,5 @@
 //! The Paxos diagram: proposers with a tally for each phase, above the acceptors and the learners. Colour shows
-//! the ballot.
+//! the ballot. A value is solid only at a node that has learned it; a green line shows the truth beside the acceptors.
 //!
 //! Single-decree Paxos and Multi-Paxos each describe a frame as a [`DiagramSource`], which this module lays out.
 
@@ -10,6 +10,11 @@ use faultscope_sim::World;
 
 use super::ballot_epoch;
 use crate::paxos::strings;
+
+/// The marks of each phase, at proposers and acceptors, and the value of each proposer and learner.
+pub(in crate::paxos) const PARTS: &[&str] = &["promises", "acceptances", "values"];
+/// What has been chosen, and the bar that marks a majority.
+pub(in crate::paxos) const ANSWER_PARTS: &[&str] = &["outcome", "majority"];
 
 /// The number of slots, from the newest, that are searched for the end of a log.
 const MAX_SEARCHED_SLOTS: usize = 64;
@@ -66,6 +71,8 @@ pub(in crate::paxos) trait DiagramSource {
     fn needs_promises(&self, id: NodeId) -> bool;
     /// Returns the highest ballot that an acceptor has promised.
     fn promise(&self, id: NodeId) -> Option<Ballot>;
+    /// Returns whether an acceptor holds a chosen value in a slot of its log, or else in the instance on display.
+    fn holds_chosen(&self, id: NodeId, slot: u64) -> bool;
     /// Returns what an acceptor has accepted or a learner has learned.
     fn storage(&self, id: NodeId) -> StoredValues<'_>;
 }
@@ -118,16 +125,15 @@ pub(in crate::paxos) fn draw(world: &World, view: &dyn DiagramSource, diagram: &
     }
     for (index, &id) in acceptors.iter().enumerate() {
         draw_acceptor(diagram, view, id, place(middle, index, acceptors.len(), 230.0));
-        proposers.iter().chain(&learners).for_each(|&other| diagram.link(other, id));
     }
     let headline = bottom.take_left(bottom.width * if learners.len() > 1 { 0.36 } else { 0.48 });
-    if !diagram.options.is_question_open {
+    diagram.part("outcome", |diagram| {
         let (figure, caption, tint) = view.headline();
         let mut rect = headline.inset(4.0, 0.0).centered(headline.width, 50.0);
         let mut widgets = diagram.widgets(None);
         widgets.text(rect.take_bottom(15.0), &caption, font::BODY, ColorToken::InkSoft);
         widgets.value(rect, &figure, 24.0, Anchor::Start, tint.text());
-    }
+    });
     for (index, &id) in learners.iter().enumerate() {
         let rect = place(bottom, index, learners.len(), 280.0);
         let style = NodeStyle { status: String::new(), ..box_style(diagram, id, rect) };
@@ -138,7 +144,7 @@ pub(in crate::paxos) fn draw(world: &World, view: &dyn DiagramSource, diagram: &
                 .inset(4.0, 3.0)
                 .take_right(rect.width - if style.name.is_empty() { 34.0 } else { 104.0 });
         }
-        draw_storage(&mut diagram.widgets(id), content, view.storage(id));
+        diagram.part("values", |diagram| draw_storage(diagram, id, content, view.storage(id), &|_| false));
     }
 }
 
@@ -193,30 +199,32 @@ fn draw_proposer(
     let relied_on = progress.filter(|_| view.needs_promises(id)).map(|progress| progress.ballot);
     let is_superseded =
         |acceptor: NodeId| relied_on.is_some_and(|ballot| view.promise(acceptor) > Some(ballot));
-    let (lang, is_hidden) = (diagram.lang(), diagram.options.is_question_open);
-    let mut widgets = diagram.widgets(id);
+    let (lang, is_hidden) = (diagram.lang(), diagram.is_masked("majority"));
     let is_narrow = content.width < 100.0;
     let value_rect = match is_narrow {
         true => content.take_top(content.height / 3.0),
         false => content.take_left((content.width * 0.39).min(84.0)),
     };
     content.take_left(if is_narrow { 0.0 } else { 6.0 });
-    draw_value(&mut widgets, value_rect, value);
+    diagram.part("values", |diagram| draw_value(&mut diagram.widgets(id), value_rect, value));
     for (index, (phase, noun, voters)) in phases.into_iter().enumerate() {
         let mut row = content.row(index, 2, 4.0).centered(content.width, 30.0);
         let mut label = row.take_left((row.width - 24.0 * acceptors as f64 - 6.0).min(66.0));
-        if label.height >= 27.0 && font::CAPTION.width_of(noun.get(lang)) <= label.width {
-            widgets.text(label.take_bottom(13.0), noun.get(lang), font::CAPTION, ColorToken::InkSoft);
-        }
-        let labels = [phase.get(lang), if index == 0 { "1" } else { "2" }];
-        widgets.first_fitting(label, &labels, font::CAPTION.bold(), ColorToken::Ink);
         let vote = |&voter: &NodeId| {
             let state = if index == 0 && is_superseded(voter) { VoteState::No } else { VoteState::Yes };
             Vote { label: voter.to_string(), state, tint }
         };
         let mut votes: Vec<Vote> = voters.into_iter().flatten().map(vote).collect();
         votes.resize(acceptors, Vote::default());
-        widgets.tally(row, &votes, if is_hidden { 0 } else { acceptors / 2 + 1 });
+        let (part, number) = if index == 0 { ("promises", "1") } else { ("acceptances", "2") };
+        diagram.part(part, |diagram| {
+            let mut widgets = diagram.widgets(id);
+            if label.height >= 27.0 && font::CAPTION.width_of(noun.get(lang)) <= label.width {
+                widgets.text(label.take_bottom(13.0), noun.get(lang), font::CAPTION, ColorToken::InkSoft);
+            }
+            widgets.first_fitting(label, &[phase.get(lang), number], font::CAPTION.bold(), ColorToken::Ink);
+            widgets.nested(index).tally(row, &votes, if is_hidden { 0 } else { acceptors / 2 + 1 });
+        });
     }
 }
 
@@ -225,27 +233,49 @@ fn draw_acceptor(diagram: &mut Diagram<'_>, view: &dyn DiagramSource, id: NodeId
     let mut content = diagram.node(id, rect, &style);
     let storage = view.storage(id);
     let [promised, accepted] = [strings::PROMISED, strings::ACCEPTED].map(|text| diagram.localize(text));
-    let mut widgets = diagram.widgets(id);
     let label_width = font::CAPTION.width_of(promised) + 2.0;
     let label_width = if content.width >= label_width + 32.0 { label_width } else { 0.0 };
     // A log also needs a line for its slot numbers.
     let share = if matches!(storage, StoredValues::Log(..)) && content.height >= 44.0 { 0.34 } else { 0.42 };
     let mut row = content.take_top((content.height * share).min(Chip::HEIGHT));
     content.take_top(if content.height > 40.0 { 8.0 } else { 2.0 });
-    widgets.first_fitting(row.take_left(label_width), &[promised], font::CAPTION, ColorToken::InkSoft);
-    let absent = || Chip::new("–", Tint::Neutral).with_state(ChipState::Absent);
-    widgets.chip(row.take_left(110.0), &view.promise(id).map_or_else(absent, ballot_chip));
-    if let StoredValues::Value(_) = storage {
-        let label = content.take_left(label_width);
-        widgets.first_fitting(label, &[accepted], font::CAPTION, ColorToken::InkSoft);
-        content = content.take_left(110.0);
+    diagram.part("promises", |diagram| {
+        let mut widgets = diagram.widgets(id);
+        widgets.first_fitting(row.take_left(label_width), &[promised], font::CAPTION, ColorToken::InkSoft);
+        let absent = || Chip::new("–", Tint::Neutral).with_state(ChipState::Absent);
+        widgets.chip(row.take_left(110.0), &view.promise(id).map_or_else(absent, ballot_chip));
+    });
+    let (is_log, is_masked) = (matches!(storage, StoredValues::Log(..)), diagram.is_masked("outcome"));
+    diagram.part("acceptances", |diagram| {
+        if !is_log {
+            let label = content.take_left(label_width);
+            diagram.widgets(id).first_fitting(label, &[accepted], font::CAPTION, ColorToken::InkSoft);
+            content = content.take_left(110.0);
+        }
+        draw_storage(diagram, id, content, storage, &|slot| !is_masked && view.holds_chosen(id, slot));
+    });
+    if !is_log && view.holds_chosen(id, 0) {
+        diagram.part("outcome", |diagram| {
+            diagram.widgets(id).behind().pen().rect(
+                rect.inflated(3.5),
+                9.0,
+                Style::stroke(ColorToken::Ok, 2.5),
+            );
+        });
     }
-    draw_storage(&mut widgets, content, storage);
 }
 
-fn draw_storage(widgets: &mut WidgetPainter<'_>, mut rect: Rect, storage: StoredValues<'_>) {
+/// Draws a node's value or log. The slots for which `is_chosen` holds are underlined.
+fn draw_storage(
+    diagram: &mut Diagram<'_>,
+    id: NodeId,
+    mut rect: Rect,
+    storage: StoredValues<'_>,
+    is_chosen: &dyn Fn(u64) -> bool,
+) {
+    let mut widgets = diagram.widgets(id);
     match storage {
-        StoredValues::Value(value) => draw_value(widgets, rect, value),
+        StoredValues::Value(value) => draw_value(&mut widgets, rect, value),
         StoredValues::Log(last_slot, entry) => {
             rect = rect.centered(rect.width, 42.0);
             let numbers = rect.take_bottom(if rect.height >= 27.0 { 13.0 } else { 0.0 });
@@ -259,8 +289,13 @@ fn draw_storage(widgets: &mut WidgetPainter<'_>, mut rect: Rect, storage: Stored
             }
             widgets.strip(rect, window, &entry);
             for slot in window.indices() {
+                if let Some(cell) = window.cell(rect, slot).filter(|_| is_chosen(slot)) {
+                    let line =
+                        Rect::from_center(Point::new(cell.center().x, rect.bottom()), cell.width - 4.0, 2.5);
+                    widgets.nested((slot, "chosen")).pen().rect(line, 1.0, Style::fill(ColorToken::Ok));
+                }
                 let Some(cell) = window.cell(numbers, slot) else { continue };
-                widgets.first_fitting(
+                widgets.nested(slot).first_fitting(
                     cell,
                     &[&format!("#{slot}")],
                     font::CAPTION.middle(),
@@ -288,13 +323,5 @@ fn draw_value(widgets: &mut WidgetPainter<'_>, mut rect: Rect, value: Option<Cap
     if rect.height < 26.0 || font::TITLE.width_of(&chip.label) > rect.width {
         return widgets.chip(rect, &chip);
     }
-    widgets.chip(
-        rect,
-        &Chip { label: String::new(), ..chip.clone() }.with_state(match chip.state {
-            // An unlabelled lost chip would put its cross under the value.
-            ChipState::Lost => ChipState::Emphasized,
-            state => state,
-        }),
-    );
-    widgets.value(rect.inset(1.0, 2.0), &chip.label, 24.0, Anchor::Middle, ColorToken::Ink);
+    widgets.large_chip(rect, &chip);
 }

@@ -33,6 +33,8 @@ impl LabView for PaxosModel {
     const FORMATTERS: Formatters<Paxos> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Paxos> = fields::state;
+    const PARTS: &'static [&'static str] = diagram::PARTS;
+    const ANSWER_PARTS: &'static [&'static str] = diagram::ANSWER_PARTS;
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -135,10 +137,6 @@ impl PaxosDiagramSource<'_> {
         durable_slots(self.world.node(id)?)?.get(&self.history.instance())
     }
 
-    fn is_chosen(&self, value: u32) -> bool {
-        self.history.chosen().iter().any(|chosen| chosen.value == value)
-    }
-
     /// Returns what a proposer or learner has learned, in red if another value or none was chosen first.
     fn learned(&self, id: NodeId) -> Option<CaptionedValue> {
         let (node, instance) = (self.world.node(id)?, self.history.instance());
@@ -182,8 +180,7 @@ impl DiagramSource for PaxosDiagramSource<'_> {
         let proposed = attempt.map(|attempt| {
             let value = attempt.value.unwrap_or(attempt.own);
             let text = if value == attempt.own { strings::OWN_VALUE } else { strings::ADOPTED };
-            let chip =
-                vote_chip(Vote { ballot: attempt.progress.ballot, value }).pending_if(!self.is_chosen(value));
+            let chip = vote_chip(Vote { ballot: attempt.progress.ballot, value }).pending_if(true);
             CaptionedValue { chip, caption: fill!(text, self.lang, own = attempt.own) }
         });
         (attempt.map(|attempt| &attempt.progress), self.learned(id).or(proposed))
@@ -197,11 +194,16 @@ impl DiagramSource for PaxosDiagramSource<'_> {
         self.slot(id).map(|slot| slot.promised)
     }
 
+    fn holds_chosen(&self, id: NodeId, _: u64) -> bool {
+        let accepted = self.slot(id).and_then(|slot| slot.accepted);
+        accepted.is_some_and(|vote| self.history.chosen().iter().any(|chosen| chosen.value == vote.value))
+    }
+
     fn storage(&self, id: NodeId) -> StoredValues<'_> {
         let accepted = self.slot(id).and_then(|slot| slot.accepted).map(|vote| CaptionedValue {
             chip: match self.history.chosen() {
                 [_, second] if self.is_violated && second.value == vote.value => wrong_chip(vote.value),
-                _ => vote_chip(vote).pending_if(!self.is_chosen(vote.value)),
+                _ => vote_chip(vote).pending_if(true),
             },
             caption: fill!(strings::IN_BALLOT, self.lang, ballot = vote.ballot),
         });

@@ -17,6 +17,8 @@ pub(in crate::playground) struct Observations {
     pub(super) latest: VecMap<NodeId, Observation>,
     /// Each server's latest line on standard error since it started, apart from the Go library's log of messages.
     pub(super) logged: VecMap<NodeId, Arc<str>>,
+    /// The messages that each server has acknowledged since it started, or returned in its latest read.
+    pub(super) confirmed: VecMap<NodeId, VecSet<u64>>,
     /// The messages whose broadcast was acknowledged. The workload bounds their number.
     acknowledged: VecSet<u64>,
     /// The sum of the acknowledged additions.
@@ -34,10 +36,25 @@ pub(super) struct Observation {
 }
 
 impl Observations {
+    fn record_confirmation(&mut self, reply: &Reply) {
+        let server = reply.request.server;
+        let messages = match (reply.request.operation, &reply.answer) {
+            (Operation::Broadcast, Answer::Done) => {
+                let mut messages = self.confirmed.remove(&server).unwrap_or_default();
+                messages.insert(reply.msg_id);
+                messages
+            }
+            (_, Answer::Messages(read)) => read.iter().copied().collect(),
+            _ => return,
+        };
+        self.confirmed.insert(server, messages);
+    }
+
     fn record_log(&mut self, step: Step<'_>) {
         let Some(node) = step.node else { return };
         if step.kind == StepKind::Crash {
             self.logged.remove(&node);
+            self.confirmed.remove(&node);
         }
         for note in step.notes() {
             let Note::Logged { text } = note else { continue };
@@ -50,10 +67,13 @@ impl Observations {
 }
 
 impl History<PlaygroundNode> for Observations {
-    fn record(&mut self, _: World<'_>, step: Step<'_>) {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
         self.cost.record(&step);
         self.record_log(step);
         let Some(reply) = step.reply() else { return };
+        if world.node(reply.request.server).is_some_and(|node| node.status != Status::Down) {
+            self.record_confirmation(reply);
+        }
         match (reply.request.operation, &reply.answer) {
             (Operation::Broadcast, Answer::Done) => drop(self.acknowledged.insert(reply.msg_id)),
             (Operation::Add { delta }, Answer::Done) => self.sum += delta,

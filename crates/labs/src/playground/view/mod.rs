@@ -3,6 +3,7 @@
 mod failure_trace;
 mod fields;
 mod history;
+mod holdings;
 mod servers;
 mod services;
 mod transcript;
@@ -33,6 +34,7 @@ impl LabView for ChallengeModel {
     const FORMATTERS: Formatters<PlaygroundNode> =
         Formatters::new(describe_message, strings::note, describe_request, describe_reply);
     const STATE: StateFn<PlaygroundNode> = state;
+    const PARTS: &'static [&'static str] = &["holdings", "cost"];
 
     fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, Value> {
         if key == "state" { state(node) } else { cheap_state(node) }
@@ -61,7 +63,7 @@ impl LabView for ChallengeModel {
     /// Draws the whole diagram.
     fn draw(&self, world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
         let mut area = diagram.area();
-        draw_cost(history, diagram, area.take_top(2.0 * LINE_HEIGHT + 6.0));
+        diagram.part("cost", |diagram| draw_cost(history, diagram, area.take_top(2.0 * LINE_HEIGHT + 6.0)));
         let clients: Vec<NodeId> = world.clients().map(|client| client.id).collect();
         if !clients.is_empty() {
             let is_crowded = world.servers().len() > servers::MAX_ON_CIRCLE

@@ -1,10 +1,11 @@
-//! Draws the servers, each with its label, its latest answer to a client and, for a binary, its latest log line.
+//! Draws the servers, each with its label, what it holds, its latest answer to a client and, for a binary, its
+//! latest log line.
 
 use faultscope_framework::lab::diagram::layout::{CircleLabels, CircleSlot};
 use faultscope_framework::lab::prelude::*;
 
 use super::history::Observations;
-use super::{LINE_HEIGHT, describe};
+use super::{LINE_HEIGHT, describe, holdings};
 use crate::playground::protocol::{PlaygroundNode, abbreviate};
 use crate::playground::{Node, World, strings};
 
@@ -22,7 +23,8 @@ pub(super) fn draw(world: World<'_>, history: &Observations, diagram: &mut Diagr
         layout::circle(area, count, 76.0, CircleLabels::Beside(170.0))
     } else if count <= if diagram.is_short() { 3 } else { 5 } && (!has_services || area.height >= 190.0) {
         let margin = if diagram.is_wide() { 32.0 } else { 0.0 };
-        layout::circle(area.inset(margin, 0.0), count, 76.0, CircleLabels::Stacked(32.0))
+        let label_height = if area.height >= 280.0 { 52.0 } else { 32.0 };
+        layout::circle(area.inset(margin, 0.0), count, 76.0, CircleLabels::Stacked(label_height))
     } else {
         // A circle would leave no space for the labels.
         layout::grid(area, count, 1.3, 4.0).into_iter().map(stacked_slot).collect()
@@ -87,20 +89,29 @@ fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>,
     let observation = history.latest.get(&node.id).filter(|_| is_shown);
     let logged = history.logged.get(&node.id).filter(|_| is_shown && is_binary && title.is_empty());
     let line_count = u8::from(!title.is_empty() || logged.is_some()) + u8::from(observation.is_some());
-    let mut lines = slot.label.centered(slot.label.width, f64::from(line_count) * LINE_HEIGHT);
+    let text_height = f64::from(line_count) * LINE_HEIGHT;
+    let room = if is_shown { slot.label.height - text_height } else { 0.0 };
+    let fields = holdings::fields(node, history, lang, room);
+    let height = text_height + fields.iter().map(holdings::Field::height).sum::<f64>();
+    let mut lines = slot.label.centered(slot.label.width, height);
     // In a grid, a line halfway between two discs could belong to either.
-    if slot.anchor == Anchor::Middle && slot.label.y > slot.disc.y {
-        lines.y = slot.label.y;
+    if slot.anchor == Anchor::Middle {
+        lines.y = if slot.label.y > slot.disc.y { slot.label.y } else { slot.label.bottom() - lines.height };
     }
-    let mut widgets = diagram.widgets(node.id);
     if !title.is_empty() {
-        widgets.text(
+        diagram.widgets(node.id).text(
             lines.take_top(LINE_HEIGHT),
             title,
             font::TITLE.anchored(slot.anchor),
             title_tint.text(),
         );
     }
+    diagram.part("holdings", |diagram| {
+        for field in &fields {
+            field.draw(&mut diagram.widgets(node.id), lines.take_top(field.height()), slot.anchor);
+        }
+    });
+    let mut widgets = diagram.widgets(node.id);
     if let Some((observation, params)) = observation.zip(node.params()) {
         let ([long, short], tint) = describe(observation, params, lang);
         let (line, font) = (lines.take_top(LINE_HEIGHT), font::BODY.anchored(slot.anchor));

@@ -87,7 +87,7 @@ pub(super) fn draw(
         let figures_width = match rect.width {
             _ if !has_figures => 0.0,
             330.0.. => 120.0,
-            _ => 80.0,
+            _ => 92.0,
         };
         let mut style = NodeStyle { icon: Some(Icon::Server), ..diagram.node_style(id, NodeShape::Box) };
         if style.status_tint == Tint::Neutral
@@ -108,9 +108,9 @@ pub(super) fn draw(
             style.status = fill!(strings::DUPLICATE_IGNORED, diagram.lang(), record);
             style.status_tint = Tint::Warn;
         }
-        // Narrow rows do not name their role, so the header does.
+        // Narrow rows and that of an only partition do not name their role, so the header does.
         if style.status.is_empty()
-            && rect.width - figures_width < MIN_ROLE_WIDTH + 20.0
+            && (views.len() == 1 || rect.width - figures_width < MIN_ROLE_WIDTH + 20.0)
             && rect.height >= 50.0
         {
             let role = if views.iter().any(is_leader) { strings::LEADER } else { strings::FOLLOWER };
@@ -126,10 +126,9 @@ pub(super) fn draw(
         let height = |view: &PartitionView<'_>| if is_leader(view) { leader_height } else { follower_height };
         inside = inside.centered(inside.width, views.iter().map(height).sum());
         let lang = diagram.lang();
-        let mut widgets = diagram.widgets(id);
         for view in &views {
             let row = LogRow { world, params, history, view, broker: id, is_leader: is_leader(view), lang };
-            row.draw(&mut widgets, inside.take_top(height(view)), figures_width);
+            row.draw(diagram, inside.take_top(height(view)), figures_width);
         }
     }
 }
@@ -139,8 +138,8 @@ fn row_heights(height: f64, leaders: usize, count: usize) -> (f64, f64) {
     let (leaders, followers) = (leaders as f64, count.saturating_sub(leaders) as f64);
     // Followers keep their labels if every row can; otherwise they shrink in favour of the leaders.
     let (unit, equal) = (height / (3.0 * leaders + followers).max(1.0), height / count as f64);
-    let follower_height = if equal >= 15.0 { unit.max(equal.min(17.0)).min(32.0) } else { unit };
-    (((height - followers * follower_height) / leaders.max(1.0)).min(76.0), follower_height)
+    let follower_height = if equal >= 15.0 { unit.max(equal.min(17.0)).min(44.0) } else { unit };
+    (((height - followers * follower_height) / leaders.max(1.0)).min(88.0), follower_height)
 }
 
 fn find_violation(
@@ -186,7 +185,7 @@ struct LogRow<'a> {
 }
 
 impl LogRow<'_> {
-    fn draw(&self, widgets: &mut WidgetPainter<'_>, mut rect: Rect, figures_width: f64) {
+    fn draw(&self, diagram: &mut Diagram<'_>, mut rect: Rect, figures_width: f64) {
         let Some((log, high_watermark)) = query::stored_log(self.world, self.broker, self.view.partition)
         else {
             return;
@@ -194,7 +193,10 @@ impl LogRow<'_> {
         let position = self.group_position(high_watermark);
         let mut figures = rect.take_right(figures_width);
         figures.take_left(4.0);
-        self.draw_figures(widgets, figures, log, position.as_ref());
+        diagram.part("position", |diagram| {
+            self.draw_figures(&mut self.widgets(diagram), figures, log, position.as_ref());
+        });
+        let mut widgets = self.widgets(diagram);
         let position = position.filter(|_| figures_width == 0.0);
         // Labels are dropped in reverse order of importance as height runs short.
         let label_rows =
@@ -205,18 +207,21 @@ impl LogRow<'_> {
         let offset_row = rect.take_top(height_if(label_rows >= if has_cursor { 2.0 } else { 1.0 }));
         let cursor_row = rect.take_bottom(height_if(has_cursor));
         let mut strip = rect.inset(0.0, 1.5_f64.min(rect.height / 8.0));
-        let is_wide = strip.width >= MIN_ROLE_WIDTH;
+        let is_only = self.params.all_partitions().count() == 1;
+        let is_wide = strip.width >= MIN_ROLE_WIDTH && !is_only;
         let name_width = match () {
             () if is_wide => 128.0,
             () if self.params.topics > 1 && strip.width >= 220.0 => 72.0,
             () if figures_width > 0.0 && strip.width >= 250.0 => 72.0,
+            () if is_only && strip.width >= 250.0 => 44.0,
             () => 24.0,
         };
-        self.draw_name(widgets, strip.take_left(name_width), is_wide);
+        self.draw_name(&mut widgets, strip.take_left(name_width), is_wide);
         let newest = log.get(log.end().saturating_sub(1));
         let longest = self.view.leader.and_then(|it| it.log.get(it.log.end().saturating_sub(1))).or(newest);
         let digits = longest.map_or(0, |record| strings::record_label(record).len());
-        let cell_width = if digits > 4 { 8.0 * digits as f64 } else { 30.0 };
+        let cell_width =
+            if digits > 4 { 8.0 * digits as f64 } else { (strip.width / 7.0 - 4.0).clamp(30.0, 44.0) };
         let window = StripWindow::newest(0..self.view.end.saturating_add(1), strip.width, cell_width);
         widgets.strip(strip, window, &|offset| self.cell(log, offset));
         if !self.is_leader {
@@ -234,20 +239,17 @@ impl LogRow<'_> {
             else {
                 continue;
             };
-            widgets.first_fitting(cell, &[&offset.to_string()], font::CAPTION.middle(), ColorToken::Quiet);
+            widgets.nested(offset).first_fitting(
+                cell,
+                &[&offset.to_string()],
+                font::CAPTION.middle(),
+                ColorToken::Quiet,
+            );
         }
         let x = window.edge_x(strip, high_watermark);
-        widgets.marker(strip, x, ColorToken::Ink);
-        if watermark_row.height > 0.0 {
-            let line = Style::stroke(ColorToken::Ink, 1.0);
-            widgets.pen().line(Point::new(x, watermark_row.y + 2.0), Point::new(x, strip.y), line);
-            let label = Rect { width: x - watermark_row.x - 4.0, ..watermark_row };
-            let choices = [strings::HIGH_WATERMARK.get(self.lang)];
-            if widgets.first_fitting(label, &choices, font::CAPTION.end(), ColorToken::Ink) == 0.0 {
-                let label = Rect { x: x + 4.0, width: watermark_row.right() - x - 4.0, ..watermark_row };
-                widgets.first_fitting(label, &choices, font::CAPTION, ColorToken::Ink);
-            }
-        }
+        diagram.part("watermark", |diagram| {
+            self.draw_watermark(&mut self.widgets(diagram), strip, watermark_row, x);
+        });
         if let Some(Position { reader, offset, lag }) = position.filter(|_| has_cursor) {
             let x = window.cell(strip, offset).map_or(window.edge_x(strip, offset), |cell| cell.center().x);
             let values = [("reader", &*reader), ("offset", &offset.to_string()), ("lag", &lag.to_string())];
@@ -257,7 +259,29 @@ impl LogRow<'_> {
                 true => full,
                 false => strings::READER_LAG.fill(self.lang, &values),
             };
-            widgets.cursor(cursor_row, x, &label, lag_tint(lag), false);
+            diagram.part("position", |diagram| {
+                self.widgets(diagram).cursor(cursor_row, x, &label, lag_tint(lag), false);
+            });
+        }
+    }
+
+    fn widgets<'d>(&self, diagram: &'d mut Diagram<'_>) -> WidgetPainter<'d> {
+        diagram.widgets(self.broker).named(usize::from(self.view.partition))
+    }
+
+    /// Draws the high watermark across `strip` at `x`, and names it in `watermark_row` unless that is empty.
+    fn draw_watermark(&self, widgets: &mut WidgetPainter<'_>, strip: Rect, watermark_row: Rect, x: f64) {
+        widgets.marker(strip, x, ColorToken::Ink);
+        if watermark_row.height > 0.0 {
+            let line = Style::stroke(ColorToken::Ink, 1.0);
+            let mut widgets = widgets.nested("watermark");
+            widgets.pen().line(Point::new(x, watermark_row.y + 2.0), Point::new(x, strip.y), line);
+            let label = Rect { width: x - watermark_row.x - 4.0, ..watermark_row };
+            let choices = [strings::HIGH_WATERMARK.get(self.lang)];
+            if widgets.first_fitting(label, &choices, font::CAPTION.end(), ColorToken::Ink) == 0.0 {
+                let label = Rect { x: x + 4.0, width: watermark_row.right() - x - 4.0, ..watermark_row };
+                widgets.first_fitting(label, &choices, font::CAPTION, ColorToken::Ink);
+            }
         }
     }
 

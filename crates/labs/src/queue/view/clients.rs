@@ -23,12 +23,13 @@ fn draw_newest(widgets: &mut WidgetPainter<'_>, mut rect: Rect, caption: (&str, 
         width <= row.width + 3.0
     });
     for chip in chips.iter().skip(chips.len() - fitting.count()) {
-        widgets.chip(row.take_left(chip.width()), chip);
+        // Offsets of different partitions can be equal, but their colours are not.
+        widgets.nested(chip.tint.stroke()).chip(row.take_left(chip.width()), chip);
         row.take_left(3.0);
     }
 }
 
-/// Joins a client to the leader of a partition, in the partition's colour.
+/// Joins a consumer to the leader of a partition that it owns, in the partition's colour.
 fn link_to_leader(world: World<'_>, diagram: &mut Diagram<'_>, client: NodeId, partition: TopicPartition) {
     if let Some(leader) = query::leader_replica(world, partition).and_then(|replica| replica.leader) {
         diagram.styled_link(client, leader, Style::stroke(partition_tint(partition).stroke(), 1.5));
@@ -45,7 +46,6 @@ pub(super) fn draw_producer(
 ) {
     let lang = diagram.lang();
     let mut inside = diagram.data_box(id, rect, diagram.node_style(id, NodeShape::Box));
-    params.all_partitions().for_each(|partition| link_to_leader(world, diagram, id, partition));
     let unacked = match world.node(id).and_then(Node::machine) {
         Some(Queue::Producer(producer)) => &producer.unacked[..],
         _ => &[],
@@ -73,9 +73,15 @@ pub(super) fn draw_producer(
         widgets.text(inside.take_top(18.0), acks, font::BODY, ColorToken::Ink);
     }
     if inside.height >= 2.0 * CAPTIONED_ROW_HEIGHT {
-        let awaiting = (strings::AWAITING_ACK.get(lang), ColorToken::InkSoft);
-        draw_newest(&mut widgets, inside.take_top(CAPTIONED_ROW_HEIGHT + 2.0), awaiting, &waiting);
-        return draw_newest(&mut widgets, inside, (caption.get(lang), ColorToken::InkSoft), &acknowledged);
+        let upper = inside.take_top(CAPTIONED_ROW_HEIGHT + 2.0);
+        for (row, caption, chips) in
+            [(upper, strings::AWAITING_ACK, &waiting), (inside, caption, &acknowledged)]
+        {
+            if !chips.is_empty() {
+                draw_newest(&mut widgets, row, (caption.get(lang), ColorToken::InkSoft), chips);
+            }
+        }
+        return;
     }
     acknowledged.extend(waiting);
     draw_newest(&mut widgets, inside, (acks, ColorToken::InkSoft), &acknowledged);
@@ -103,7 +109,9 @@ pub(super) fn draw_consumer(
         query::leader_replica(world, batch.partition)?.log.get(next.checked_sub(1)?).filter(|it| it.is_data())
     });
     let batch = batch.filter(|batch| saving.is_some() || !batch.records.is_empty());
-    owned.iter().for_each(|&partition| link_to_leader(world, diagram, id, partition));
+    diagram.part("assignments", |diagram| {
+        owned.iter().for_each(|&partition| link_to_leader(world, diagram, id, partition));
+    });
     let mut widgets = diagram.widgets(id);
     if let Some(batch) = batch {
         let bar = Rect::new(inside.x, rect.bottom() - 6.0, inside.width, 3.0);

@@ -38,6 +38,7 @@ impl LabView for QueueModel {
     const FORMATTERS: Formatters<Queue> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Queue> = fields::state;
+    const PARTS: &'static [&'static str] = &["watermark", "position", "assignments"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("E{epoch}");
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -213,7 +214,7 @@ fn wide_regions(
     NodeRegions {
         controller,
         producers: layout::lanes(left, producers, 136.0, 12.0),
-        brokers: layout::lanes(area, count, 80.0 + 40.0 * f64::from(params.partitions), spacing),
+        brokers: layout::lanes(area, count, 104.0 + 40.0 * f64::from(params.partitions), spacing),
         consumers: group,
     }
 }

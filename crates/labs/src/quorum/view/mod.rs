@@ -28,6 +28,8 @@ impl LabView for QuorumModel {
     const FORMATTERS: Formatters<Quorum> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Quorum> = fields::state;
+    const PARTS: &'static [&'static str] = &["write-quorum", "read-quorum", "overlap"];
+    const ANSWER_PARTS: &'static [&'static str] = &["formula"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
 
     /// Names a client, or a server by whether it replicates any key of the workload.
@@ -156,7 +158,7 @@ impl LabView for QuorumModel {
 
 /// Draws R + W against N, unless that would answer an open question.
 fn draw_formula(diagram: &mut Diagram<'_>, params: &Params, rect: Rect) {
-    if diagram.options.is_question_open {
+    if diagram.is_masked("formula") {
         return;
     }
     let Params { read_quorum: r, write_quorum: w, replicas: n, .. } = *params;
@@ -205,19 +207,22 @@ fn draw_replicas(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagra
     };
     if let Some(write) = write {
         let labels = labels(write, "W", params.write_quorum, [strings::WRITE_QUORUM, strings::PARTIAL_WRITE]);
-        draw_quorum(diagram, write, &rects, margin, &labels, Tint::Epoch(write.epoch));
+        let tint = Tint::Epoch(write.epoch);
+        diagram.part("write-quorum", |diagram| draw_quorum(diagram, write, &rects, margin, &labels, tint));
     }
     if let Some(read) = read {
         let text = if is_disjoint { strings::NO_OVERLAP } else { strings::READ_QUORUM };
         let labels = labels(read, "R", params.read_quorum, [text, strings::PARTIAL_READ]);
         let tint = if is_disjoint { Tint::Danger } else { Tint::Neutral };
-        draw_quorum(diagram, read, &rects, margin, &labels, tint);
+        diagram.part("read-quorum", |diagram| draw_quorum(diagram, read, &rects, margin, &labels, tint));
     }
     for (node, &(id, rect)) in world.servers().zip(&rects) {
         let mut style = diagram.node_style(id, NodeShape::Cylinder);
         if let Some(write) = write.filter(|_| is_in_both(id)) {
             let fill = Style::fill(Tint::Epoch(write.epoch).fill());
-            diagram.widgets(None).behind().pen().rect(rect.inflated(margin - 1.0), 8.0, fill);
+            diagram.part("overlap", |diagram| {
+                diagram.widgets(None).behind().pen().rect(rect.inflated(margin - 1.0), 8.0, fill);
+            });
             diagram.localize(strings::IN_BOTH).clone_into(&mut style.status);
             style.status_tint = Tint::Ok;
         }
@@ -247,9 +252,10 @@ fn draw_quorum(
         let mut outline = bounds.inflated(margin);
         outline.height += LABEL_HEIGHT;
         outline.y -= if is_write { LABEL_HEIGHT } else { 0.0 };
-        let mut widgets = diagram.widgets(None).behind();
+        let first = run.first().map(|&(id, _)| id);
+        let mut widgets = diagram.widgets(None).behind().named((is_write, first));
         widgets.pen().rect(outline, 10.0, Style::fill(tint.fill()).faded(0.4));
-        widgets.pen().rect(outline, 10.0, Style::stroke(color, 2.0));
+        widgets.nested("outline").pen().rect(outline, 10.0, Style::stroke(color, 2.0));
         widest = if outline.width > widest.width + 1.0 { outline } else { widest };
         for &(id, _) in run {
             diagram.styled_link(quorum.client, id, Style::stroke(color, 1.25).faded(0.55));

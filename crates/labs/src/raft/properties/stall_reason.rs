@@ -152,7 +152,7 @@ fn timeout_too_short(world: World<'_>) -> Option<StallReason> {
     let timeout_us = params.election_timeout_us.0;
     let one_way_us = world.network().latency.range_us.end.saturating_add(world.config().disk.force_us.end);
     let round_trip_us = one_way_us.saturating_mul(2);
-    let durations = [format_seconds(timeout_us), format_seconds(round_trip_us)];
+    let durations = [format_duration(timeout_us), format_duration(round_trip_us)];
     (timeout_us <= round_trip_us)
         .then(|| stall::Hasty { timeout: &durations[0], round: &durations[1] }.reason())
 }

@@ -2,7 +2,7 @@
 
 use faultscope_framework::lab::appearance::LogCell;
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::raft::{Client, Log, MemberSet, Params, Role, Rule, Server, Stable};
+use faultscope_protocol::raft::{Client, Log, Params, Role, Rule, Server, Stable};
 
 use super::history::RaftHistory;
 use super::tally::Tally;
@@ -75,19 +75,6 @@ pub(super) fn server_appearance(
     }
 }
 
-/// Returns the voters according to the highest-term leader or, without a leader, the latest configuration on
-/// any server. Returns `None` if membership is fixed.
-pub(super) fn members(world: World<'_>) -> Option<MemberSet> {
-    let is_dynamic = |node: Node<'_>| node.params().is_some_and(Params::allows_membership_changes);
-    let servers = world.servers().filter(|node| is_dynamic(*node));
-    let states = servers.filter_map(|node| node.machine()?.as_server());
-    let latest = states.max_by_key(|server| {
-        let is_leader = server.role == Role::Leader;
-        (is_leader, if is_leader { server.current_term } else { server.config.index })
-    })?;
-    Some(latest.config.voters())
-}
-
 /// Returns whether no other live server counts `id` as a member. The server's own view is ignored, because it
 /// may never learn of its removal.
 pub(super) fn is_non_member(world: World<'_>, id: NodeId) -> bool {
@@ -97,7 +84,7 @@ pub(super) fn is_non_member(world: World<'_>, id: NodeId) -> bool {
     states.peek().is_some() && states.all(|server| !server.config.voters().contains(id))
 }
 
-fn follower_status(server: &Server, lang: Lang) -> String {
+pub(super) fn follower_status(server: &Server, lang: Lang) -> String {
     match (server.leader_id, server.voted_for) {
         (Some(leader), _) => fill!(strings::FOLLOWS, lang, n = leader),
         (None, Some(voted)) => fill!(strings::VOTED, lang, n = voted),

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::raft::{
-    Command, Entry, LogOperation, MemberSet, Message, Raft, Reply, Role, Server,
-};
+use faultscope_protocol::raft::{Command, Entry, LogOperation, MemberSet, Raft, Reply, Role, Server};
 
-use crate::raft::{Step, World};
+use crate::raft::query::is_writing;
+use crate::raft::strings::timer_name;
+use crate::raft::{Node, Step, World};
 
 /// The number of committed entries retained, which exceeds the length of any visible log.
 const MAX_COMMITS: usize = 48;
@@ -32,21 +32,52 @@ pub(super) struct LatestCommand {
 
 /// The supporters of a candidate or leader, in the order in which they responded, so that none changes seats.
 #[derive(Clone, Default)]
-struct Arrivals {
+pub(super) struct Arrivals {
     /// The term, whether it is a pre-vote, and the index of the entry, or 0 for votes.
     round: (u64, bool, u64),
-    servers: Vec<NodeId>,
+    pub(super) servers: Vec<NodeId>,
+    /// The time at which they won the election or committed the entry, in microseconds.
+    pub(super) succeeded_us: Option<u64>,
 }
 
-/// The commits, roles and requests that the diagram still shows after a node crashes.
+/// An election timer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct ElectionTimer {
+    set_us: u64,
+    fires_us: u64,
+}
+
+impl ElectionTimer {
+    pub(super) fn of(node: Node<'_>) -> Option<Self> {
+        let timer = node.timers().find(|timer| node.timer_name(timer) == timer_name::ELECTION_TIMEOUT)?;
+        Some(Self { set_us: timer.set_us, fires_us: timer.fires_us })
+    }
+
+    /// Returns the fraction of the timeout that is left at `now_us`.
+    pub(super) fn remaining(self, now_us: u64) -> f64 {
+        let total_us = self.fires_us.saturating_sub(self.set_us).max(1);
+        self.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64
+    }
+}
+
+/// What is remembered of one server.
+#[derive(Clone, Default)]
+struct ServerRecord {
+    /// The commit index, which lags while a follower's log is not durable.
+    commit_index: u64,
+    timer: Option<ElectionTimer>,
+    /// The timer before that one, if a leader's message replaced it.
+    refilled: Option<ElectionTimer>,
+}
+
+/// The commits, timers, tallies and requests that the servers' state does not keep.
 #[derive(Clone, Default)]
 pub(in crate::raft) struct RaftHistory {
     /// The most recently committed entries, in index order.
     commits: VecDeque<CommittedEntry>,
-    /// The role in which each server last ran.
-    pub(super) roles: VecMap<NodeId, Role>,
+    servers: VecMap<NodeId, ServerRecord>,
     pub(super) requests: VecMap<NodeId, LatestCommand>,
-    arrivals: VecMap<NodeId, Arrivals>,
+    pub(super) arrivals: VecMap<NodeId, Arrivals>,
 }
 
 impl RaftHistory {
@@ -55,42 +86,50 @@ impl RaftHistory {
         self.commits.iter()
     }
 
-    /// Returns whether any server has committed `entry` at `index`.
-    pub(super) fn is_committed(&self, world: World<'_>, index: u64, entry: &Entry) -> bool {
-        let has_committed =
-            |server: &Server| index <= server.commit_index && server.log.get(index) == Some(entry);
-        self.commits().any(|commit| commit.index == index && commit.entry == *entry)
-            || world.servers().filter_map(|node| node.machine()?.as_server()).any(has_committed)
+    /// Returns the highest index that a server knows to be committed or, if it is down, knew before it crashed.
+    pub(super) fn known_commit_index(&self, node: Node<'_>) -> u64 {
+        match node.machine().and_then(Raft::as_server) {
+            Some(server) => server.commit_index,
+            None => self.servers.get(&node.id).map_or(0, |record| record.commit_index),
+        }
     }
 
-    /// Returns the servers that have voted for `id` or stored its newest entry, earliest first.
-    pub(super) fn arrivals(&self, id: NodeId) -> &[NodeId] {
-        self.arrivals.get(&id).map_or(&[], |arrivals| &arrivals.servers)
+    /// Returns the fraction of a server's previous timeout that was left when a leader's message reset its timer.
+    pub(super) fn refilled_from(&self, id: NodeId) -> Option<f64> {
+        let record = self.servers.get(&id)?;
+        Some(record.refilled?.remaining(record.timer?.set_us))
     }
 
-    fn record_arrivals(&mut self, id: NodeId, server: &Server, step: Step<'_>) {
+    fn record_server(&mut self, node: Node<'_>, server: &Server, step: Step<'_>) {
+        let record = self.servers.entry(node.id).or_default();
+        record.commit_index = match is_writing(node) && server.role != Role::Leader {
+            // The disk may still hold entries that the committed ones are replacing.
+            true => record.commit_index.min(server.commit_index),
+            false => server.commit_index,
+        };
+        let timer = ElectionTimer::of(node);
+        if timer != record.timer {
+            let is_from_leader = step.from.is_some() && step.from == server.leader_id;
+            (record.refilled, record.timer) = (record.timer.filter(|_| is_from_leader), timer);
+        }
+    }
+
+    fn record_arrivals(&mut self, id: NodeId, server: &Server, now_us: u64) {
         if server.role == Role::Follower {
             self.arrivals.remove(&id);
             return;
         }
-        let (subject, mut counted) = supporters(self, id, server);
+        let (subject, counted) = supporters(self, id, server);
         let index = if subject == Subject::Votes { 0 } else { server.log.last_index() };
         let round = (server.current_term, server.role == Role::PreCandidate, index);
         let arrivals = self.arrivals.entry(id).or_default();
         if arrivals.round != round {
-            arrivals.round = round;
-            arrivals.servers.clear();
+            *arrivals = Arrivals { round, ..Arrivals::default() };
         }
-        if subject == Subject::Votes && server.role == Role::Leader {
-            // The winner has stopped counting, but a vote that arrives late still takes its seat.
-            let vote = Message::RequestVoteReply { term: server.current_term, vote_granted: true };
-            counted = step
-                .from
-                .filter(|_| step.delivered() == Some(&vote))
-                .map_or(counted, |from| counted.with(from));
-        } else {
-            arrivals.servers.retain(|&other| counted.contains(other));
+        if server.role == Role::Leader && server.commit_index >= index {
+            arrivals.succeeded_us.get_or_insert(now_us);
         }
+        arrivals.servers.retain(|&other| counted.contains(other));
         for other in std::iter::once(id).chain(counted.iter()) {
             if !arrivals.servers.contains(&other) {
                 arrivals.servers.push(other);
@@ -112,9 +151,9 @@ impl History<Raft> for RaftHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
         if let Some(server) = node.machine().and_then(Raft::as_server) {
-            self.roles.insert(node.id, server.role);
+            self.record_server(node, server, step);
             self.record_commits(server);
-            self.record_arrivals(node.id, server, step);
+            self.record_arrivals(node.id, server, step.at_us);
         }
         let Some(op) = step.op else { return };
         if let Some(&command) = step.command() {
@@ -149,7 +188,7 @@ pub(super) fn supporters(history: &RaftHistory, id: NodeId, server: &Server) -> 
         .log
         .get(last_index)
         .is_some_and(|entry| entry.term == server.current_term && entry.op != LogOperation::Noop);
-    // Such an entry is drawn solid, which a count of its replicas would seem to contradict.
+    // Such an entry is safe already, and no count of its replicas could tell the new leader so.
     let is_inherited = history.commits().next_back().is_some_and(|commit| {
         commit.leader_term < server.current_term
             && commit.index == last_index

@@ -1,4 +1,5 @@
-//! The look of messages in flight. A message is in the foreground only if it tells its recipient something new.
+//! The look of messages in flight. A message has the colour of its term, and is in the foreground only if it tells its
+//! recipient something new.
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
@@ -15,17 +16,15 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
         sender.is_some_and(|server| server.role == Role::Leader && server.current_term == term)
     };
     let localized = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
-    let carrying = |style: MessageStyle, label: String, term: u64| {
-        style.with_payload(Chip::new(label, Tint::Epoch(term)))
-    };
+    let carrying = |style: MessageStyle, label: String| style.with_payload(Chip::new(label, Tint::Neutral));
     let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
-    let ticked = |text: LocalizedText, term: u64| carrying(localized(text), format!("{from} ✓"), term);
-    match *message {
-        Message::RequestVote { term, .. } | Message::PreVote { term, .. } => {
-            carrying(named(), format!("{from}?"), term)
+    let style = match *message {
+        Message::RequestVote { .. } | Message::PreVote { .. } => named(),
+        Message::RequestVoteReply { vote_granted: true, .. } => {
+            let is_late = recipient.is_some_and(|server| server.role == Role::Leader);
+            MessageStyle { is_background: is_late, ..localized(strings::VOTE) }
         }
-        Message::RequestVoteReply { term, vote_granted: true } => ticked(strings::VOTE, term),
-        Message::PreVoteReply { term, vote_granted: true, .. } => ticked(strings::PRE_VOTE, term),
+        Message::PreVoteReply { vote_granted: true, .. } => localized(strings::PRE_VOTE),
         Message::RequestVoteReply { .. } | Message::PreVoteReply { .. } => localized(strings::VOTE_REFUSED),
         Message::AppendEntries { ref entries, prev_log_index, .. } if !entries.is_empty() => {
             let mut chip = entries.last().map(entry_chip).unwrap_or_default();
@@ -49,15 +48,14 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
                 && !world.is_partitioned(from, to);
             MessageStyle { is_background: !(is_news && will_be_read), ..localized(strings::HEARTBEAT) }
         }
-        Message::AppendEntriesReply { term, success: true, match_index, .. }
-        | Message::InstallSnapshotReply { term, match_index } => {
+        Message::AppendEntriesReply { success: true, match_index, .. }
+        | Message::InstallSnapshotReply { match_index, .. } => {
             let known = recipient.and_then(|server| server.match_index.get(&from));
-            if known.is_some_and(|&known| known < match_index) && !is_repeated(world, (from, to), message) {
-                // A follower whose responses are lost acknowledges the same entry after every heartbeat.
-                MessageStyle { is_background: world.is_partitioned(from, to), ..ticked(strings::ACK, term) }
-            } else {
-                MessageStyle { is_background: true, ..localized(strings::ACK) }
-            }
+            // A follower whose responses are lost acknowledges the same entry after every heartbeat.
+            let is_news = known.is_some_and(|&known| known < match_index)
+                && !is_repeated(world, (from, to), message)
+                && !world.is_partitioned(from, to);
+            MessageStyle { is_background: !is_news, ..localized(strings::ACK) }
         }
         Message::AppendEntriesReply { term, .. }
             if recipient.is_none_or(|server| server.role == Role::Leader && server.current_term >= term)
@@ -66,18 +64,23 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
             localized(strings::LOG_MISMATCH)
         }
         Message::AppendEntriesReply { term, .. } => {
-            carrying(localized(strings::REJECTED), format!("T{term}"), term)
+            // Only the first rejection deposes a leader.
+            let is_late =
+                recipient.is_some_and(|server| server.role != Role::Leader && server.current_term >= term);
+            MessageStyle {
+                is_background: is_late,
+                ..MessageStyle::labeled(fill!(strings::REJECTED, lang, term))
+            }
         }
         Message::HeartbeatReply { .. } => MessageStyle::background(),
         Message::InstallSnapshot { ref snapshot, .. } => {
-            carrying(named(), format!("≤{}", snapshot.last_included_index), 0)
+            carrying(named(), format!("≤{}", snapshot.last_included_index))
         }
-        Message::ClientRequest { ref op, .. } => {
-            carrying(localized(strings::REQUEST), format_op_short(op), 0)
-        }
+        Message::ClientRequest { ref op, .. } => carrying(localized(strings::REQUEST), format_op_short(op)),
         Message::ClientReply { value: Some(Value::Read(Some(value))), .. } => {
-            carrying(localized(strings::RESPONSE), value.to_string(), 0)
+            carrying(localized(strings::RESPONSE), value.to_string())
         }
+        Message::ClientReply { value: Some(Value::Written), .. } => localized(strings::OK),
         Message::ClientReply { value: Some(value), .. } => {
             MessageStyle::labeled(strings::reply(&Reply::Done(value), lang))
         }
@@ -88,8 +91,24 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
             MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang))
         }
         Message::AddServer { .. } | Message::RemoveServer { .. } | Message::ReplaceServer { .. } => {
-            carrying(named(), strings::message(message, false), 0)
+            carrying(named(), strings::message(message, false))
         }
+    };
+    MessageStyle { tint: term_of(message).map_or(Tint::Neutral, Tint::Epoch), ..style }
+}
+
+/// Returns the term that a message between servers carries. A pre-vote has none, because its term has not begun.
+fn term_of(message: &Message) -> Option<u64> {
+    match *message {
+        Message::RequestVote { term, .. }
+        | Message::RequestVoteReply { term, .. }
+        | Message::AppendEntries { term, .. }
+        | Message::AppendEntriesReply { term, .. }
+        | Message::Heartbeat { term, .. }
+        | Message::HeartbeatReply { term, .. }
+        | Message::InstallSnapshot { term, .. }
+        | Message::InstallSnapshotReply { term, .. } => Some(term),
+        _ => None,
     }
 }
 

@@ -1,21 +1,22 @@
 //! What a candidate or leader is counting towards a majority: first votes, then the replicas of its newest entry.
 
+use faultscope_framework::lab::diagram::Seats;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{MemberSet, Message, Role, Server, Value};
 
-use super::history::{RaftHistory, Subject, supporters};
+use super::history::{Arrivals, RaftHistory, Subject, supporters};
 use crate::raft::World;
 use crate::raft::strings::{self, format_op_short};
 
 /// The tally of a candidate or leader.
 pub(super) struct Tally<'a> {
-    id: NodeId,
-    server: &'a Server,
-    pub(super) subject: Subject,
+    pub(super) id: NodeId,
+    pub(super) server: &'a Server,
+    subject: Subject,
     /// What the server itself is counting, whether or not it is cut off.
-    supported: Subject,
+    pub(super) supported: Subject,
     /// The servers that count.
-    pub(super) counted: MemberSet,
+    counted: MemberSet,
     /// Whether the servers that count, with all that the leader can still reach, are too few for a majority.
     is_stuck: bool,
 }
@@ -58,14 +59,17 @@ impl<'a> Tally<'a> {
     }
 
     /// Returns the number of voters that count, and the number of all voters.
-    pub(super) fn score(&self) -> (usize, usize) {
+    fn score(&self) -> (usize, usize) {
         let voters = self.server.config.voters();
         (voters.iter().filter(|&voter| self.counted.contains(voter)).count(), voters.len() as usize)
     }
 
-    /// Returns whether the leader has an entry that it cannot commit until a fault ends.
-    pub(super) fn cannot_commit(&self) -> bool {
-        self.is_stuck && self.subject == Subject::Replicas
+    /// Returns why the leader cannot commit, in full and in short, if more acknowledgements are not all that it needs.
+    pub(super) fn obstacle(&self, lang: Lang) -> Option<[String; 2]> {
+        let is_blocked = self.subject == Subject::Replicas
+            && self.server.blocked_commit_index() == Some(self.server.log.last_index());
+        (self.is_stuck || is_blocked)
+            .then(|| [self.status(lang).0, strings::CANNOT_COMMIT_SHORT.get(lang).to_owned()])
     }
 
     /// Returns the tally in a few words, such as "2 of 5: cannot commit".
@@ -91,51 +95,75 @@ impl<'a> Tally<'a> {
         )
     }
 
-    /// Draws one row of seats for each configuration that must agree. `arrivals` are the supporters in the order
-    /// in which they responded, and `double_voters` have also voted for another leader in this term.
+    /// Returns whether two configurations must agree, so that no single count is a majority.
+    pub(super) fn is_joint(&self) -> bool {
+        !self.server.config.outgoing.is_empty()
+    }
+
+    /// Returns the number of seats, which is one for each member of each configuration that must agree.
+    pub(super) fn seat_count(&self) -> usize {
+        (self.server.config.outgoing.len() + self.server.config.members.len()) as usize
+    }
+
+    /// Returns the number of supporters and of voters, as in "3 of 5".
+    pub(super) fn figure(&self, arrivals: &Arrivals, lang: Lang) -> String {
+        let voters = self.server.config.voters();
+        let count = arrivals.servers.iter().filter(|&&voter| voters.contains(voter)).count();
+        fill!(strings::N_OF_M, lang, n = count, m = voters.len())
+    }
+
+    /// Draws the seats, and the outline of a majority of each configuration. `double_voters` have also voted for
+    /// another leader in this term.
     pub(super) fn draw(
         &self,
         diagram: &mut Diagram<'_>,
-        (arrivals, double_voters): (&[NodeId], MemberSet),
-        row: Rect,
-        mut caption: Rect,
+        seats: &Seats,
+        arrivals: &Arrivals,
+        double_voters: MemberSet,
     ) {
-        // A double vote stays in view even if its leader has been cut off.
-        let subject = if double_voters.is_empty() { self.subject } else { self.supported };
-        let (noun, voters): (LocalizedText, Vec<NodeId>) = match subject {
-            Subject::Votes => (strings::TALLY_VOTES, arrivals.to_vec()),
-            Subject::Replicas => (strings::TALLY_REPLICAS, arrivals.to_vec()),
-            Subject::Reachable => (strings::TALLY_REACHABLE, self.counted.iter().collect()),
-            Subject::Heard => (strings::TALLY_HEARD, self.counted.iter().collect()),
-        };
-        let seat = |voter: NodeId| Vote {
-            label: voter.to_string(),
-            state: match subject {
-                Subject::Reachable | Subject::Heard => VoteState::Missing,
-                Subject::Votes if double_voters.contains(voter) => VoteState::No,
-                _ => VoteState::Yes,
-            },
-            tint: Tint::Epoch(self.server.current_term),
-        };
-        let mut configs = vec![self.server.config.outgoing, self.server.config.members];
-        configs.retain(|members| !members.is_empty());
-        let [noun, label] = [noun, strings::MAJORITY].map(|text| diagram.localize(text));
-        let is_hidden = diagram.options.is_question_open;
-        let mut widgets = diagram.widgets(self.id);
-        let used = widgets.text(caption, noun, font::CAPTION, ColorToken::InkSoft);
-        caption.take_left(used + 6.0);
-        for (index, members) in configs.iter().enumerate() {
-            let seated = voters.iter().copied().filter(|&voter| members.contains(voter));
-            let mut seats: Vec<Vote> = seated.map(seat).collect();
-            seats.resize(members.len() as usize, Vote::default());
-            let (rect, majority) = (row.column(index, configs.len(), 6.0), seats.len() / 2 + 1);
-            let width = widgets.tally(rect, &seats, if is_hidden { 0 } else { majority });
-            if configs.len() == 1 && !is_hidden {
-                let x = rect.x + width * majority as f64 / seats.len() as f64;
-                let center = Point::new(x, caption.center().y);
-                let bounds = Rect::from_center(center, 52.0, caption.height).moved_into(caption);
-                widgets.text(bounds, label, font::CAPTION.middle(), ColorToken::InkSoft);
+        let (tint, is_reached) = (Tint::Epoch(self.server.current_term), arrivals.succeeded_us.is_some());
+        let is_filled = is_reached && !diagram.is_masked("majority") && !diagram.is_hidden("majority");
+        let mut first = 0;
+        for members in [self.server.config.outgoing, self.server.config.members] {
+            let (count, needed) = (members.len() as usize, members.len() as usize / 2 + 1);
+            if count == 0 {
+                continue;
             }
+            let voters: Vec<NodeId> =
+                arrivals.servers.iter().copied().filter(|&voter| members.contains(voter)).collect();
+            let name = (self.supported == Subject::Votes, first);
+            diagram.part("seats", |diagram| {
+                diagram.part("majority", |diagram| {
+                    diagram.part(if is_reached { "reached" } else { "majority" }, |diagram| {
+                        diagram.widgets(self.id).named(name).majority(
+                            seats,
+                            first..first + needed,
+                            tint,
+                            is_reached,
+                        );
+                    });
+                });
+                for index in 0..count {
+                    let (vote, part) = match voters.get(index) {
+                        Some(&voter) => {
+                            let state =
+                                if double_voters.contains(voter) { VoteState::No } else { VoteState::Yes };
+                            (Vote { label: voter.to_string(), state, tint }, "votes")
+                        }
+                        None if index == voters.len() && index + 1 == needed => (Vote::default(), "deciding"),
+                        None => (Vote::default(), "seats"),
+                    };
+                    diagram.part(part, |diagram| {
+                        diagram.widgets(self.id).named(name).seat(
+                            seats,
+                            first + index,
+                            &vote,
+                            is_filled && index < needed,
+                        );
+                    });
+                }
+            });
+            first += count;
         }
     }
 }

@@ -31,6 +31,7 @@ impl LabView for RecoveryModel {
     const FORMATTERS: Formatters<RecoveryNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<RecoveryNode> = fields::state;
+    const PARTS: &'static [&'static str] = &["timelines", "total"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
 
     /// Returns a node's name. Clients are numbered if there are several.
@@ -114,15 +115,11 @@ impl LabView for RecoveryModel {
         } * row.width
             / count as f64;
         let money = Money::new(world);
-        let mut previous = None;
         for (index, node) in world.servers().enumerate() {
             draw_branch(diagram, row.column(index, count, gap), node, history, has_logs);
-            if let Some(previous) = previous.replace(node.id) {
-                diagram.link(previous, node.id);
-            }
         }
-        timelines::draw(diagram, area, world, history);
-        money.draw_total(diagram, footer, world);
+        diagram.part("timelines", |diagram| timelines::draw(diagram, area, world, history));
+        diagram.part("total", |diagram| money.draw_total(diagram, footer, world));
     }
 
     /// Returns the `total` of the money in running branches, in flight and in cash, in dollars.

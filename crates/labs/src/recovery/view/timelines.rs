@@ -43,6 +43,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
             && from > first
         {
             let (start, end) = (lanes.at(index(branch), to), lanes.at(index(branch), from));
+            let mut widgets = widgets.nested(("rollback", branch, from));
             widgets.pen().line(start, end, Style::stroke(ColorToken::DangerFill, 8.0));
             widgets.arrow(end, Point::new((end.x - 14.0).max(rect.x), end.y), ColorToken::Danger);
         }
@@ -62,7 +63,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
                 ColorToken::Danger,
             ),
         };
-        widgets.pen().polyline(&points, false, style.rounded());
+        widgets.nested("line").pen().polyline(&points, false, style.rounded());
         let (text, font) = (text.get(lang), font::CAPTION.bold());
         let width = font.width_of(text);
         let (x, font) = if top_x + width + 5.0 <= rect.right() {
@@ -70,7 +71,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
         } else {
             (top_x - 5.0 - width, font.end())
         };
-        widgets.text(Rect { x, width, ..caption }, text, font, color);
+        widgets.nested("line title").text(Rect { x, width, ..caption }, text, font, color);
     }
 
     let mut covered = Vec::new();
@@ -89,8 +90,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
         if let FaultMark::Crash { branch, position } = *fault
             && position > first + 8
         {
-            widgets.badge(lanes.at(index(branch), position), Icon::Cross, ColorToken::Danger);
-            covered.push(Rect::from_center(lanes.at(index(branch), position), 18.0, 18.0));
+            let at = lanes.at(index(branch), position);
+            widgets.nested(("crash", branch, position)).badge(at, Icon::Cross, ColorToken::Danger);
+            covered.push(Rect::from_center(at, 18.0, 18.0));
         }
     }
     // Newer transfers take precedence for the space that labels need.
@@ -98,6 +100,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
         let label = dollars(mark.amount);
         let bounds = Rect::new(at.x + 4.0, at.y - 6.5, font::CAPTION.width_of(&label), 13.0);
         if rect.contains_rect(bounds) && !covered.iter().any(|other: &Rect| other.intersects(bounds)) {
+            let mut widgets = widgets.nested(("amount", mark.from, mark.sent));
             widgets.pen().rect(bounds.inset(1.0, 1.0), 2.0, Style::fill(ColorToken::Sheet).faded(0.85));
             widgets.text(bounds, &label, font::CAPTION, color);
             covered.push(bounds);
@@ -126,7 +129,9 @@ fn draw_transfer(
     if mark.received.is_none() {
         to = from.lerp(to, 0.7);
     }
-    widgets.pen().line(from, to.towards(from, 5.0), style).arrowhead(from, to, 8.0, 7.0, Style::fill(color));
+    let mut arrow = widgets.nested(("transfer", mark.from, mark.sent));
+    arrow.pen().line(from, to.towards(from, 5.0), style);
+    arrow.nested("head").pen().arrowhead(from, to, 8.0, 7.0, Style::fill(color));
     // The label goes halfway to the next timeline, where no checkpoint can be.
     let fraction = (lanes.lane(index(mark.from)).height / 2.0 / (to.y - from.y).abs().max(1.0)).min(1.0);
     (from.lerp(to, fraction), color)
@@ -156,7 +161,9 @@ fn draw_checkpoint(
     }
     let height = (lanes.lane(index(mark.branch)).height - 3.0).min(22.0);
     let rect = Rect::from_center(lanes.at(index(mark.branch), mark.position), width, height);
-    widgets.chip(rect, &Chip::new(label, CHECKPOINT).with_state(state));
+    widgets
+        .nested(("checkpoint", mark.branch, mark.position))
+        .chip(rect, &Chip::new(label, CHECKPOINT).with_state(state));
     rect
 }
 

@@ -1,4 +1,4 @@
-//! The view, whose diagram shows one lane per server with its log, aligned by position, beside the clients and
+//! The view, whose diagram shows one box per server with its log inside, aligned by position, beside the clients and
 //! the manager.
 //!
 //! Colour is the epoch in which a record was written. An amber band covers the acknowledged writes that no
@@ -8,6 +8,8 @@ mod appearance;
 mod fields;
 pub(super) mod history;
 mod routes;
+
+use std::ops::Range;
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, MANAGER, Message, Replication, SERVER, Server, Write};
@@ -22,6 +24,8 @@ use super::{Node, World, query};
 const MIN_FLOW_WIDTH: f64 = 490.0;
 /// The height of a row of labels, in pixels.
 const LABEL_HEIGHT: f64 = 16.0;
+/// The height from which a server's box holds its log, in pixels. A lower one stands beside it.
+const MIN_ENCLOSING_HEIGHT: f64 = 90.0;
 
 impl LabView for ReplicationModel {
     type History = ReplicationHistory;
@@ -29,6 +33,8 @@ impl LabView for ReplicationModel {
     const FORMATTERS: Formatters<Replication> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Replication> = fields::state;
+    const PARTS: &'static [&'static str] = &["exposure"];
+    const ANSWER_PARTS: &'static [&'static str] = &["risk", "warnings"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| strings::format_epoch(epoch as u32);
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -164,64 +170,76 @@ struct LaneContext<'a> {
     /// The most recently promoted primary and its log.
     primary: Option<(NodeId, &'a Log)>,
     window: StripWindow,
-    /// The width of the logs, in pixels.
-    width: f64,
+    /// The horizontal extent of the logs.
+    track: Rect,
+    /// The LSNs of the acknowledged writes that no standby has.
+    exposed: Range<u64>,
 }
 
 fn draw_servers(world: World<'_>, history: &ReplicationHistory, diagram: &mut Diagram<'_>, mut area: Rect) {
     let servers: Vec<Node<'_>> = world.servers().filter(|node| node.role() == SERVER).collect();
     let banner = area.take_top(24.0);
     let node_width = (0.2 * area.width).clamp(96.0, 108.0);
-    let gap = (area.height / servers.len().max(1) as f64 - 92.0).clamp(6.0, 60.0);
-    let rows = layout::lanes(area, servers.len(), 100.0, gap);
-    let mut track = area;
-    // Messages between servers run between the servers and their logs.
+    let gap = (area.height / servers.len().max(1) as f64 - 124.0).clamp(8.0, 44.0);
+    let rows = layout::lanes(area, servers.len(), 128.0, gap);
+    // Messages between servers run through a gutter to the right of their boxes.
     let gutter = if diagram.is_wide() { 80.0 } else { 42.0 };
-    track.take_left(node_width + gutter);
+    let is_enclosed = rows.iter().all(|row| row.height >= MIN_ENCLOSING_HEIGHT);
+    let mut track = area;
+    if is_enclosed {
+        track.take_right(gutter);
+        track = track.inset(10.0, 0.0);
+    } else {
+        track.take_left(node_width + gutter);
+    }
     let end = servers.iter().filter_map(|&node| query::stored_log(node)).map(Log::end).max().unwrap_or(0);
     let digits = end.to_string().len() as f64;
-    let cell_width = (track.width / 11.0).clamp(30.0, 46.0).max(7.0 * digits + 11.0);
+    let cell_width = (track.width / 9.0).clamp(30.0, 52.0).max(7.0 * digits + 11.0);
+    let primary = history.primary.and_then(|(_, id)| Some((id, query::stored_log(world.node(id)?)?)));
     let lanes = LaneContext {
         history,
-        primary: history.primary.and_then(|(_, id)| Some((id, query::stored_log(world.node(id)?)?))),
+        primary,
         window: StripWindow::newest(1..end.saturating_add(2), track.width, cell_width),
-        width: track.width,
+        track,
+        exposed: primary.map_or(0..0, |(id, log)| exposed_lsns(&servers, history, id, log)),
     };
-    let bottom = rows.last().map_or(area.bottom(), |row| row.bottom());
     let top = rows.first().map_or(area.y, |row| row.y);
     let banner = Rect { y: top - banner.height, ..banner };
-    draw_exposure(&servers, &lanes, diagram, banner, Rect { y: top, height: bottom - top, ..track });
+    diagram.part("exposure", |diagram| draw_exposure(&servers, &lanes, diagram, banner));
     for (&node, mut row) in servers.iter().zip(rows) {
-        diagram.panel(node.id, row);
-        draw_server(node, history, diagram, row.take_left(node_width));
+        if is_enclosed {
+            row.take_right(gutter);
+            row = draw_server(node, history, diagram, row);
+        } else {
+            diagram.panel(node.id, row);
+            draw_server(node, history, diagram, row.take_left(node_width));
+        }
         draw_log(node, &lanes, diagram, row);
     }
     routes::route_through_gutter(world, diagram, gutter);
 }
 
-/// Draws the band over acknowledged writes that no standby has, and a caption for those or for lost writes.
-fn draw_exposure(
+/// Returns the LSNs of the writes that `primary` has acknowledged in `log`, and that no standby has.
+fn exposed_lsns(
     servers: &[Node<'_>],
-    lanes: &LaneContext<'_>,
-    diagram: &mut Diagram<'_>,
-    mut banner: Rect,
-    track: Rect,
-) {
-    let Some((primary, log)) = lanes.primary else { return };
+    history: &ReplicationHistory,
+    primary: NodeId,
+    log: &Log,
+) -> Range<u64> {
     let standbys =
         servers.iter().filter(|node| node.id != primary).filter_map(|&node| query::stored_log(node));
     let replicated = standbys.map(|other| common_prefix_end(log, other)).max().unwrap_or(0);
-    let acknowledged = lanes.history.acknowledged_end(log);
+    replicated.saturating_add(1)..history.acknowledged_end(log).saturating_add(1)
+}
+
+/// Draws a caption for acknowledged writes that no standby has, and for lost writes.
+fn draw_exposure(servers: &[Node<'_>], lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, mut banner: Rect) {
+    let Some((primary, _)) = lanes.primary else { return };
     let lang = diagram.lang();
     let is_down = servers.iter().any(|node| node.id == primary && node.status == Status::Down);
     let at_risk =
-        if diagram.options.is_question_open || is_down { strings::AT_RISK_SHORT } else { strings::AT_RISK };
+        if diagram.is_masked("risk") || is_down { strings::AT_RISK_SHORT } else { strings::AT_RISK };
     let mut widgets = diagram.widgets(None).behind();
-    if acknowledged > replicated {
-        let [x, right] =
-            [replicated, acknowledged].map(|lsn| lanes.window.edge_x(track, lsn.saturating_add(1)));
-        widgets.pen().rect(Rect { x, width: right - x, ..track }, 4.0, Style::fill(ColorToken::WarnFill));
-    }
     banner.take_bottom(4.0);
     let lost = &lanes.history.lost;
     if !lost.is_empty() {
@@ -229,7 +247,7 @@ fn draw_exposure(
         for write in lost.iter().rev().take(SHOWN) {
             let chip = Chip::new(write.to_string(), Tint::Neutral).with_state(ChipState::Lost);
             banner.take_right(6.0);
-            widgets.chip(banner.take_right(chip.width()), &chip);
+            widgets.nested("lost").chip(banner.take_right(chip.width()), &chip);
         }
         banner.take_right(6.0);
         let caption = match lost.len() {
@@ -239,7 +257,7 @@ fn draw_exposure(
         let width = widgets.text(banner, &caption, font::TITLE.end(), ColorToken::Danger);
         banner.take_right(width + 12.0);
     }
-    if acknowledged > replicated {
+    if !lanes.exposed.is_empty() {
         let choices = [at_risk.get(lang), strings::AT_RISK_SHORT.get(lang)];
         widgets.first_fitting(banner, &choices, font::BODY.bold().end(), ColorToken::Warn);
     }
@@ -254,7 +272,8 @@ fn common_prefix_end(ours: &Log, theirs: &Log) -> u64 {
     lsn
 }
 
-fn draw_server(node: Node<'_>, history: &ReplicationHistory, diagram: &mut Diagram<'_>, rect: Rect) {
+/// Draws a server's box, and returns the area inside it.
+fn draw_server(node: Node<'_>, history: &ReplicationHistory, diagram: &mut Diagram<'_>, rect: Rect) -> Rect {
     let server = query::as_server(node);
     let is_primary = match server {
         Some(server) => server.leading.is_some(),
@@ -268,20 +287,17 @@ fn draw_server(node: Node<'_>, history: &ReplicationHistory, diagram: &mut Diagr
     };
     let name = diagram.localize(name).to_owned();
     let status = server.map_or_else(String::new, |server| epoch_text(server.epoch, diagram.lang()));
-    let style = diagram.node_style(node.id, NodeShape::Cylinder);
+    let style = diagram.node_style(node.id, NodeShape::Box);
     let style = NodeStyle { name, status: String::new(), status_tint: Tint::Neutral, ..style };
-    if rect.height >= 90.0 {
-        diagram.node(node.id, rect, &NodeStyle { status, ..style });
-    } else {
-        // A short node is drawn as a box, which has room for the epoch only below its name.
-        let mut rect = rect.centered(rect.width, 46.0);
-        diagram.node(node.id, rect, &style);
-        rect.take_top(if rect.height >= 42.0 { 24.0 } else { rect.height });
-        diagram.widgets(node.id).text(rect.inset(4.0, 2.0), &status, font::BODY, ColorToken::InkSoft);
+    if rect.height >= MIN_ENCLOSING_HEIGHT {
+        return diagram.node(node.id, rect, &NodeStyle { icon: Some(Icon::Cylinder), status, ..style });
     }
-    if let Some(primary) = server.and_then(|server| server.primary).filter(|&primary| primary != node.id) {
-        diagram.link(primary, node.id);
-    }
+    // A small box has room for the epoch only below its name.
+    let mut rect = rect.centered(rect.width, 46.0);
+    let inside = diagram.node(node.id, rect, &style);
+    rect.take_top(if rect.height >= 42.0 { 24.0 } else { rect.height });
+    diagram.widgets(node.id).text(rect.inset(4.0, 2.0), &status, font::BODY, ColorToken::InkSoft);
+    inside
 }
 
 fn epoch_text(epoch: u32, lang: Lang) -> String {
@@ -293,17 +309,24 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
     let empty = Log::default();
     let log = query::stored_log(node).unwrap_or(&empty);
     let (lang, window, server) = (diagram.lang(), lanes.window, query::as_server(node));
-    let style = diagram.node_style(node.id, NodeShape::Cylinder);
+    let style = diagram.node_style(node.id, NodeShape::Box);
     // A warning would answer the lessons' questions about what this server does next, unless it reports
     // what has already happened.
     let has_stopped = server.is_some_and(|server| server.has_stopped_replication);
-    let has_warning =
-        has_stopped || (style.status_tint != Tint::Neutral && !diagram.options.is_question_open);
-    let mut strip = row.centered(row.width, 38.0 + 2.0 * LABEL_HEIGHT + 8.0);
-    strip = strip.take_right(lanes.width);
+    let has_warning = has_stopped || (style.status_tint != Tint::Neutral && !diagram.is_masked("warnings"));
+    let row = row.centered(row.width, 44.0 + 2.0 * LABEL_HEIGHT + 8.0);
+    let mut strip = Rect { y: row.y, height: row.height, ..lanes.track };
     let above = strip.take_top(if strip.height >= 52.0 { LABEL_HEIGHT } else { 0.0 });
     let mut below =
         strip.take_bottom(if strip.height >= 36.0 { (strip.height - 20.0).min(22.0) } else { 0.0 });
+    if !lanes.exposed.is_empty() {
+        let [x, right] = [lanes.exposed.start, lanes.exposed.end].map(|lsn| window.edge_x(strip, lsn));
+        let band = Rect { x, width: right - x, ..strip }.inset(0.0, -3.0);
+        let style = Style::fill(ColorToken::WarnFill).with_stroke(ColorToken::Warn, 1.0);
+        diagram.part("exposure", |diagram| {
+            diagram.widgets(node.id).named("at risk").pen().rect(band, 4.0, style);
+        });
+    }
     let mut widgets = diagram.widgets(node.id);
     let flushed = query::flushed_lsn(node);
     widgets.strip(strip, window, &|lsn| {
@@ -332,6 +355,7 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
             true => (font::BODY.bold(), ColorToken::Warn),
             false => (font::CAPTION, ColorToken::InkSoft),
         };
+        let mut widgets = widgets.nested("position");
         if lsn == 0 {
             widgets.text(right, &label, font, color);
         } else if widgets.first_fitting(left.inset(1.0, 0.0), &[&label], font.end(), color) == 0.0 {
@@ -355,6 +379,7 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
             let bracket = Rect { x, width: right - x, ..below.take_top(7.0_f64.min(below.height - 13.0)) };
             let corners: [Point; 4] =
                 [(0.0, 0.4), (0.0, 1.0), (1.0, 1.0), (1.0, 0.4)].map(|(x, y)| bracket.at(x, y));
+            let mut widgets = widgets.nested("lag");
             widgets.pen().polyline(&corners, false, Style::stroke(ColorToken::InkSoft, 1.0));
             let text = fill!(strings::BEHIND, lang, count = primary.end() - common);
             let width = font::BODY.bold().width_of(&text).min(below.width);
@@ -432,13 +457,6 @@ fn draw_client(
     let style = NodeStyle { status: String::new(), ..diagram.node_style(node.id, NodeShape::Box) };
     let mut inside = diagram.node(node.id, rect, &style);
     let Some(Replication::Client(client)) = node.machine() else { return };
-    // An idle client has no link to a server that has ceased to be a primary.
-    let is_primary =
-        |id: &NodeId| world.node(*id).and_then(query::as_server).is_some_and(|it| it.leading.is_some());
-    let presumed = Some(client.primary.unwrap_or(NodeId::server(1))).filter(is_primary);
-    if let Some(server) = client.call.map(|call| call.server).or(presumed) {
-        diagram.link(node.id, server);
-    }
     let lang = diagram.lang();
     let mut widgets = diagram.widgets(node.id);
     let mut rows: Vec<_> =

@@ -1,4 +1,4 @@
-//! The paths of messages through the gutter between the servers and their logs. The servers are too close together
+//! The paths of messages through the gutter to the right of the servers. The servers are too close together
 //! for a message to be seen travelling straight from one to the next.
 
 use faultscope_framework::lab::prelude::*;
@@ -15,7 +15,7 @@ pub(super) fn route_through_gutter(world: World<'_>, diagram: &mut Diagram<'_>, 
         group.extend(diagram.placement(node.id).map(|placement| (node.id, placement.bounds)));
     }
     let Some(&(_, first)) = servers.first() else { return };
-    others.retain(|(_, bounds)| bounds.bottom() < first.y && bounds.right() > first.right());
+    others.retain(|(_, bounds)| bounds.bottom() < first.y && bounds.right() > first.at(0.3, 0.0).x);
     for (index, &(id, bounds)) in servers.iter().enumerate() {
         for (skipped, &(other, below)) in servers.iter().skip(index + 1).enumerate() {
             // A path that skips a server encloses those between neighbours.
@@ -26,7 +26,7 @@ pub(super) fn route_through_gutter(world: World<'_>, diagram: &mut Diagram<'_>, 
         }
         for &(other, above) in &others {
             let (end, x) = (bounds.at(1.0, 0.5), bounds.right() + 0.6 * width);
-            let start = Point::new(x.max(above.x + 12.0), above.bottom());
+            let start = Point::new(x.max(above.x + 12.0).min(above.right() - 12.0), above.bottom());
             diagram.route(
                 other,
                 id,

@@ -7,6 +7,7 @@ use faultscope_scene::{Identity, MarkRole, digest};
 
 use super::appearance::{key_count, status_remark};
 use super::cluster::{Cluster, KeyLookup, tint};
+use super::parts::owned_by;
 use super::{panel, servers};
 use crate::ring::strings;
 
@@ -41,7 +42,10 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
     if !cluster.has_few_keys() && !is_short {
         let legend =
             diagram.localize(if cluster.has_change() { strings::DOTS_ORIGIN } else { strings::DOTS });
-        diagram.widgets(None).text(area.take_bottom(16.0), legend, font::CAPTION, ColorToken::Quiet);
+        let line = area.take_bottom(16.0);
+        diagram.part("keys", |diagram| {
+            diagram.widgets(None).text(line, legend, font::CAPTION, ColorToken::Quiet)
+        });
     }
     let buckets = draw_buckets(cluster, diagram, area);
     // A key with many jumps shows jump hashing best, and suits the other algorithms as well as any.
@@ -49,7 +53,8 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
     let example = cluster.params.key_ids().take(EXAMPLE_KEYS).max_by_key(jumps);
     let example = example.and_then(|key| cluster.look_up(key_name(key)));
     let Some(lookup) = cluster.lookup.as_ref().or(example.as_ref()) else { return };
-    let arrow_start = draw_formula(cluster, diagram, row.inset(4.0, 0.0), lookup);
+    let arrow_start =
+        diagram.part("formula", |diagram| draw_formula(cluster, diagram, row.inset(4.0, 0.0), lookup));
     let top_of = |server: NodeId| {
         buckets.iter().find(|(id, _)| *id == server).map(|(_, rect)| Rect {
             x: rect.x,
@@ -60,7 +65,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
     let columns: Vec<Rect> = cluster.members().iter().filter_map(|&server| top_of(server)).collect();
     // With two rows of buckets, there is no space above each of them.
     let is_one_row = buckets.iter().all(|(_, rect)| rect.y < area.y + 1.0);
-    match cluster.params.algorithm {
+    diagram.part("formula", |diagram| match cluster.params.algorithm {
         Algorithm::Slots => draw_slots(cluster, diagram, strip, lookup),
         _ if !is_one_row => {}
         Algorithm::Jump => draw_jumps(diagram, &columns, lookup),
@@ -70,7 +75,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
             let Some(column) = top_of(lookup.owner) else { return };
             diagram.widgets(None).behind().arrow(arrow_start, column.at(0.5, 1.0), ColorToken::Accent);
         }
-    }
+    });
 }
 
 /// Draws the clients side by side, with their captions out of the way of their messages.
@@ -201,10 +206,11 @@ fn draw_buckets(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, area: Rect) ->
     let (mut buckets, mut insides) = (Vec::new(), Vec::new());
     for (index, server) in cluster.world.servers().map(|node| node.id).enumerate() {
         let cell = area.row(index / columns, rows, 4.0).column(index % columns, columns, gap);
-        insides.extend(draw_bucket(cluster, diagram, cell, server, fullest).map(|inside| (server, inside)));
+        let inside = diagram.part("servers", |diagram| draw_bucket(cluster, diagram, cell, server, fullest));
+        insides.extend(inside.map(|inside| (server, inside)));
         buckets.push((server, cell));
     }
-    draw_dots(cluster, diagram, &insides, fullest);
+    diagram.part("keys", |diagram| draw_dots(cluster, diagram, &insides, fullest));
     buckets
 }
 
@@ -230,8 +236,7 @@ fn draw_bucket(
     let (count, held) = (key_count(held, diagram.lang()), format_thousands(held));
     let status = status_remark(cluster.world, cluster.history, server, diagram.lang());
     let (text, color) = status.unwrap_or((count, ColorToken::InkSoft));
-    let mut widgets = diagram.widgets(server);
-    widgets.first_fitting(footer, &[&text, &held], font::BODY.middle(), color);
+    diagram.widgets(server).first_fitting(footer, &[&text, &held], font::BODY.middle(), color);
     let chip_rows = (inside.height / 17.0) as u64;
     if cluster.has_few_keys() && chip_rows >= fullest && inside.width >= 34.0 {
         let mut rest = inside.centered(90.0, inside.height);
@@ -239,7 +244,11 @@ fn draw_bucket(
             let chip = Chip { tint: tint(key.before), ..cluster.chip(key) };
             let chip = chip.pending_if(!cluster.is_switched() && !cluster.has_arrived(key));
             let slot = rest.take_bottom((inside.height / fullest as f64).min(26.0));
-            widgets.chip(slot.inset(0.0, 1.5), &chip);
+            diagram.part("keys", |diagram| {
+                owned_by(diagram, server, key.moves(), &mut |diagram| {
+                    diagram.widgets(server).nested("keys").chip(slot.inset(0.0, 1.5), &chip);
+                });
+            });
         }
         return None;
     }
@@ -296,6 +305,8 @@ fn draw_dots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, insides: &[(NodeI
             false => (0.3, Style::fill(color)),
         };
         let identity = Identity { name, datum: name, role: MarkRole::Datum };
-        diagram.widgets(server).pen().identify(identity).circle(at, radius * pitch, style);
+        owned_by(diagram, server, key.moves(), &mut |diagram| {
+            diagram.widgets(server).pen().identify(identity).circle(at, radius * pitch, style);
+        });
     }
 }

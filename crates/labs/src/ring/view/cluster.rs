@@ -49,6 +49,13 @@ pub(super) struct ServerLoad {
     pub(super) lost: u64,
 }
 
+impl ServerLoad {
+    /// Returns whether the server gains or loses a key in the latest membership change.
+    pub(super) const fn changes(&self) -> bool {
+        self.gained + self.lost > 0
+    }
+}
+
 /// The cluster under the newest view.
 pub(super) struct Cluster<'a> {
     pub(super) world: World<'a>,

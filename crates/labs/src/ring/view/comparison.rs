@@ -21,38 +21,46 @@ const MIN_SERVERS_RADIUS: f64 = 60.0;
 pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {
     let modulo = cluster.ownership.keys_under_mod_n(cluster.params);
     let mut has_phases = false;
-    if area.width > (1.25 * area.height).max(MIN_PAIR_WIDTH) {
+    let (modulo_header, circle, ring_header) = if area.width > (1.25 * area.height).max(MIN_PAIR_WIDTH) {
         area = area.centered(2.0 * area.height + 40.0, area.height);
         if !diagram.is_short() {
             let mut footer = area.take_bottom(24.0);
             panel::draw_phases(cluster, diagram, footer.take_right(footer.width / 2.0).centered(260.0, 24.0));
             let legend =
                 diagram.localize(if cluster.has_change() { strings::DOTS_MOVED } else { strings::DOTS });
-            diagram.widgets(None).text(footer, legend, font::CAPTION, ColorToken::Quiet);
+            diagram.part("keys", |diagram| {
+                diagram.widgets(None).text(footer, legend, font::CAPTION, ColorToken::Quiet)
+            });
         }
         let mut left = area.column(0, 2, 28.0);
-        draw_header(cluster, diagram, left.take_top(HEADER_HEIGHT), strings::MOD_N_TITLE, modulo);
-        draw_modulo(cluster, diagram, left, modulo);
         area = area.column(1, 2, 28.0);
-        draw_header(cluster, diagram, area.take_top(HEADER_HEIGHT), strings::RING_TITLE, cluster.table);
         has_phases = !diagram.is_short();
+        (left.take_top(HEADER_HEIGHT), left, area.take_top(HEADER_HEIGHT))
     } else if area.width > area.height {
         let mut column = area.take_left(COLUMN_WIDTH.max(area.width - area.height - 8.0));
         area.take_left(4.0);
         let height = HEADER_HEIGHT + 18.0;
-        draw_header(cluster, diagram, column.take_top(height), strings::MOD_N_TITLE, modulo);
-        draw_header(cluster, diagram, column.take_bottom(height), strings::RING_TITLE, cluster.table);
+        let (top, bottom) = (column.take_top(height), column.take_bottom(height));
         column.take_bottom(24.0);
-        draw_modulo(cluster, diagram, column.take_top(column.width), modulo);
+        let circle = column.take_top(column.width);
         let arrow = Point::new(column.right(), column.bottom() + 35.0);
-        diagram.widgets(None).arrow(arrow - Point::new(20.0, 0.0), arrow, ColorToken::InkSoft);
+        diagram.part("headline", |diagram| {
+            diagram.widgets(None).arrow(arrow - Point::new(20.0, 0.0), arrow, ColorToken::InkSoft);
+        });
+        (top, circle, bottom)
     } else {
         let mut top = area.take_top(2.0 * HEADER_HEIGHT + 6.0);
-        draw_modulo(cluster, diagram, top.take_left(top.height), modulo);
+        let circle = top.take_left(top.height);
         top.take_left(10.0);
-        draw_header(cluster, diagram, top.take_top(HEADER_HEIGHT), strings::MOD_N_TITLE, modulo);
-        draw_header(cluster, diagram, top.take_bottom(HEADER_HEIGHT), strings::RING_TITLE, cluster.table);
-    }
+        (top.take_top(HEADER_HEIGHT), circle, top.take_bottom(HEADER_HEIGHT))
+    };
+    diagram.part("modulo", |diagram| {
+        draw_header(cluster, diagram, modulo_header, strings::MOD_N_TITLE, modulo);
+        draw_modulo(cluster, diagram, circle, modulo);
+    });
+    diagram.part("headline", |diagram| {
+        draw_header(cluster, diagram, ring_header, strings::RING_TITLE, cluster.table);
+    });
     hash_ring::draw(cluster, diagram, area);
     if !has_phases {
         panel::draw_current_phase(cluster, diagram, area);
@@ -90,7 +98,7 @@ fn draw_header(
     };
     widgets.value(heading.inset(1.0, 0.0), title, size, Anchor::Start, ColorToken::Ink);
     widgets.value(first.inset(1.0, 0.0), &share, 22.0, anchor, ColorToken::Ink);
-    widgets.bar(bar, moved as f64 / all as f64, 0.0, Tint::Neutral);
+    widgets.nested(title).bar(bar, moved as f64 / all as f64, 0.0, Tint::Neutral);
     if last.width >= font::BODY.width_of(&keys) + 76.0 {
         widgets.text(last.take_left(76.0), &servers, font::BODY, ColorToken::InkSoft);
     }
@@ -100,7 +108,7 @@ fn draw_header(
 /// Draws the keys at the same places as on the ring, in the colours of their owners under mod N.
 fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, table: &KeyTable) {
     let geometry = RingGeometry::new(bounds, false);
-    geometry.draw_dots(diagram, table, &|_| true);
+    geometry.draw_dots(diagram, table, &table.keys, &|_| true);
     if geometry.radius < MIN_SERVERS_RADIUS {
         return;
     }
@@ -109,6 +117,7 @@ fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, t
     let mut widgets = diagram.widgets(None);
     for disc in places.discs.iter().filter(|disc| cluster.ownership.view.involves(disc.server)) {
         let (tint, radius) = (tint(disc.server), places.diameter / 2.0 - 1.5);
+        let mut widgets = widgets.nested(("modulo", disc.server));
         widgets.pen().circle(disc.center, radius, Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.5));
         let inside = Rect::from_center(disc.center, 2.0 * radius, 2.0 * radius);
         widgets.first_fitting(

@@ -4,10 +4,12 @@ use std::f64::consts::TAU;
 
 use faultscope_framework::lab::diagram::HashRingArc;
 use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::ring::key_name;
 
 use super::appearance::status_remark;
 use super::cluster::{Cluster, KeyLookup, tint};
 use super::ownership::{ArcOwners, KeyOwners, KeyTable};
+use super::parts::owned_by;
 use super::servers::{NodePositions, ServerDisc};
 use crate::ring::strings;
 
@@ -53,11 +55,13 @@ impl RingGeometry {
         pixels / (TAU * self.radius)
     }
 
-    /// Draws each key as a dot at its hash. Keys that change owner are large, and hollow until they arrive.
+    /// Draws some `keys` of a table as dots at their hashes. Keys that change owner are large, and hollow until they
+    /// arrive.
     pub(super) fn draw_dots(
         self,
         diagram: &mut Diagram<'_>,
         table: &KeyTable,
+        keys: &[KeyOwners],
         has_arrived: &dyn Fn(&KeyOwners) -> bool,
     ) {
         let inner = self.radius + self.width / 2.0 + 4.0;
@@ -68,7 +72,7 @@ impl RingGeometry {
         let has_moves = table.moved() > 0;
         let mut widgets = diagram.widgets(None).behind().exact();
         let mut pen = widgets.pen();
-        for key in table.keys.iter().filter(|key| key.rank % stride == 0) {
+        for key in keys.iter().filter(|key| key.rank % stride == 0) {
             let row = (key.rank / stride % rows) as f64;
             let at = self.center + key.direction * (inner + (row + 0.5) * (self.band - 2.0) / rows as f64);
             let color = tint(key.after).stroke();
@@ -100,56 +104,106 @@ impl RingGeometry {
         }
     }
 
-    fn draw_arcs(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
-        let arcs = cluster.ownership.arcs();
-        let mut widgets = diagram.widgets(None).behind();
-        let serving = |arc: &ArcOwners| {
-            let owner = cluster.serving(arc.before, arc.after);
-            let is_pending = cluster.is_down(owner);
-            let tint = if is_pending { Tint::Neutral } else { tint(owner) };
-            HashRingArc { start: arc.start, sweep: arc.sweep, tint, is_pending }
+    fn holds(self, disc: &ServerDisc) -> bool {
+        (disc.center.distance(self.center) - self.radius).abs() < 1.0
+    }
+
+    /// Draws an arc in the colour of the server that serves it, and inside it a dashed one for a server that is about
+    /// to take over.
+    fn draw_arc(
+        self,
+        cluster: &Cluster<'_>,
+        diagram: &mut Diagram<'_>,
+        arc: &ArcOwners,
+        places: &NodePositions,
+    ) {
+        let owner = cluster.serving(arc.before, arc.after);
+        let is_pending = cluster.is_down(owner);
+        let color = if is_pending { Tint::Neutral } else { tint(owner) };
+        let whole = HashRingArc { start: arc.start, sweep: arc.sweep, tint: color, is_pending };
+        // An arc ends in an arrowhead at its server, which shows the direction of a lookup.
+        let is_at_end = |disc: &ServerDisc| {
+            disc.turn.is_some_and(|turn| (arc.start + arc.sweep - turn).abs() < 1e-9)
+                && self.holds(disc)
+                && cluster.members().contains(&disc.server)
         };
-        let mut drawn: Vec<HashRingArc> = arcs.iter().map(serving).collect();
-        let mut heads = Vec::new();
-        let is_on_ring = |disc: &&ServerDisc| (disc.center.distance(self.center) - self.radius).abs() < 1.0;
-        for disc in places.discs.iter().filter(is_on_ring) {
-            // An arc ends in an arrowhead at its server, which shows the direction of a lookup.
-            let is_own = |arc: &&mut HashRingArc| {
-                disc.turn.is_some_and(|turn| (arc.start + arc.sweep - turn).abs() < 1e-9)
-            };
-            let (rim, head) = (self.turns(places.diameter / 2.0), self.turns(1.5 * self.width));
-            let Some(arc) = drawn.iter_mut().find(is_own) else { continue };
-            if cluster.members().contains(&disc.server) && arc.sweep > 2.0 * rim + head {
-                arc.sweep -= rim + head - self.turns(2.0);
-                heads.push((arc.start + arc.sweep - self.turns(2.0), head, arc.tint));
+        let (rim, head) = (self.turns(places.diameter / 2.0), self.turns(1.5 * self.width));
+        let has_head = arc.sweep > 2.0 * rim + head && places.discs.iter().any(is_at_end);
+        let sweep = arc.sweep - if has_head { rim + head - self.turns(2.0) } else { 0.0 };
+        let (mut widgets, size) = (diagram.widgets(None).behind(), self.width as f32);
+        widgets.hash_ring(self.center, self.radius, size, &[HashRingArc { sweep, ..whole }]);
+        if has_head {
+            let base = arc.start + sweep - self.turns(2.0);
+            let [from, tip] = [base, base + head].map(|turn| self.center.polar(self.radius, turn));
+            widgets.pen().arrowhead(from, tip, 1.5 * size, 2.1 * size, Style::fill(color.stroke()));
+        }
+        if !cluster.is_switched() && arc.before != arc.after {
+            let pending = HashRingArc { tint: tint(arc.after), is_pending: true, ..whole };
+            widgets.hash_ring(self.center, self.radius - self.width - 1.0, 0.6 * size, &[pending]);
+        }
+    }
+
+    fn draw_arcs(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
+        if diagram.is_hidden("arcs") {
+            let style = Style::stroke(ColorToken::Control, 3.0);
+            diagram.widgets(None).behind().pen().circle(self.center, self.radius, style);
+        }
+        diagram.part("arcs", |diagram| {
+            for arc in cluster.ownership.arcs() {
+                let (owner, moves) = (cluster.serving(arc.before, arc.after), arc.before != arc.after);
+                owned_by(diagram, owner, moves, &mut |diagram| self.draw_arc(cluster, diagram, arc, places));
             }
+        });
+    }
+
+    /// Joins each lit server to its virtual nodes.
+    fn draw_virtual_nodes(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
+        for point in cluster.placement().points() {
+            let server = cluster.members().get(point.node as usize).filter(|&&id| diagram.is_node_lit(id));
+            let Some((&server, center)) = server.and_then(|id| Some((id, places.center_of(*id)?))) else {
+                continue;
+            };
+            let at = self.center.polar(self.radius, cluster.ownership.turn(point.position));
+            let stroke = Style::stroke(tint(server).stroke(), 1.5);
+            let mut widgets = diagram.widgets(None).behind();
+            let mut pen = widgets.pen();
+            pen.line(center, at, stroke).diamond(
+                at,
+                (0.7 * self.width).max(5.0),
+                stroke.with_fill(ColorToken::Sheet),
+            );
         }
-        widgets.hash_ring(self.center, self.radius, self.width as f32, &drawn);
-        for (base, length, tint) in heads {
-            let [from, tip] = [base, base + length].map(|turn| self.center.polar(self.radius, turn));
-            let size = self.width as f32;
-            widgets.pen().arrowhead(from, tip, 1.5 * size, 2.1 * size, Style::fill(tint.stroke()));
+    }
+
+    /// Names one key, and draws an arrow from it to each server that stores it.
+    fn draw_replicas(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
+        let key = cluster.params.key_ids().start + cluster.params.key_count() / 2;
+        let Some(lookup) = cluster.look_up(key_name(key)) else { return };
+        let direction = Point::default().polar(1.0, cluster.ownership.turn(lookup.position));
+        self.draw_named_key(diagram, direction, &lookup.chip(), &mut Vec::new());
+        let from = self.center + direction * (self.radius - self.width / 2.0);
+        for to in cluster.view.replicas(key).iter().filter_map(|&server| places.center_of(server)) {
+            diagram.widgets(None).arrow(from, to.towards(from, places.diameter / 2.0), ColorToken::Accent);
         }
-        if !cluster.is_switched() {
-            let moving = arcs.iter().filter(|arc| arc.before != arc.after);
-            let pending =
-                |arc: &ArcOwners| HashRingArc { tint: tint(arc.after), is_pending: true, ..serving(arc) };
-            let pending: Vec<HashRingArc> = moving.map(pending).collect();
-            widgets.hash_ring(self.center, self.radius - self.width - 1.0, 0.6 * self.width as f32, &pending);
-        }
-        // The hash position of a server drawn off the ring is marked. A line from outside would cross the keys, so
-        // the mark gets the server's name instead.
-        for disc in places.discs.iter().filter(|disc| !is_on_ring(disc) && !cluster.has_left(disc.server)) {
+    }
+
+    /// Marks the hash of each server that is drawn off the ring.
+    fn draw_positions(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
+        for disc in places.discs.iter().filter(|disc| !self.holds(disc) && !cluster.has_left(disc.server)) {
             let Some(turn) = disc.turn else { continue };
             let (at, ink) = (self.center.polar(self.radius, turn), Style::stroke(ColorToken::Ink, 1.5));
             if disc.center.distance(self.center) < self.radius {
                 diagram.widgets(None).behind().pen().line(disc.center, at, ink);
             } else {
+                // A line from outside would cross the keys, so the mark gets the server's name instead.
                 let name = cluster.params.server_name(disc.server);
                 self.draw_inner_label(diagram, turn, self.width + 4.0, &name, (font::TITLE, ColorToken::Ink));
             }
             let size = (0.9 * self.width).max(5.0);
             diagram.widgets(None).behind().pen().diamond(at, size, ink.with_fill(ColorToken::Sheet));
+        }
+        if diagram.is_lit("positions") && places.discs.iter().all(|disc| disc.turn.is_none()) {
+            self.draw_virtual_nodes(cluster, diagram, places);
         }
     }
 
@@ -195,7 +249,7 @@ impl RingGeometry {
         }
         behind.pen().circle(point, (0.38 * self.width).max(3.0), stroke.with_fill(ColorToken::Sheet));
         if let Some(rect) = free {
-            diagram.widgets(None).chip(rect, chip);
+            diagram.widgets(None).named("ring").chip(rect, chip);
         }
     }
 
@@ -247,41 +301,37 @@ impl RingGeometry {
         let depth = self.width + 10.0;
         let (radius, accent) = (self.radius - depth, Style::stroke(ColorToken::Accent, 1.5));
         let start = self.center.polar(radius, turn);
-        let mut widgets = diagram.widgets(None).behind();
-        let mut pen = widgets.pen();
-        if is_on_ring {
-            pen.line(self.center.towards(start, 28.0), start, accent.dashed(2.0, 4.0));
-        } else if let Some(owner) = places.center_of(lookup.owner) {
-            pen.line(self.center.polar(radius, end_turn), owner, accent.dashed(2.0, 4.0));
-        }
-        pen.circle(start, 3.5, Style::fill(ColorToken::Accent));
-        if sweep > self.turns(10.0) {
-            let [from, tip] =
-                [turn + sweep - self.turns(8.0), turn + sweep].map(|turn| self.center.polar(radius, turn));
-            pen.arc(self.center, radius, turn, sweep - self.turns(4.0), accent);
-            pen.arrowhead(from, tip, 8.0, 7.0, Style::fill(ColorToken::Accent));
-        }
-        if is_on_ring && self.radius >= 100.0 {
-            let style = (if self.radius < 150.0 { font::BODY } else { NOTE_FONT }, ColorToken::Accent);
-            let hash = fill!(strings::HASH_OF, diagram.lang(), key = lookup.name);
-            self.draw_inner_label(
-                diagram,
-                turn - self.turns(if self.radius < 150.0 { 42.0 } else { 46.0 }),
-                depth + 8.0,
-                &hash,
-                style,
-            );
-            if sweep > self.turns(40.0) && self.radius >= 150.0 {
-                let text = diagram.localize(strings::CLOCKWISE);
-                self.draw_inner_label(
-                    diagram,
-                    turn + (sweep / 2.0).min(self.turns(70.0)),
-                    depth + 6.0,
-                    text,
-                    style,
-                );
+        let style = (if self.radius < 150.0 { font::BODY } else { NOTE_FONT }, ColorToken::Accent);
+        diagram.part("hash", |diagram| {
+            let mut widgets = diagram.widgets(None).behind();
+            if is_on_ring {
+                widgets.pen().line(self.center.towards(start, 28.0), start, accent.dashed(2.0, 4.0));
             }
-        }
+            widgets.pen().circle(start, 3.5, Style::fill(ColorToken::Accent));
+            if is_on_ring && self.radius >= 100.0 {
+                let hash = fill!(strings::HASH_OF, diagram.lang(), key = lookup.name);
+                let before = turn - self.turns(if self.radius < 150.0 { 42.0 } else { 46.0 });
+                self.draw_inner_label(diagram, before, depth + 8.0, &hash, style);
+            }
+        });
+        diagram.part("clockwise", |diagram| {
+            let mut widgets = diagram.widgets(None).behind();
+            let mut pen = widgets.pen();
+            if let Some(owner) = places.center_of(lookup.owner).filter(|_| !is_on_ring) {
+                pen.line(self.center.polar(radius, end_turn), owner, accent.dashed(2.0, 4.0));
+            }
+            if sweep > self.turns(10.0) {
+                let [from, tip] = [turn + sweep - self.turns(8.0), turn + sweep]
+                    .map(|turn| self.center.polar(radius, turn));
+                pen.arc(self.center, radius, turn, sweep - self.turns(4.0), accent);
+                pen.arrowhead(from, tip, 8.0, 7.0, Style::fill(ColorToken::Accent));
+            }
+            if is_on_ring && sweep > self.turns(40.0) && self.radius >= 150.0 {
+                let (text, middle) =
+                    (diagram.localize(strings::CLOCKWISE), turn + (sweep / 2.0).min(self.turns(70.0)));
+                self.draw_inner_label(diagram, middle, depth + 6.0, text, style);
+            }
+        });
     }
 
     /// Names the owners of long arcs, so that colour is not the only cue.
@@ -292,7 +342,9 @@ impl RingGeometry {
             let color = if cluster.is_down(owner) { ColorToken::Danger } else { ColorToken::Quiet };
             let middle = arc.start + arc.sweep / 2.0;
             let name = cluster.params.server_name(owner);
-            self.draw_inner_label(diagram, middle, depth, &name, (font::CAPTION, color));
+            owned_by(diagram, owner, arc.before != arc.after, &mut |diagram| {
+                self.draw_inner_label(diagram, middle, depth, &name, (font::CAPTION, color));
+            });
         }
     }
 
@@ -383,36 +435,59 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rec
     let places =
         on_ring.unwrap_or_else(|| NodePositions::inside(cluster, geometry.center, geometry.inner_radius()));
     places.draw(cluster, diagram, geometry.center);
-    geometry.draw_arcs(cluster, diagram, &places);
+    diagram.part("ring", |diagram| geometry.draw_arcs(cluster, diagram, &places));
+    diagram.part("positions", |diagram| geometry.draw_positions(cluster, diagram, &places));
+    diagram.part("keys", |diagram| draw_keys(cluster, diagram, geometry, has_names));
+    for disc in &places.discs {
+        diagram.part("servers", |diagram| draw_status(cluster, diagram, geometry, disc.server));
+    }
+    if let Some(lookup) = &cluster.lookup {
+        geometry.draw_lookup(cluster, diagram, lookup, &places);
+    }
+    if diagram.is_lit("replicas") {
+        diagram.part("replicas", |diagram| geometry.draw_replicas(cluster, diagram, &places));
+    }
+    if is_on_ring {
+        diagram.part("moving", |diagram| geometry.draw_handover(cluster, diagram, &places));
+    } else {
+        if geometry.radius >= 120.0 {
+            diagram.part("arcs", |diagram| geometry.draw_arc_labels(cluster, diagram));
+        }
+        if cluster.is_changing() {
+            diagram.part("moving", |diagram| RingGeometry::draw_flows(diagram, cluster.table, &places));
+        }
+    }
+}
+
+/// Draws the keys as chips if there is room for their names, and otherwise as dots. The traced key always has a chip.
+fn draw_keys(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingGeometry, has_names: bool) {
     let mut placed = Vec::new();
     if has_names {
         // Placing chips in ring order keeps them where they are when owners change.
         let mut keys: Vec<&KeyOwners> = cluster.table.keys.iter().collect();
         sort_by_key(&mut keys, |key| key.rank);
         for key in keys {
-            geometry.draw_named_key(diagram, key.direction, &cluster.chip(key), &mut placed);
+            let mut chip = cluster.chip(key);
+            if diagram.is_hidden("arcs") {
+                chip.tint = Tint::Neutral;
+            }
+            let is_traced = cluster.lookup.as_ref().is_some_and(|lookup| lookup.key == Some(key.key));
+            owned_by(diagram, cluster.serving(key.before, key.after), key.moves(), &mut |diagram| {
+                diagram.part(if is_traced { "hash" } else { "keys" }, |diagram| {
+                    geometry.draw_named_key(diagram, key.direction, &chip, &mut placed);
+                });
+            });
         }
     } else {
-        geometry.draw_dots(diagram, cluster.table, &|key| cluster.has_arrived(key));
+        for keys in cluster.table.keys.chunk_by(|a, b| (a.after, a.moves()) == (b.after, b.moves())) {
+            owned_by(diagram, keys[0].after, keys[0].moves(), &mut |diagram| {
+                geometry.draw_dots(diagram, cluster.table, keys, &|key| cluster.has_arrived(key));
+            });
+        }
     }
     if let Some(lookup) = cluster.lookup.as_ref().filter(|lookup| !has_names || lookup.key.is_none()) {
         let direction = Point::default().polar(1.0, cluster.ownership.turn(lookup.position));
-        geometry.draw_named_key(diagram, direction, &lookup.chip(), &mut placed);
-    }
-    for disc in &places.discs {
-        draw_status(cluster, diagram, geometry, disc.server);
-    }
-    if let Some(lookup) = &cluster.lookup {
-        geometry.draw_lookup(cluster, diagram, lookup, &places);
-    }
-    if is_on_ring {
-        geometry.draw_handover(cluster, diagram, &places);
-    } else {
-        if geometry.radius >= 120.0 {
-            geometry.draw_arc_labels(cluster, diagram);
-        }
-        if cluster.is_changing() {
-            RingGeometry::draw_flows(diagram, cluster.table, &places);
-        }
+        diagram
+            .part("hash", |diagram| geometry.draw_named_key(diagram, direction, &lookup.chip(), &mut placed));
     }
 }

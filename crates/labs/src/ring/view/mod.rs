@@ -10,12 +10,13 @@ mod fields;
 mod hash_ring;
 mod ownership;
 mod panel;
+mod parts;
 mod servers;
 mod summary;
 
 use faultscope_framework::lab::control::ControlKind;
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::ring::{Client, Message, Ring, key_name};
+use faultscope_protocol::ring::{Client, Command, Message, Ring, key_name};
 
 use self::appearance::{client_appearance, item_count, server_appearance};
 use self::cluster::{Cluster, MAX_NAMED_KEYS, tint};
@@ -38,6 +39,18 @@ impl LabView for RingModel {
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Ring> = fields::fields;
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("v{epoch}");
+    const PARTS: &'static [&'static str] = parts::PARTS;
+
+    fn command_obstacle(&self, world: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let view = newest_view(world)?;
+        match (command, view.members_next().contains(&node.id)) {
+            (Command::Join, true) => Some(strings::ALREADY_MEMBER),
+            (Command::Leave, false) if view.membership().retired.contains(&node.id) => {
+                Some(strings::ALREADY_LEFT)
+            }
+            _ => None,
+        }
+    }
 
     /// Returns a server's host name, if it has one, or the name of the only client.
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {

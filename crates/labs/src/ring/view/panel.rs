@@ -9,6 +9,7 @@ use faultscope_protocol::ring::{Phase, key_name};
 use super::appearance::rejected_last_command;
 use super::cluster::{Cluster, ServerLoad, tint};
 use super::ownership::KeyOwners;
+use super::parts::owned_by;
 use crate::ring::query::items_of;
 use crate::ring::strings::{self, property, setting};
 
@@ -28,14 +29,17 @@ pub(super) fn draw_beside(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut 
     draw_headline(cluster, diagram, rect.take_top(48.0));
     let mut lines = rect.take_top(if diagram.is_short() { 2.0 } else { 3.0 } * REMARK_HEIGHT + 4.0);
     for (remark, color) in remarks(cluster, diagram, lines.width) {
-        diagram.widgets(None).text(lines.take_top(REMARK_HEIGHT), &remark, font::BODY, color);
+        let line = lines.take_top(REMARK_HEIGHT);
+        diagram.part("remarks", |diagram| diagram.widgets(None).text(line, &remark, font::BODY, color));
     }
     draw_phases(cluster, diagram, rect.take_bottom(24.0));
     rect.take_bottom(8.0);
     let heading = rect.take_top(18.0);
-    let has_chips = draw_servers(cluster, diagram, rect);
-    let title = diagram.localize(if has_chips { strings::KEYS_STORED } else { strings::KEYS_OWNED });
-    diagram.widgets(None).text(heading, title, font::CAPTION.bold(), ColorToken::Quiet);
+    diagram.part("loads", |diagram| {
+        let has_chips = draw_servers(cluster, diagram, rect);
+        let title = diagram.localize(if has_chips { strings::KEYS_STORED } else { strings::KEYS_OWNED });
+        diagram.widgets(None).text(heading, title, font::CAPTION.bold(), ColorToken::Quiet);
+    });
 }
 
 /// Returns the height that [`draw_below`] needs to show every server's key count, in pixels.
@@ -47,11 +51,13 @@ pub(super) fn min_height_below(cluster: &Cluster<'_>) -> f64 {
 pub(super) fn draw_below(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect) {
     draw_summary(cluster, diagram, rect.take_top(SUMMARY_HEIGHT));
     let loads = cluster.loads();
-    if rect.height >= 15.0 * loads.len().div_ceil(2) as f64 {
-        draw_servers(cluster, diagram, rect);
-    } else {
-        draw_counts(cluster, diagram, rect, &loads);
-    }
+    diagram.part("loads", |diagram| {
+        if rect.height >= 15.0 * loads.len().div_ceil(2) as f64 {
+            draw_servers(cluster, diagram, rect);
+        } else {
+            draw_counts(cluster, diagram, rect, &loads);
+        }
+    });
 }
 
 /// Draws each server's key count as a chip in its colour, with the effect of the latest change if that fits.
@@ -75,7 +81,9 @@ fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loa
             () => ChipState::Stored,
         };
         let chip = Chip::new(if has_delta { full } else { count }, tint(load.server)).with_state(state);
-        diagram.widgets(None).chip(cell, &chip);
+        owned_by(diagram, load.server, load.changes(), &mut |diagram| {
+            diagram.widgets(None).chip(cell, &chip);
+        });
     }
 }
 
@@ -98,7 +106,8 @@ pub(super) fn draw_summary(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut
     draw_headline(cluster, diagram, rect);
     for (index, (remark, color)) in remarks(cluster, diagram, line.width).into_iter().enumerate() {
         if index == 0 || font::BODY.width_of(&remark) <= line.width {
-            let width = diagram.widgets(None).text(line, &remark, font::BODY, color);
+            let width = diagram
+                .part("remarks", |diagram| diagram.widgets(None).text(line, &remark, font::BODY, color));
             line.take_left(width + 10.0);
         }
     }
@@ -168,7 +177,7 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
         let count = cluster.placement().points().len() / cluster.placement().nodes().len().max(1);
         remarks.push((counted(strings::VIRTUAL_NODES_EACH, count as u64), ColorToken::InkSoft));
     }
-    if cluster.has_change() && cluster.params.algorithm.copies_first() {
+    if cluster.has_change() && cluster.params.algorithm.copies_first() && !diagram.is_hidden("modulo") {
         let moved = cluster.ownership.keys_under_mod_n(cluster.params).moved();
         remarks.push((fitting(strings::MOD_N_WOULD_MOVE, strings::MOD_N_MOVES, moved), ColorToken::InkSoft));
     }
@@ -239,9 +248,11 @@ pub(super) fn draw_current_phase(cluster: &Cluster<'_>, diagram: &mut Diagram<'_
     let width = font.width_of(name).max(font::CAPTION.width_of(&number));
     let mut rect = Rect { width: width + 2.0, height: 28.0, ..bounds };
     if diagram.is_free(rect) {
-        let mut widgets = diagram.widgets(None);
-        widgets.text(rect.take_top(14.0), name, font, ColorToken::Accent);
-        widgets.text(rect, &number, font::CAPTION, ColorToken::Quiet);
+        diagram.part("phases", |diagram| {
+            let mut widgets = diagram.widgets(None);
+            widgets.text(rect.take_top(14.0), name, font, ColorToken::Accent);
+            widgets.text(rect, &number, font::CAPTION, ColorToken::Quiet);
+        });
     }
 }
 
@@ -300,7 +311,7 @@ fn draw_row_ends(
     width: f64,
 ) -> Rect {
     let color = if cluster.is_down(load.server) { ColorToken::Danger } else { ColorToken::Ink };
-    let mut widgets = diagram.widgets(None);
+    let mut widgets = diagram.widgets(None).named(("row", load.server));
     widgets.text(row.take_left(width), &cluster.params.server_name(load.server), font::BODY.bold(), color);
     let delta = if cluster.has_change() { format_delta(load) } else { String::new() };
     let is_unchanged = load.gained == load.lost;
@@ -340,11 +351,16 @@ fn draw_key_rows(
             diagram.widgets(None).pen().line(outer.at(0.0, 0.0), outer.at(1.0, 0.0), rule);
         }
         let first = Rect { height: pitch, ..outer.inset(0.0, padding / 2.0) };
-        let line = draw_row_ends(cluster, diagram, first, load, name_width).inset(0.0, 1.5);
-        for (index, chip) in chips.iter().enumerate() {
-            let line = Rect { y: line.y + (index / columns) as f64 * pitch, ..line };
-            diagram.widgets(None).chip(line.column(index % columns, columns, 3.0), chip);
-        }
+        owned_by(diagram, load.server, load.changes(), &mut |diagram| {
+            let line = draw_row_ends(cluster, diagram, first, load, name_width).inset(0.0, 1.5);
+            for (index, chip) in chips.iter().enumerate() {
+                let line = Rect { y: line.y + (index / columns) as f64 * pitch, ..line };
+                diagram
+                    .widgets(None)
+                    .named(load.server)
+                    .chip(line.column(index % columns, columns, 3.0), chip);
+            }
+        });
     }
     true
 }
@@ -365,22 +381,24 @@ fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads
     let name_width = name_width(cluster, loads);
     for (index, load) in loads.iter().enumerate() {
         let row = rect.column(index / lines, columns, 14.0).row(index % lines, lines, 0.0);
-        let mut track = draw_row_ends(cluster, diagram, row, load, name_width);
-        let is_over = is_over_bound(cluster, diagram, load);
-        let mut widgets = diagram.widgets(None);
-        let color = if is_over { ColorToken::Danger } else { ColorToken::InkSoft };
-        widgets.text(track.take_right(38.0), &format_thousands(load.held), font::BODY.end(), color);
-        let bar = track.centered(track.width, (track.height - 4.0).min(14.0));
-        let (held, awaited) = (load.held as f64 / full, load.awaited as f64 / full);
-        widgets.bar(bar, held, awaited, tint(load.server));
-        if cluster.is_down(load.server) && load.held > 0 {
-            widgets.pen().rect(Rect { width: bar.width * held, ..bar }, 2.0, Style::down());
-        }
-        if let Some(bound) = bound {
-            widgets.marker(bar, bar.at(bound as f64 / full, 0.0).x, color);
-        }
-        if is_over {
-            widgets.badge(bar.at(0.85 * held, 0.5), Icon::Cross, ColorToken::Danger);
-        }
+        owned_by(diagram, load.server, load.changes(), &mut |diagram| {
+            let mut track = draw_row_ends(cluster, diagram, row, load, name_width);
+            let is_over = is_over_bound(cluster, diagram, load);
+            let mut widgets = diagram.widgets(None).named(("load", load.server));
+            let color = if is_over { ColorToken::Danger } else { ColorToken::InkSoft };
+            widgets.text(track.take_right(38.0), &format_thousands(load.held), font::BODY.end(), color);
+            let bar = track.centered(track.width, (track.height - 4.0).min(14.0));
+            let (held, awaited) = (load.held as f64 / full, load.awaited as f64 / full);
+            widgets.bar(bar, held, awaited, tint(load.server));
+            if cluster.is_down(load.server) && load.held > 0 {
+                widgets.pen().rect(Rect { width: bar.width * held, ..bar }, 2.0, Style::down());
+            }
+            if let Some(bound) = bound {
+                widgets.marker(bar, bar.at(bound as f64 / full, 0.0).x, color);
+            }
+            if is_over {
+                widgets.badge(bar.at(0.85 * held, 0.5), Icon::Cross, ColorToken::Danger);
+            }
+        });
     }
 }

@@ -100,7 +100,8 @@ impl NodePositions {
     pub(super) fn draw(&self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, center: Point) {
         for disc in &self.discs {
             let style = server_style(cluster, diagram, disc.server, NodeShape::Disc);
-            diagram.node(disc.server, Rect::from_center(disc.center, self.diameter, self.diameter), &style);
+            let bounds = Rect::from_center(disc.center, self.diameter, self.diameter);
+            diagram.part("servers", |diagram| diagram.node(disc.server, bounds, &style));
         }
         let count = cluster.world.clients().len() as f64;
         let width = (1.6 * self.free_radius).min(76.0 * count).max(MIN_DIAMETER * count + 2.0);

@@ -30,6 +30,7 @@ impl LabView for SagaModel {
     const FORMATTERS: Formatters<Saga> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Saga> = fields::state;
+    const PARTS: &'static [&'static str] = &["compensations", "ledgers", "total"];
     /// Formats the order ID encoded by [`order_epoch`].
     const EPOCH_LABEL: fn(u64) -> String = |epoch| {
         let client = epoch >> 32;
@@ -126,14 +127,12 @@ impl LabView for SagaModel {
             if is_event_driven {
                 draw_event_path(diagram, exit, (node.id, rect.at(0.3, 0.0), -1.0));
                 exit = (node.id, rect.at(0.7, 0.0), -1.0);
-            } else {
-                diagram.link(ORDER_SERVICE, node.id);
             }
         }
         if is_event_driven {
             draw_event_path(diagram, exit, (ORDER_SERVICE, top.at(0.85, 1.0), 1.0));
         }
-        draw_total(diagram, footer, world);
+        diagram.part("total", |diagram| draw_total(diagram, footer, world));
     }
 
     /// Returns the `price` of a trip, the `total` of all money and the part of it that is `in_transit`, in dollars.
@@ -233,7 +232,6 @@ fn draw_clients(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
             cell.y += 16.0;
         }
         diagram.captioned_disc(node.id, cell, &style);
-        diagram.link(node.id, ORDER_SERVICE);
     }
 }
 

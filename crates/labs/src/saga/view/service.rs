@@ -86,6 +86,16 @@ pub(super) fn draw(
 
     let rule = inside.take_top((0.1 * inside.height).max(3.0));
     widgets.pen().line(rule.at(0.0, 0.5), rule.at(1.0, 0.5), Stroke::stroke(ColorToken::Hair, 1.0));
+    diagram.part("ledgers", |diagram| draw_ledger(&mut diagram.widgets(node.id), inside, &lines, lang));
+}
+
+/// Draws as many of the latest entries of a ledger as fit `inside`.
+fn draw_ledger(
+    widgets: &mut WidgetPainter<'_>,
+    mut inside: Rect,
+    lines: &[(LocalizedText, Chip)],
+    lang: Lang,
+) {
     // A narrow box puts each label above its amount if it has the height.
     let share = inside.height / lines.len().max(2) as f64;
     // A violation's label must fit, even if that hides earlier entries.

@@ -37,8 +37,8 @@ pub(super) fn draw(
         column.row(row, 2, 0.22 * rows.height).centered(220.0, 38.0)
     };
 
-    let mut widgets = diagram.widgets(ORDER_SERVICE);
     for (index, &id) in steps.iter().enumerate() {
+        let mut widgets = diagram.widgets(ORDER_SERVICE);
         let step_state = world.node(id).and_then(query::current_state).and_then(|saga| match saga {
             Saga::Service(service) => service.state(order),
             _ => None,
@@ -105,9 +105,13 @@ pub(super) fn draw(
                 _ => ChipState::Absent,
             };
             let [long, short] = labels(id, -amount, false, lang);
-            draw_step(&mut widgets, lower, [&long, &short], Chip::new("", BACKWARD).with_state(backward));
+            let chip = Chip::new("", BACKWARD).with_state(backward);
+            diagram.part("compensations", |diagram| {
+                draw_step(&mut diagram.widgets(ORDER_SERVICE), lower, [&long, &short], chip);
+            });
         }
         if let Some(&previous) = previous.filter(|_| is_backward && (has_compensation || is_rejected)) {
+            let mut widgets = diagram.widgets(ORDER_SERVICE);
             let mut from = lower.at(0.0, 0.5);
             if !has_compensation {
                 let corner = Point::new(lower.x + 0.85 * lower.width, from.y);

@@ -28,23 +28,23 @@ fn conversation(variant: &str) -> Page {
 
 /// Returns the texts of a server, or else the shared ones, in drawing order.
 fn texts(session: &Session, server: Option<u16>, is_question_open: bool) -> String {
-    let scene =
-        render(session, &RenderOptions { is_question_open, ..render_options(session, LAPTOP_SCREEN) });
+    let masked_parts = if is_question_open { session.variant().answer_parts() } else { Vec::new() };
+    let scene = render(session, &RenderOptions { masked_parts, ..render_options(session, LAPTOP_SCREEN) });
     texts_of(marks_of(&scene, server.map(NodeId::server))).join("|")
 }
 
 #[test]
 fn each_order_holds_back_different_messages() {
-    for (variant, waiting, verdict) in [
-        ("best-effort", 0, "Out of order"),
-        ("fifo", 1, "Yes to what?"),
-        ("causal", 2, "Nothing out of order"),
-    ] {
+    for (variant, waiting, verdict) in
+        [("best-effort", 0, Some("Out of order")), ("fifo", 1, Some("Yes to what?")), ("causal", 2, None)]
+    {
         let session = conversation(variant).session;
         let (carol, asked) = (texts(&session, Some(3), false), texts(&session, Some(3), true));
         assert_eq!(carol.matches("waits for|Alice #1").count(), waiting, "{carol}");
-        assert!(carol.contains(verdict), "{carol}");
-        assert!(!asked.contains(verdict) && !asked.contains("waits for"), "{asked}");
+        let verdict_in =
+            |texts: &str| ["Out of order", "Yes to what?"].into_iter().find(|it| texts.contains(it));
+        assert_eq!(verdict_in(&carol), verdict, "{carol}");
+        assert!(verdict_in(&asked).is_none() && !asked.contains("waits for"), "{asked}");
     }
 }
 
@@ -53,10 +53,7 @@ fn releasing_the_question_empties_the_queue() {
     let mut page = conversation("causal");
     tap(&mut page, &["Release"], 30_000);
     let carol = texts(&page.session, Some(3), false);
-    assert!(
-        carol.contains("Hi all!|Alice #1|Lunch at noon?|") && carol.contains("Nothing is waiting"),
-        "{carol}"
-    );
+    assert!(carol.contains("Hi all!|Alice #1|Lunch at noon?|") && !carol.contains("waits for"), "{carol}");
 }
 
 #[test]
@@ -71,6 +68,23 @@ fn only_a_process_that_delivered_the_question_answers_it() {
 fn only_total_order_prevents_a_swap() {
     let is_swapped = |variant| texts(&conversation(variant).session, None, false).contains("swapped");
     assert_eq!(["fifo", "causal", "total"].map(is_swapped), [true, true, false]);
+}
+
+#[test]
+fn delivered_messages_show_the_numbers_of_the_sequencer() {
+    let mut session =
+        open("broadcast:total;r1;s1;automatic=off;@1000do.n2.broadcast;@3000do.n3.broadcast;t0");
+    session.advance(50_000, 1_000);
+    for server in 1..=3 {
+        let screen = texts(&session, Some(server), false);
+        assert!(screen.contains("seq=1 · Bob #1|Hello!|seq=2 · Carol #1|Hi all!"), "{screen}");
+    }
+}
+
+#[test]
+fn only_an_algorithm_that_holds_messages_back_has_queues() {
+    let has_queue = |variant| texts(&conversation(variant).session, Some(1), false).contains("B:");
+    assert_eq!(["best-effort", "fifo", "causal"].map(has_queue), [false, true, true]);
 }
 
 #[test]

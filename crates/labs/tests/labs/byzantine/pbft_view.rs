@@ -1,6 +1,8 @@
 //! Tests of PBFT's diagram.
 
-use crate::testing::{LAPTOP_SCREEN, Page};
+use faultscope_scene::HitTarget;
+
+use crate::testing::{LAPTOP_SCREEN, Page, any_contains, texts_of};
 
 const EQUIVOCATION: &str = "@1000do.n1.tell.n2.c1;@1000do.n1.tell.n3.c1;@1000do.n1.tell.n4.c2;\
     @1000do.c1.buy;@1000do.c2.buy";
@@ -52,4 +54,19 @@ fn a_small_quorum_is_not_said_to_tolerate_a_traitor() {
         assert_eq!(count(&page, "Quorum too small for f = 1"), warnings, "{settings}");
         assert_eq!(count(&page, "4 replicas tolerate f = 1"), 1 - warnings, "{settings}");
     }
+}
+
+/// n4 has missed Ann's request, so the others repeat their votes for it while they order Ben's.
+#[test]
+fn votes_for_an_answered_request_have_no_label() {
+    let mut page = open("latency_us=8000-8000;@50000do.n1.cooperate", 100_000);
+    let mut has_labels = false;
+    for _ in 0..20 {
+        page.play(3_000);
+        let scene = page.scene();
+        let labels = texts_of(scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_))));
+        assert!(!any_contains(&labels, "Ann"), "{labels:?} at {} µs", page.options.now_us);
+        has_labels |= any_contains(&labels, "Ben");
+    }
+    assert!(has_labels);
 }

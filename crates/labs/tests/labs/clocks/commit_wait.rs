@@ -81,6 +81,16 @@ fn wide_diagram_adds_what_the_other_variant_does() {
 }
 
 #[test]
+fn interval_slides_past_the_timestamp_during_the_wait() {
+    for (at_us, interval) in [(104_000, "[104, 112]"), (150_000, "[108, 116]")] {
+        let mut session = session_at("clocks:commit-wait;r1;s1;post_interval_us=100000", 100_000);
+        session.advance(at_us, 1_000);
+        let texts = texts_at(&session, (600.0, 570.0));
+        assert!(texts.iter().any(|text| text == interval), "{texts:?}");
+    }
+}
+
+#[test]
 fn setting_the_clock_back_extends_the_wait() {
     assert_eq!(example("commit-wait", ";@102000step.n1.-3000")[1], (111_001, 108_000));
 }

@@ -31,7 +31,7 @@ fn two_taps_compare_events_unless_a_question_is_open() {
             tap(&mut page, &["Select B2", &format!("Compare {other}")]);
             let expected = [verdict, "Past: 3", "Concurrent: 2", "Future: 1"];
             assert_eq!(expected.map(|text| page.shows(text)), [true; 4]);
-            page.options.is_question_open = true;
+            page.options.masked_parts = page.session.variant().answer_parts();
             assert_eq!(expected.map(|text| page.shows(text)), [false; 4]);
         }
     }

@@ -1,6 +1,8 @@
 //! Tests that compare the diagram with the nodes' state.
 
 use faultscope_core::NodeId;
+use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::session::Session;
 use faultscope_labs::commit::LAB;
 use faultscope_protocol::commit::{Commit, PARTICIPANT, ParticipantTransaction, Stable};
 use faultscope_scene::{Scene, Shape};
@@ -165,4 +167,29 @@ fn acceptors_name_each_phase_of_a_takeover() {
     let position = |label| shown.iter().position(|text| text == label);
     let order = ["2 YES on disk", "asks for promises", "promised", "proposes the votes"].map(position);
     assert!(order[0].is_some() && order.is_sorted(), "{order:?}");
+}
+
+/// A transfer whose banks write from 30 ms to 35 ms, and whose coordinator writes from 45 ms to 50 ms.
+fn timed_transfer_at(at_us: u64) -> Session {
+    session_at(&format!("commit:2pc;{TWO_BANKS};disk_us=5000-5000;@10000do.c1.transfer.20.n2.n3"), at_us)
+}
+
+#[test]
+fn bank_shows_only_its_own_log_record() {
+    let record = |at_us| {
+        let shown = node_labels(&timed_transfer_at(at_us), NodeId::server(2));
+        ["PREPARED", "COMMIT"].into_iter().find(|label| any_contains(&shown, label))
+    };
+    let expected = [None, Some("PREPARED"), Some("PREPARED"), Some("COMMIT")];
+    assert_eq!([25_000, 32_000, 55_000, 62_000].map(record), expected);
+}
+
+#[test]
+fn commit_point_is_named_once_the_record_is_on_disk() {
+    let is_named = |at_us| {
+        let mut session = timed_transfer_at(at_us);
+        session.set_focus(Focus { lit_parts: vec!["commit-point".to_owned()], ..Focus::default() });
+        any_contains(&node_labels(&session, None), "Commit point")
+    };
+    assert_eq!([49_000, 51_000].map(is_named), [false, true]);
 }

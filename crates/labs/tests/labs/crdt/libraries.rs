@@ -146,7 +146,7 @@ enum Key {
 
 /// The scenario of each question, a phrase that identifies the question, and its answer.
 const QUESTIONS: &[(&str, &str, Key)] = &[
-    ("forwards", "also uses RGA", Key::ReadBy(&[AUTOMERGE])),
+    ("forwards", "Bob wins ties", Key::ReadBy(&[AUTOMERGE])),
     ("backwards", "produce this time", Key::ReadBy(&[AUTOMERGE])),
     ("same-correction", "the two corrections", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
     ("move", "both move a", Key::ReadBy(&[YJS, AUTOMERGE])),
@@ -183,18 +183,17 @@ fn the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one() {
     let mut questions = Vec::new();
     for source in lab.lessons {
         let lesson = Lesson::parse(source.text).expect("the lesson should parse");
-        questions.extend(lesson.steps.into_iter().filter_map(|step| Some((source.id, step.question?))));
+        questions.extend(lesson.steps.into_iter().filter_map(|step| step.question));
     }
     for (name, phrase, key) in QUESTIONS {
-        let found = questions.iter().find(|(_, question)| question.text.get(Lang::En).contains(phrase));
-        let (lesson, question) = found.unwrap_or_else(|| panic!("no question contains {phrase:?}"));
+        let found = questions.iter().find(|question| question.text.get(Lang::En).contains(phrase));
+        let question = found.unwrap_or_else(|| panic!("no question contains {phrase:?}"));
         for option in &question.options {
             let answer = option.text.get(Lang::En);
             assert_eq!(is_answer(answer, key, &named(&rows, name)), option.is_correct, "{name}: {answer}");
         }
-        let mut claims = lab.claims.iter().filter(|claim| claim.shown_by == *lesson);
-        let is_cited =
-            claims.any(|claim| header.results.iter().all(|version| claim.source.contains(version)));
-        assert!(is_cited, "{lesson} should cite the recorded versions");
     }
+    let mut claims = lab.claims.iter().filter(|claim| claim.shown_by == "libraries");
+    let is_cited = claims.any(|claim| header.results.iter().all(|version| claim.source.contains(version)));
+    assert!(is_cited, "the lesson should cite the recorded versions");
 }

@@ -11,8 +11,8 @@ use faultscope_labs::crdt::LAB;
 use faultscope_protocol::crdt::sessions::{Guarantee, Note};
 
 use crate::testing::{
-    assert_shows, observe, oracle_seeds, random_trial, session_at, step_notes, violated_properties,
-    violations_of,
+    any_contains, assert_shows, node_labels, observe, oracle_seeds, random_trial, session_at, step_notes,
+    violated_properties, violations_of,
 };
 
 const BOUND_US: u64 = 700_000;
@@ -179,6 +179,7 @@ fn taps_on_a_phone_reach_each_guarantee() {
         "Replica 1: home",
         "Alice: Write",
         "Replica 1: visitors",
+        "Choose the write of visitors 1",
         "Replica 2: fetch visitors 1",
         "Carol: Read",
         "Replica 2: Read here",
@@ -192,6 +193,32 @@ fn taps_on_a_phone_reach_each_guarantee() {
         ("monotonic reads", "1-0"),
         ("strong consistency", "1-1"),
     ] {
-        assert_shows(&tap(label), NodeId::server(6), score);
+        let labels = node_labels(&tap(label), None);
+        assert_eq!(labels.iter().rfind(|text| text.len() == 3 && text.contains('-')).expect(label), score);
+    }
+}
+
+#[test]
+fn axis_shows_true_scores_gaps_and_anomalies() {
+    let writes = "home visitors home home visitors home home".split(' ').zip(1..);
+    let writes =
+        writes.map(|(team, at)| format!(";@{}do.n4.write.n1.{team}", at * 100_000)).collect::<Vec<_>>();
+    let game = format!(
+        "crdt:sessions;r1;s1;automatic=off;scenario=baseball{};@450000do.n3.sync{};@800000do.n6.get.eventual.n3",
+        writes[..4].concat(),
+        writes[4..].concat()
+    );
+    for (guarantee, shown, absent) in [
+        ("eventual", &["Carol ← Replica 2", "went backwards"][..], "1-4"),
+        ("monotonic", &["Replica 2 refuses", "Allowed by monotonic reads", "1-4", "1-5"], "went backwards"),
+        ("session", &["Replica 2 refuses", "Allowed by session guarantees"], "1-4"),
+    ] {
+        let session = session_at(&format!("{game};@900000do.n6.get.{guarantee}.n2"), 1_200_000);
+        let labels = node_labels(&session, None);
+        assert!(labels.join(" ").contains("0-0 0-1 1-1 1-2 1-3 2-3 2-4 2-5"), "{labels:?}");
+        assert!(shown.iter().all(|text| any_contains(&labels, text)), "{labels:?}");
+        assert!(!any_contains(&labels, absent), "{labels:?}");
+        assert_shows(&session, NodeId::server(2), "7 writes behind");
+        assert_shows(&session, NodeId::server(3), "3 writes behind");
     }
 }

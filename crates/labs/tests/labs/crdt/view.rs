@@ -38,7 +38,8 @@ fn preview_predicts_the_merged_list_unless_a_question_is_open() {
         tap(&mut page, "Alice: Add, Alice: add milk, Bob: Add, Bob: add eggs, Carol: go offline");
         tap(&mut page, "Alice: remove milk, Carol: Add, Carol: add milk, Carol: remove eggs");
         for is_question_open in [true, false] {
-            page.options.is_question_open = is_question_open;
+            page.options.masked_parts =
+                if is_question_open { page.session.variant().answer_parts() } else { Vec::new() };
             for text in ["Diverged", "2 to send, 1 to receive", "≠", reason] {
                 assert_count(&page, text, usize::from(!is_question_open));
             }
@@ -83,6 +84,17 @@ fn cursor_keeps_its_place_through_local_and_remote_edits() {
     tap(&mut page, "Carol: put the cursor at index 0, Carol: insert \"h, Bob: insert \"g");
     tap(&mut page, "Alice: insert \"t, Alice: delete, Alice: insert \"a");
     assert_count(&page, "|h|d|c|a|o|g|", 3);
+}
+
+#[test]
+fn multi_value_register_names_the_write_that_lww_would_keep() {
+    for (variant, winners) in [("mv-register", 3), ("lww-register", 0)] {
+        let mut page = open(variant, "off");
+        tap(&mut page, "Alice: go offline, Bob: write 2, Alice: write 1, Alice: go online");
+        page.play(400_000);
+        assert_count(&page, "LWW keeps 2", winners);
+        assert_count(&page, if winners > 0 { "|[1, 2]|" } else { "|5|2|" }, 3);
+    }
 }
 
 #[test]

@@ -57,28 +57,42 @@ fn lost_writes_stay_in_view_while_the_new_active_site_moves_on() {
     assert_shows(&session, SITES[1], "a7 missing");
 }
 
+/// Returns the line that lists the phases of the outage with their durations.
+fn phases_of(labels: &[String]) -> Option<&String> {
+    labels.iter().find(|label| label.starts_with("Detect "))
+}
+
+#[test]
+fn measured_spans_are_compared_with_the_objectives() {
+    let labels = |spec: &str| node_labels(&session_at(spec, 5_000_000), None);
+    let slow_dns = labels("failover:witness;r1;s1;ttl_us=3000000;@500000crash.z1");
+    for text in ["Site 1 fails", "No order lost", "RPO met", "RTO limit 2 s", "RTO missed"] {
+        assert!(any_contains(&slow_dns, text), "{text}: {slow_dns:?}");
+    }
+    let lagging = labels(
+        "failover:active-passive-async;r1;s1;ttl_us=200000;@100000latency.n1-n2.300000-300000;\
+        @900000cut.n1;@900000crash.z1",
+    );
+    for text in ["orders lost", "RPO limit 0.1 s", "RPO missed", "RTO met"] {
+        assert!(any_contains(&lagging, text), "{text}: {lagging:?}");
+    }
+    assert!(!any_contains(&labels("failover:witness;r1;s1"), "RPO"), "there is nothing to measure yet");
+}
+
 #[test]
 fn recovery_time_grows_until_a_client_is_served() {
     // Returns the duration shown for each phase so far, and whether the outage is over.
     let recovery_at = |variant: &str, site: &str, at_us: u64| {
         let session = session_at(&format!("failover:{variant};r1;s1;@500000crash.{site}"), at_us);
         let labels = node_labels(&session, None);
-        let duration = |phase: &str| {
-            labels
-                .iter()
-                .skip_while(|label| *label != phase)
-                .nth(1)
-                .filter(|label| label.ends_with(" s"))
-                .cloned()
-        };
-        let phases: Vec<String> =
-            ["Detect", "Decide", "Start up", "Redirect"].into_iter().filter_map(duration).collect();
-        (!any_contains(&labels, "no outage")).then(|| (phases, !any_contains(&labels, "and counting")))
+        let phases: Vec<String> = phases_of(&labels)?.split(" · ").map(str::to_owned).collect();
+        Some((phases, !any_contains(&labels, "and counting")))
     };
     assert_eq!(recovery_at("witness", "z1", 400_000), None);
     assert!(matches!(recovery_at("witness", "z1", 800_000), Some((phases, false)) if phases.len() == 1));
     let (phases, is_complete) = recovery_at("witness", "z1", 3_000_000).expect("there should be an outage");
-    assert!(is_complete && phases[0] == "0.5 s" && phases[2] == "0.3 s", "{phases:?}");
+    // The timeout runs from the last message, which may arrive shortly before the crash.
+    assert!(is_complete && phases[0] == "Detect 0.46 s" && phases[2] == "Start up 0.3 s", "{phases:?}");
     assert_eq!(recovery_at("active-passive-async", "z2", 3_000_000), None, "no client had to wait");
 }
 
@@ -86,11 +100,11 @@ fn recovery_time_grows_until_a_client_is_served() {
 fn recovery_time_stays_when_the_former_active_site_rejoins() {
     let spec = "failover:two-sites;r1;s1;clients=2;operations=0;latency_us=5000-5000;disk_us=2000-2000;\
         @300000do.c1.write;@340000cut.n1_c1;@1130000do.c1.write;@1130000do.c2.write;@1160000heal";
-    let durations = |at_us| {
-        let mut labels = node_labels(&session_at(spec, at_us), None);
-        labels.retain(|label| label.ends_with('s') && label.starts_with('0'));
-        labels
-    };
-    assert_eq!(durations(1_159_000).len(), 5, "the total and four phases should be shown");
+    let durations = |at_us| phases_of(&node_labels(&session_at(spec, at_us), None)).cloned();
+    assert_eq!(durations(1_159_000).map(|line| line.split(" · ").count()), Some(4));
     assert_eq!(durations(2_000_000), durations(1_159_000));
+    for at_us in [1_159_000, 2_000_000] {
+        let labels = node_labels(&session_at(spec, at_us), None);
+        assert!(labels.iter().any(|label| label == "0.81 s of outage"), "{at_us} µs: {labels:?}");
+    }
 }

@@ -5,6 +5,7 @@ mod diagram;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_labs::failover::LAB;
 use faultscope_protocol::failover::{Message, Reply, Stable, View};
 use faultscope_protocol::replication::Write;
@@ -28,9 +29,10 @@ fn recorded_outage_phases_match_observed() {
         panic!("service was never restored");
     };
     let observed = ["noticed", "decided", "started", "found"].map(|name| {
-        let value =
-            evidence.iter().find(|(key, _)| *key == name).map(|(_, value)| value.trim_end_matches(" s"));
-        (value.and_then(|value| value.parse::<f64>().ok()).expect("seconds") * 1e6) as u64
+        let (_, value) = evidence.iter().find(|(key, _)| *key == name).expect("every phase should be named");
+        let (number, unit) = value.split_once(' ').expect("a duration should have a unit");
+        let unit_us = parse_duration_us(&format!("1{unit}")).expect("the unit should be known");
+        (number.parse::<f64>().expect("a number") * unit_us as f64) as u64
     });
     assert_eq!(recorded.len(), observed.len());
     for (recorded, observed) in recorded.iter().zip(observed) {

@@ -58,7 +58,7 @@ fn same_taps_have_another_outcome_at_each_level() {
 fn open_question_hides_the_verdict() {
     let mut page = take_over(1_000, &[1, 2, 1, 2, 1]);
     assert_shows(&page, "write skew");
-    page.options.is_question_open = true;
+    page.options.masked_parts = page.session.variant().answer_parts();
     assert!(!page.shows("write skew"));
 }
 
@@ -110,6 +110,13 @@ fn postgresql_aborts_the_update_that_mysql_loses() {
 fn retry_waits_for_a_pending_rollback() {
     let spec = "isolation:mysql-repeatable-read;r1;s1;automatic=off;@1000do.c2.next;@20000do.c2.abort;@21000do.c2.retry";
     assert_shows(&open(spec, 100_000), "Bob · T2.2");
+}
+
+#[test]
+fn names_of_transactions_restart_at_a_reset() {
+    let spec = "isolation:mysql-repeatable-read;r1;s1;automatic=off;@1000do.c2.next;@20000do.c2.abort;@40000do.c2.reset;\
+                @50000do.c2.next;@70000do.c2.abort;@71000do.c2.retry";
+    assert_shows(&open(spec, 150_000), "Bob · T2.2");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_labs::paxos::LAB;
-use faultscope_scene::{Icon, Shape};
+use faultscope_scene::{ColorToken, Icon, Shape, Style};
 
 use crate::testing::{
     DESKTOP, assert_shows, counterexample, diagram_at, marks_of, session_at, state_of,
@@ -64,4 +64,20 @@ fn a_replaced_leader_has_its_promises_crossed_out() {
         let count = marks.filter(|mark| matches!(mark.shape, Shape::Glyph { icon: Icon::Cross, .. })).count();
         assert_eq!(count, crosses, "n{proposer} at {at_us} µs");
     }
+}
+
+/// A majority has accepted the value at 35 ms, and the proposer learns that at 45 ms.
+#[test]
+fn chosen_value_is_solid_only_where_it_has_been_learned() {
+    let spec = "paxos:single;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;@5000do.n1.propose.1.7";
+    let has = |at_us, number, is_match: fn(&Style) -> bool| {
+        let scene = diagram_at(&session_at(spec, at_us), DESKTOP);
+        // Empty seats are dashed too, but are not rectangles. A proposer's body is dashed only in phase 1.
+        marks_of(&scene, NodeId::server(number))
+            .any(|mark| matches!(mark.shape, Shape::Rect { .. }) && is_match(&mark.style))
+    };
+    let is_dashed = |style: &Style| style.dash.is_some();
+    let is_marked_chosen = |style: &Style| style.stroke == Some(ColorToken::Ok);
+    assert!(!has(30_000, 3, is_marked_chosen) && has(40_000, 3, is_marked_chosen));
+    assert!(has(40_000, 1, is_dashed) && !has(50_000, 1, is_dashed) && has(50_000, 3, is_dashed));
 }

@@ -1,22 +1,54 @@
 //! Compares the diagram with the servers' state.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::parts::group_of;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::render::diagram::{Frame, render_into};
 use faultscope_framework::render::log_table::log_table;
+use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::raft::LAB;
 use faultscope_protocol::raft::{LogOperation, Raft, Role, key_name};
+use faultscope_scene::{ColorToken, HitTarget, Mark, Scene, Shape, out_of_view};
 use faultscope_sim::TypedWorld;
 
 use crate::testing::{
-    assert_shows, counterexample, node_labels, session_at, texts_at, visit_forwards_and_backwards,
+    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, node_labels, render_options, session_at,
+    state_of, texts_at, texts_of, visit_forwards_and_backwards,
 };
+
+const N1: NodeId = NodeId::server(1);
+/// The sizes of the diagram on a laptop, on a phone, in an embed and on the smallest screen.
+const SIZES: [(f64, f64); 4] = [(870.0, 670.0), (390.0, 515.0), (420.0, 430.0), (344.0, 320.0)];
+
+/// Returns the marks of a node that belong to one part of the diagram.
+fn marks_in<'a>(session: &Session, scene: &'a Scene, id: NodeId, part: &str) -> Vec<&'a Mark> {
+    let group = group_of(&session.variant().parts(), part);
+    marks_of(scene, id).filter(|mark| mark.groups & group != 0).collect()
+}
+
+/// Draws the diagram as a beat does that lights every server and `part`.
+fn diagram_lighting(session: &Session, part: &str) -> Scene {
+    let lit_nodes = session.world().servers().map(|node| node.id).collect();
+    let focus = Focus { lit_nodes, lit_parts: vec![part.to_owned()], ..Focus::default() };
+    render_into(
+        Scene::default(),
+        Frame { focus: &focus, ..session.into() },
+        &render_options(session, DESKTOP),
+    )
+}
 
 #[test]
 fn terms_votes_and_logs_match_state() {
     let spec = "raft:basic;r1;s1;clients=1;@500000crash.n1;@1000000restart.n1;@1200000cut.n2_n3;@1800000heal";
     visit_forwards_and_backwards(spec, 2_200_000, |session| {
         let world: TypedWorld<'_, Raft> = session.world().into();
+        // The log of a crashed server is drawn from its disk.
+        let last_indexes = world.servers().filter_map(|node| match node.machine() {
+            Some(raft) => raft.as_server().map(|server| server.log.last_index()),
+            None => node.durable().map(|stable| stable.log.last_index()),
+        });
+        let newest_index = last_indexes.max().unwrap_or(0);
         for node in world.servers() {
             let Some(server) = node.machine().and_then(|raft| raft.as_server()) else { continue };
             assert_shows(session, node.id, &format!("term {}", server.current_term));
@@ -27,7 +59,12 @@ fn terms_votes_and_logs_match_state() {
                     LogOperation::Noop => "no-op".to_owned(),
                     LogOperation::Config { .. } => panic!("the membership should not change"),
                 };
-                assert_shows(session, node.id, &label);
+                let labels = node_labels(session, node.id);
+                let behind = format!("{} behind", newest_index - server.log.last_index());
+                assert!(
+                    labels.contains(&label) || labels.contains(&behind),
+                    "{label} or {behind}: {labels:?}"
+                );
             }
             for voter in server.votes_granted.iter().filter(|_| server.role == Role::Candidate) {
                 assert_shows(session, node.id, &voter.to_string());
@@ -45,7 +82,9 @@ fn violations_are_marked_on_the_responsible_node() {
         (counterexample(&LAB, "no-log-check"), 200_000, NodeId::server(3), "lost committed x=1"),
         (counterexample(&LAB, "local-read"), 300_000, NodeId::client(1), "stale: got x=none"),
     ] {
-        assert_shows(&session_at(spec, at_us), node, label);
+        // A remark that does not fit beside its node is in the middle, after the node's id.
+        let (labels, named) = (node_labels(&session_at(spec, at_us), node), format!("{node}: {label}"));
+        assert!(labels.iter().any(|shown| shown == label || *shown == named), "{named} in {labels:?}");
     }
 }
 
@@ -53,29 +92,26 @@ fn violations_are_marked_on_the_responsible_node() {
 const SETTLED: &str = "raft:basic;r1;s1;clients=0;election_timeout_us=8000000-9000000;latency_us=10000-10000;\
     disk_us=0-0;@10000fire.n1.0;@100000do.n1.write.x.1";
 
-/// Returns the servers in n1's tally, from the left.
+/// Returns the servers in n1's seats, from the left.
 fn seats(session: &Session) -> Vec<String> {
-    let labels = node_labels(session, NodeId::server(1)).into_iter();
-    // One of the ids is the label of n1's disc.
-    let mut ids: Vec<String> = labels.filter(|label| label.parse::<NodeId>().is_ok()).collect();
-    let own = ids.iter().rposition(|id| id == "n1").expect("n1 should be labelled");
-    ids.remove(own);
-    ids
+    texts_of(marks_in(session, &diagram_at(session, DESKTOP), N1, "seats").into_iter())
 }
 
 #[test]
-fn the_leader_counts_the_replicas_of_its_newest_entry() {
+fn seats_count_votes_and_then_the_replicas_of_the_newest_entry() {
     let all = ["n1", "n2", "n3", "n4", "n5"];
     let write = "@210000do.n1.write.y.2";
-    for (faults, at_ms, status, seated) in [
-        (String::new(), 15, "1 of 5 votes", &all[..1]),
-        (String::new(), 90, "elected", &all),
-        (String::new(), 105, "x=1 on 1 of 5", &all[..1]),
-        (String::new(), 190, "x=1 committed", &all),
-        (";@200000cut.n1_n2".to_owned(), 300, "reaches 2 of 5", &all[..2]),
+    for (faults, at_ms, label, seated) in [
+        (String::new(), 15, "Candidate", &all[..1]),
+        (String::new(), 35, "Leader", &all[..3]),
+        (String::new(), 90, "Leader", &[]),
+        (String::new(), 105, "x=1", &all[..1]),
+        (String::new(), 130, "x=1", &all),
+        (String::new(), 190, "x=1", &[]),
+        (";@200000cut.n1_n2".to_owned(), 300, "reaches 2 of 5", &[]),
         (format!(";@200000cut.n1_n2;{write}"), 300, "2 of 5: cannot commit", &all[..2]),
         (format!(";@200000oneway.n2_n3_n4_n5.n1;{write}"), 300, "1 of 5: cannot commit", &all[..1]),
-        (format!(";@200000crash.n4;{write}"), 300, "y=2 committed", &["n1", "n2", "n3", "n5"]),
+        (format!(";@200000crash.n4;{write}"), 260, "y=2", &["n1", "n2", "n3", "n5"]),
         (
             format!(";@200000crash.n2;@200001crash.n3;@200002pause.n4;{write}"),
             300,
@@ -83,44 +119,144 @@ fn the_leader_counts_the_replicas_of_its_newest_entry() {
             &["n1", "n5"],
         ),
         // A late acknowledgement takes the next free seat.
-        (
-            format!(";@200000pause.n2;{write};@250000resume.n2"),
-            300,
-            "y=2 committed",
-            &["n1", "n3", "n4", "n5", "n2"],
-        ),
+        (format!(";@200000pause.n2;{write};@250000resume.n2"), 270, "y=2", &["n1", "n3", "n4", "n5", "n2"]),
     ] {
         let session = session_at(&format!("{SETTLED}{faults}"), at_ms * 1_000);
-        assert_shows(&session, NodeId::server(1), status);
+        assert_shows(&session, N1, label);
         assert_eq!(seats(&session), seated, "{faults} at {at_ms} ms");
     }
 }
 
 #[test]
-fn the_log_table_marks_an_entry_as_committed_before_the_followers_know() {
-    for (faults, at_us, is_tentative) in [
-        ("", 115_000, true),
-        ("", 121_000, false),
-        (";@121000crash.n1", 300_000, false),
-        (";@115000crash.n1", 300_000, true),
+fn victory_lasts_for_a_moment_or_while_the_majority_is_lit() {
+    for (at_ms, part, is_victory) in
+        [(35, None, true), (45, None, false), (35, Some("crown"), false), (90, Some("majority"), true)]
+    {
+        let session = session_at(SETTLED, at_ms * 1_000);
+        let scene =
+            part.map_or_else(|| diagram_at(&session, DESKTOP), |part| diagram_lighting(&session, part));
+        assert_eq!(
+            texts_of(scene.marks()).contains(&"3 of 5".to_owned()),
+            is_victory,
+            "{part:?} at {at_ms} ms"
+        );
+        assert_eq!(marks_in(&session, &scene, N1, "crown").is_empty(), is_victory, "{part:?} at {at_ms} ms");
+    }
+}
+
+#[test]
+fn only_the_leader_is_solid_and_has_no_timer() {
+    let session = session_at(SETTLED, 90_000);
+    let scene = diagram_at(&session, DESKTOP);
+    for id in session.world().servers().map(|node| node.id) {
+        let is_solid = marks_of(&scene, id).any(|mark| {
+            matches!(mark.shape, Shape::Circle { .. }) && mark.style.fill == Some(ColorToken::EpochInk(1))
+        });
+        assert_eq!(
+            (is_solid, marks_in(&session, &scene, id, "timers").is_empty()),
+            (id == N1, id == N1),
+            "{id}"
+        );
+    }
+    assert!(!scene.marks().any(|mark| matches!(mark.hit_target, HitTarget::Link(..))));
+}
+
+#[test]
+fn only_a_heartbeat_counts_as_a_refill() {
+    let spec = "raft:basic;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;@10000fire.n1.0";
+    // n2 votes at 20 ms, and gets its first heartbeat at 40 ms.
+    for (at_us, is_refilled) in [(21_000, false), (41_000, true)] {
+        let session = session_at(spec, at_us);
+        let scene = diagram_lighting(&session, "refills");
+        assert_eq!(
+            marks_in(&session, &scene, NodeId::server(2), "refills").is_empty(),
+            !is_refilled,
+            "{at_us}"
+        );
+    }
+}
+
+/// n1 commits x=1 at 120 ms, and its heartbeat tells the others at 140 ms.
+#[test]
+fn entry_turns_solid_when_its_own_server_knows_of_the_commit() {
+    let leader_only = [true, false, false, false, false];
+    for (faults, at_us, is_solid) in [
+        ("", 115_000, [false; 5]),
+        ("", 139_000, leader_only),
+        ("", 141_000, [true; 5]),
+        (";@115000crash.n1", 300_000, [false; 5]),
+        (";@121000crash.n1", 300_000, leader_only),
+        (";@125000cut.n5", 300_000, [true, true, true, true, false]),
+        (";@200000crash.n1;@210000restart.n1", 300_000, [false, true, true, true, true]),
     ] {
         let session = session_at(&format!("{SETTLED}{faults}"), at_us);
+        for size in SIZES {
+            let scene = diagram_at(&session, size);
+            let first_cell = |id| marks_in(&session, &scene, id, "logs")[0].style.dash.is_none();
+            let drawn: Vec<bool> = session.world().servers().map(|node| first_cell(node.id)).collect();
+            assert_eq!(drawn, is_solid, "{faults} at {at_us} µs, {size:?}");
+        }
         let table = log_table(&session, 8, Lang::En).expect("the servers should have logs");
-        let cells = table.rows.iter().map(|row| row.cells[0].as_ref().map(|cell| cell.is_tentative));
-        assert_eq!(cells.collect::<Vec<_>>(), [Some(is_tentative); 5], "{faults} at {at_us} µs");
+        let cells = table.rows.iter().map(|row| row.cells[0].as_ref().is_some_and(|cell| !cell.is_tentative));
+        assert_eq!(cells.collect::<Vec<_>>(), is_solid, "{faults} at {at_us} µs");
+    }
+}
+
+#[test]
+fn logs_appear_with_their_first_entry_and_form_a_table_where_indexes_matter() {
+    let session = session_at(SETTLED, 90_000);
+    assert!(marks_in(&session, &diagram_at(&session, DESKTOP), N1, "logs").is_empty());
+    let session = session_at(counterexample(&LAB, "commit-by-counting"), 300_000);
+    let scene = diagram_at(&session, DESKTOP);
+    let first_cell_x = |id| {
+        let cells = marks_in(&session, &scene, id, "logs").into_iter();
+        cells
+            .filter(|mark| matches!(mark.shape, Shape::Rect { .. }))
+            .map(|mark| mark.bounds().center().x.round())
+            .next()
+    };
+    assert!(
+        first_cell_x(N1).is_some()
+            && session.world().servers().all(|node| first_cell_x(node.id) == first_cell_x(N1))
+    );
+}
+
+/// The run has nine candidates at once, a leader, long logs, crashes and a partition.
+#[test]
+fn nine_servers_are_legible_at_every_size() {
+    let fires = (1..=9).map(|server| format!("@10000fire.n{server}.0;")).collect::<Vec<_>>().concat();
+    let spec =
+        format!("raft:basic;r1;s1;servers=9;clients=3;zones=3;{fires}@900000crash.n4;@950000cut.n8_n9");
+    let mut session = session_at(&spec, 0);
+    for now_us in (15_000..1_400_000).step_by(65_000) {
+        session.advance(now_us, 100_000);
+        for size in SIZES {
+            let scene = diagram_at(&session, size);
+            assert_eq!((scene.hidden_texts, out_of_view(&scene)), (0, Vec::new()), "{size:?} at {now_us} µs");
+            for id in session.world().servers().map(|node| node.id) {
+                assert!(
+                    texts_of(marks_of(&scene, id)).contains(&id.to_string()),
+                    "{id}, {size:?} at {now_us} µs"
+                );
+                let seats = marks_in(&session, &scene, id, "seats").into_iter();
+                let count = seats.filter(|mark| matches!(mark.shape, Shape::Circle { .. })).count();
+                assert!(count == 9 || count == 0 && now_us > 15_000, "{id}, {size:?} at {now_us} µs");
+            }
+        }
     }
 }
 
 #[test]
 fn leader_that_cannot_receive_is_not_said_to_reach_nobody() {
     let session = session_at(&format!("{SETTLED};@200000oneway.n2_n3_n4_n5.n1"), 300_000);
-    assert_shows(&session, NodeId::server(1), "hears 1 of 5");
+    assert_shows(&session, N1, "hears 1 of 5");
 }
 
 #[test]
 fn new_leader_does_not_count_the_replicas_of_a_committed_entry() {
     let session = session_at(&format!("{SETTLED};@200000crash.n1;@210000fire.n2.0"), 400_000);
-    assert_shows(&session, NodeId::server(2), "elected");
+    assert_shows(&session, NodeId::server(2), "Leader");
+    assert!(marks_in(&session, &diagram_at(&session, DESKTOP), NodeId::server(2), "seats").is_empty());
 }
 
 #[test]
@@ -129,7 +265,7 @@ fn result_of_a_read_is_shown_even_if_the_server_has_lost_an_entry() {
                 latency_us=10000-12000;disk_us=0-0;@10000fire.n1.0;@11000cut.n2;@60000crash.n3;@70000restart.n3;\
                 @100000heal;@101000cut.n1;@110000fire.n2.0;@160000do.n1.write.x.1;@161000do.n2.write.x.2;\
                 @200000heal;@300000do.n1.read.x";
-    assert_shows(&session_at(spec, 400_000), NodeId::server(1), "got x=1");
+    assert_shows(&session_at(spec, 400_000), N1, "got x=1");
 }
 
 #[test]
@@ -138,11 +274,14 @@ fn replica_on_a_crashed_server_keeps_its_seat_when_the_write_commits() {
                 latency_us=10000-14000;@10000fire.n1.0;@100000crash.n3;@100000crash.n4;@100000crash.n5;\
                 @110000do.c1.write.y.8;@200000crash.n2;@200000restart.n3";
     let mut session = session_at(spec, 500_000);
-    let is_shown = (0..session.len()).any(|step| {
+    let is_shown_as_committed = (0..session.len()).any(|step| {
         session.seek_step(step);
-        node_labels(&session, NodeId::server(1)).iter().any(|label| label == "y=8 committed")
+        let scene = diagram_at(&session, DESKTOP);
+        marks_in(&session, &scene, N1, "logs").first().is_some_and(|cell| cell.style.dash.is_none())
     });
-    assert!(is_shown);
+    assert!(is_shown_as_committed);
+    assert_shows(&session, N1, "y=8");
+    assert_eq!(state_of(&session, N1)["commit"], 1);
     assert_eq!(seats(&session), ["n1", "n2", "n3"]);
 }
 
@@ -151,13 +290,25 @@ fn phone_shows_what_the_lessons_refer_to() {
     let forgotten = "raft:forget-vote;r1;s1;servers=3;clients=0;election_timeout_us=8000000-9000000;\
                      latency_us=10000-12000;disk_us=0-0;@10000fire.n1.0;@11000cut.n2;@60000crash.n3;@70000restart.n3";
     for (spec, at_ms, label) in [
-        (SETTLED.to_owned(), 5, "election timeout"),
         (SETTLED.to_owned(), 15, "Candidate"),
-        (format!("{SETTLED};@200000cut.n1_n2"), 300, "2/5"),
-        (format!("{SETTLED};@200000crash.n1;@210000fire.n2.0"), 400, "elected"),
+        (format!("{SETTLED};@200000cut.n1_n2"), 300, "reaches 2 of 5"),
+        (format!("{SETTLED};@200000crash.n1;@210000fire.n2.0"), 400, "x=1"),
         (forgotten.to_owned(), 71, "has not voted"),
     ] {
         let texts = texts_at(&session_at(&spec, at_ms * 1_000), (390.0, 354.0));
         assert!(texts.contains(&label.to_owned()), "{label} at {at_ms} ms of {spec}");
+    }
+}
+
+/// n1 wins in one configuration, and n2 in the joint configuration that removes n1.
+#[test]
+fn only_a_single_configuration_has_one_count() {
+    let spec = "raft:membership-joint;r1;s1;servers=3;clients=0;latency_us=10000-10000;disk_us=0-0;\
+                election_timeout_us=200000-400000;change_every=0;@10000fire.n1.0;@100000do.n1.remove.n1;\
+                @115000crash.n1;@320000fire.n2.0";
+    for (at_us, is_single) in [(55_000, true), (365_000, false)] {
+        let texts = texts_at(&session_at(spec, at_us), DESKTOP);
+        let shows = |text: &str| texts.iter().any(|shown| shown == text);
+        assert_eq!((shows("Leader"), shows("a majority")), (true, is_single), "{texts:?}");
     }
 }

@@ -228,7 +228,7 @@ fn stalled_client_request_reports_reason() {
         ("basic;r1;s1;clients=1;@20000fire.n1.0;@2000000cut.c1.n1", "c1 cannot reach the leader, n1"),
         (
             "basic;r1;s1;latency_us=250000-250000",
-            "the election timeout can be as short as 0.15 s, but a round",
+            "the election timeout can be as short as 150 ms, but a round",
         ),
         ("fixed-timeout;r1;s1;clients=1", "there is no leader: all servers have the same election timeout"),
     ] {

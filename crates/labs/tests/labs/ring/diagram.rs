@@ -5,10 +5,11 @@ use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
+use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::ring::LAB;
 use faultscope_protocol::ring::KEY_NAMES;
-use faultscope_scene::{HitTarget, MarkRole, Point, Rect, Scene, Shape, out_of_view};
+use faultscope_scene::{ColorToken, HitTarget, MarkRole, Point, Rect, Scene, Shape, out_of_view};
 
 use crate::testing::{observe, play, render_options, session_at, texts_at};
 
@@ -335,4 +336,41 @@ fn the_only_client_keeps_its_name_on_a_phone() {
             texts_at(&session_at(&format!("ring:{variant};r1;s1;clients=1;reads=none"), 10_000), PHONE);
         assert!(texts.iter().any(|text| text == "Client"), "{variant}: {texts:?}");
     }
+}
+
+/// Returns the scene of a beat that lights `part` and the servers with these numbers.
+fn lit_scene(session: &mut Session, numbers: &[u16], part: &str) -> Scene {
+    let lit_nodes = numbers.iter().copied().map(NodeId::server).collect();
+    session.set_focus(Focus { lit_nodes, lit_parts: vec![part.to_owned()], ..Focus::default() });
+    scene(session, (860.0, 520.0), Lang::En)
+}
+
+#[test]
+fn beat_lights_one_servers_keys_or_those_that_move() {
+    let mut session = session_at(&JOIN.replace("reads=slow", "reads=none"), 2_000_000);
+    for (numbers, part, expected) in
+        [(&[1][..], "share", ["ape", "eagle", "frog"]), (&[], "moving", ["dog", "fawn", "fox"])]
+    {
+        let scene = lit_scene(&mut session, numbers, part);
+        // The chips on the ring are to the left of those in the table.
+        let is_lit = |key: &&str| {
+            let labels =
+                scene.marks().filter(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == *key));
+            let label = labels.min_by(|one, other| one.bounds().x.total_cmp(&other.bounds().x));
+            label.is_some_and(|mark| mark.style.fill == Some(ColorToken::Ink))
+        };
+        let mut lit: Vec<&str> = KEY_NAMES.into_iter().filter(is_lit).collect();
+        lit.sort_unstable();
+        assert_eq!(lit, expected, "{part}");
+    }
+}
+
+#[test]
+fn beat_marks_every_virtual_node_of_a_lit_server() {
+    let mut session = session_at("ring:ring;r1;s1;virtual_nodes=10;reads=none", 20_000);
+    let mut diamonds = |part| {
+        let scene = lit_scene(&mut session, &[3], part);
+        scene.marks().filter(|mark| matches!(mark.shape, Shape::Diamond { .. })).count()
+    };
+    assert_eq!(diamonds("positions"), diamonds("share") + 10);
 }

@@ -1,16 +1,19 @@
-//! Starts the movements of marks that have no predecessor: from where their datum was, or in their own place.
+//! Starts the entrances of objects and marks that are new: from where their datum was, or in their own place.
 
-use std::ops::Range;
+use std::mem::discriminant;
 
 use faultscope_scene::{HitTarget, MarkRole, Point, Rect, Scene, Shape};
 
-use super::matching::Pairing;
-use super::track::{Approach, COIN_RISE, Track};
+use super::object::{Approach, Object, TrackedFrame};
+use super::pairing::{Fate, Pairing};
+use super::track::{COIN_RISE, FADE, FadeIn, Track};
 
 /// The size at which a chip or vote appears, as a fraction of its own.
 const INITIAL_SCALE: f64 = 0.5;
 /// The greatest distance over which an entry slides into a log, in pixels.
 const MAX_SLIDE: f64 = 48.0;
+/// The greatest distance that a mark which follows virtual time is expected to cover in one frame, in pixels.
+const MAX_DRIFT: f64 = 12.0;
 
 /// The body or payload of a message in flight.
 pub(super) struct MessagePart {
@@ -48,31 +51,18 @@ pub(super) struct Journey {
     pub(super) remaining: f64,
 }
 
-/// Returns the figures among `tracks`. A figure is the body of one chip, vote or the like, and the marks on it.
-fn figures(tracks: &[Track]) -> Vec<Range<usize>> {
-    let mut end = 0;
-    let range = |marks: &[Track]| {
-        end += marks.len();
-        end - marks.len()..end
-    };
-    tracks.chunk_by(|_, next| next.part > 0).map(range).collect()
-}
-
-/// Starts a figure from the middle of `from`, at `scale` times its size.
-fn start_figure(figure: &mut [Track], from: Point, scale: f64, approach: Approach) {
-    let Some(center) = figure.first().map(|body| body.mark.bounds().center()) else { return };
-    for track in figure {
-        let mut origin = track.mark.clone();
-        origin.transform(scale, from - center * scale);
-        track.start_from(origin.shape, approach);
-    }
+/// Starts an object from the middle of `from`, at `scale` times its size.
+fn start_scaled(object: &mut Object, from: Point, scale: f64, approach: Approach, delay: f64) {
+    let mut origin = object.body.clone();
+    origin.transform(scale, from - object.body.shape.bounds().center() * scale);
+    object.start_from(origin.shape, scale, approach, delay);
 }
 
 /// Makes new data travel from the messages that have `arrived`, or from their previous holders. Returns the
 /// journeys that have started.
 pub(super) fn start_journeys(
-    new: &mut [Track],
-    old: &[Track],
+    new: &mut TrackedFrame,
+    old: &TrackedFrame,
     pairing: &mut Pairing,
     arrived: &[MessagePart],
 ) -> Vec<Journey> {
@@ -80,15 +70,15 @@ pub(super) fn start_journeys(
     let mut claimed: Vec<HitTarget> = Vec::new();
     // Votes and data with the same key as a payload claim their messages, before log entries share the others.
     for is_sharing in [false, true] {
-        for figure in figures(new) {
-            let body = &new[figure.start].mark;
-            let (datum, role) = (body.identity.datum, body.identity.role);
-            if datum == 0 || pairing.is_explained[figure.start] {
+        for (index, object) in new.objects.iter_mut().enumerate() {
+            let (datum, role, owner) =
+                (object.body.identity.datum, object.body.identity.role, object.body.hit_target);
+            if datum == 0 || !pairing.is_new[index] {
                 continue;
             }
             let has_delivered = |part: &&MessagePart| match role {
-                MarkRole::Datum if body.hit_target == HitTarget::None => part.datum == datum,
-                _ if part.recipient != body.hit_target => false,
+                MarkRole::Datum if owner == HitTarget::None => part.datum == datum,
+                _ if part.recipient != owner => false,
                 MarkRole::Vote => !claimed.contains(&part.message),
                 MarkRole::Cell if is_sharing => part.datum != 0 && !claimed.contains(&part.message),
                 _ => part.datum == datum,
@@ -99,17 +89,17 @@ pub(super) fn start_journeys(
                     Some((part.bounds, Approach::Delivery))
                 }
                 None if role == MarkRole::Datum && is_sharing => {
-                    take_from_holder(old, pairing, datum).map(|from| (from, Approach::Slide))
+                    take_from_holder(old, pairing, datum).map(|from| (from, Approach::Transfer))
                 }
                 None => None,
             };
-            if let Some((from, approach)) = from {
-                let is_vote = role == MarkRole::Vote;
-                journeys.push(Journey { owner: body.hit_target, is_vote, remaining: approach.duration() });
-                let scale = (from.height / body.bounds().height.max(1.0)).clamp(INITIAL_SCALE, 1.25);
-                pairing.is_explained[figure.clone()].fill(true);
-                new[figure.clone()].iter_mut().for_each(|track| track.is_raised = true);
-                start_figure(&mut new[figure], from.center(), scale, approach);
+            let Some((from, approach)) = from else { continue };
+            journeys.push(Journey { owner, is_vote: role == MarkRole::Vote, remaining: approach.duration() });
+            let scale = (from.height / object.body.bounds().height.max(1.0)).clamp(INITIAL_SCALE, 1.25);
+            start_scaled(object, from.center(), scale, approach, 0.0);
+            pairing.is_new[index] = false;
+            for (track, is_explained) in new.tracks.iter().zip(&mut pairing.is_explained) {
+                *is_explained |= track.object == Some(index);
             }
         }
     }
@@ -117,46 +107,75 @@ pub(super) fn start_journeys(
 }
 
 /// Returns where a datum was drawn, preferring a holder that no longer has it. That holder's chip does not fade out.
-fn take_from_holder(old: &[Track], pairing: &mut Pairing, datum: u32) -> Option<Rect> {
-    let mut holders = figures(old);
-    holders.retain(|figure| {
-        let identity = old[figure.start].mark.identity;
+fn take_from_holder(old: &TrackedFrame, pairing: &mut Pairing, datum: u32) -> Option<Rect> {
+    let is_holder = |&index: &usize| {
+        let identity = old.objects[index].body.identity;
         (identity.role, identity.datum) == (MarkRole::Datum, datum)
-    });
-    let given_up = holders.iter().find(|figure| pairing.is_left_over(old, figure.start));
-    if let Some(figure) = given_up {
-        pairing.is_replaced[figure.clone()].fill(true);
+    };
+    let holders: Vec<usize> = (0..old.objects.len()).filter(is_holder).collect();
+    let given_up = holders.iter().copied().find(|&index| !pairing.is_kept[index]);
+    for (track, fate) in old.tracks.iter().zip(&mut pairing.fates) {
+        if given_up.is_some() && track.object == given_up && *fate == Fate::Fades {
+            *fate = Fate::Vanishes;
+        }
     }
-    given_up.or(holders.first()).map(|figure| old[figure.start].mark.bounds())
+    given_up.or(holders.first().copied()).map(|index| old.objects[index].shown_body().bounds())
 }
 
-/// Starts the entrance of every new mark that is still unexplained.
-pub(super) fn start_in_place(new: &mut [Track], old: &[Track], pairing: &mut Pairing) {
-    for figure in figures(new) {
-        let body = &mut new[figure.start];
-        if !pairing.is_explained[figure.start] {
-            let bounds = body.mark.bounds();
-            let (offset, scale) = match body.mark.identity.role {
-                MarkRole::Extent => {
-                    body.start_from(collapsed(&body.mark.shape), Approach::Slide);
-                    continue;
-                }
-                MarkRole::Cell => (Point::new(bounds.width.min(MAX_SLIDE), 0.0), 1.0),
-                MarkRole::Coin => (Point::new(0.0, -COIN_RISE), 1.0),
-                MarkRole::Chip | MarkRole::Datum | MarkRole::Vote => (Point::default(), INITIAL_SCALE),
-                _ => (Point::default(), 1.0),
-            };
-            if (offset, scale) != (Point::default(), 1.0) {
-                start_figure(&mut new[figure.clone()], bounds.center() + offset, scale, Approach::Slide);
-            }
+/// Starts the entrance of everything that is still unexplained. `wait_of` returns the time for which the changes of
+/// an owner wait, in durations of a movement.
+pub(super) fn start_in_place(
+    new: &mut TrackedFrame,
+    old: &TrackedFrame,
+    pairing: &mut Pairing,
+    wait_of: &dyn Fn(HitTarget) -> f64,
+) {
+    for (index, track) in new.tracks.iter_mut().enumerate() {
+        if pairing.is_explained[index] {
+            continue;
         }
-        for index in figure {
-            let track = &mut new[index];
-            if !pairing.is_explained[index] && (track.is_displaced() || !replaces_text(track, old, pairing)) {
-                track.fade_in();
-            }
+        track.follows_time = replaces_drifting_mark(track, old, pairing);
+        let is_sudden = track.follows_time || replaces_text(track, old, pairing);
+        let delay = if track.follows_time { 0.0 } else { wait_of(track.mark.hit_target) };
+        track.fade_in = FadeIn { delay, remaining: if is_sudden { 0.0 } else { FADE } };
+        if let Some(object) = track.object.filter(|_| is_sudden) {
+            pairing.is_new[object] = false;
         }
     }
+    for index in (0..new.objects.len()).filter(|&index| pairing.is_new[index]) {
+        let Object { body, is_named, .. } = &new.objects[index];
+        let mut delay = wait_of(body.hit_target);
+        // A list scrolls first, so that its new item covers nothing. A log's entry comes in with the others.
+        if *is_named
+            && matches!(
+                body.identity.role,
+                MarkRole::Plain | MarkRole::Line | MarkRole::Chip | MarkRole::Datum
+            )
+        {
+            delay = delay.max(new.time_to_clear(body.hit_target));
+        }
+        let is_extending = enter(&mut new.objects[index], delay);
+        for track in new.tracks.iter_mut().filter(|track| track.object == Some(index)) {
+            track.fade_in = FadeIn { delay, remaining: if is_extending { 0.0 } else { FADE } };
+        }
+    }
+}
+
+/// Starts the entrance that suits an object's role. Returns whether it extends from nothing, and so need not fade in.
+fn enter(object: &mut Object, delay: f64) -> bool {
+    let bounds = object.body.shape.bounds();
+    let (offset, scale) = match object.body.identity.role {
+        MarkRole::Extent if object.is_named => {
+            object.start_from(collapsed(&object.body.shape), 1.0, Approach::Entrance, delay);
+            return true;
+        }
+        MarkRole::Cell => (Point::new(bounds.width.min(MAX_SLIDE), 0.0), 1.0),
+        MarkRole::Coin => (Point::new(0.0, -COIN_RISE), 1.0),
+        MarkRole::Chip | MarkRole::Datum | MarkRole::Vote => (Point::default(), INITIAL_SCALE),
+        _ => return false,
+    };
+    start_scaled(object, bounds.center() + offset, scale, Approach::Entrance, delay);
+    false
 }
 
 /// Returns a bar of no width at its left end, or an arc of no length at its clockwise end.
@@ -170,15 +189,25 @@ fn collapsed(shape: &Shape) -> Shape {
     }
 }
 
+/// Returns whether a new mark is next to an old one that followed virtual time. The step then did not cause it.
+fn replaces_drifting_mark(track: &Track, old: &TrackedFrame, pairing: &Pairing) -> bool {
+    old.tracks.iter().enumerate().any(|(index, other)| {
+        other.follows_time
+            && pairing.is_left_over(old, index)
+            && discriminant(&other.mark.shape) == discriminant(&track.mark.shape)
+            && other.mark.bounds().inflated(MAX_DRIFT).intersects(track.mark.bounds())
+    })
+}
+
 /// Returns whether a new text takes the place of old ones, which then give way at once so that it never blinks.
-fn replaces_text(track: &Track, old: &[Track], pairing: &mut Pairing) -> bool {
+fn replaces_text(track: &Track, old: &TrackedFrame, pairing: &mut Pairing) -> bool {
     let Shape::Text(text) = &track.mark.shape else { return false };
     let (bounds, mut replaces) = (text.bounds(), false);
-    for (index, other) in old.iter().enumerate() {
-        if pairing.successors[index].is_none()
+    for (index, other) in old.tracks.iter().enumerate() {
+        if pairing.is_left_over(old, index)
             && matches!(&other.mark.shape, Shape::Text(other) if other.bounds().intersects(bounds))
         {
-            (pairing.is_replaced[index], replaces) = (true, true);
+            (pairing.fates[index], replaces) = (Fate::GivesWay, true);
         }
     }
     replaces

@@ -1,11 +1,11 @@
 //! Tests of the interpolation between frames that are drawn with the toolkit's widgets.
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, Identity, Style, SvgOptions, Theme, overlaps, svg};
+use faultscope_scene::{ColorToken, Identity, Point, Shape, Style, SvgOptions, Theme, digest, overlaps, svg};
 
 use super::*;
 use crate::lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
-use crate::render::diagram::pills::Pill;
+use crate::render::diagram::pills::{Look, Pill};
 
 const HALF_US: u64 = MOVEMENT_US / 2;
 /// Half the time that a delivered datum takes to reach its place.
@@ -23,7 +23,12 @@ fn cell(x: f64) -> Rect {
 }
 
 fn chip_at(x: f64) -> Scene {
-    frame(&|widgets| widgets.chip(cell(x), &Chip::new("owl", Tint::Ok)))
+    frame(&|widgets| widgets.nested("keys").chip(cell(x), &Chip::new("owl", Tint::Ok)))
+}
+
+/// Returns a frame with a text that has no identity.
+fn text_at(x: f64, content: &str) -> Scene {
+    frame(&|widgets| _ = widgets.text(cell(x), content, font::BODY.middle(), ColorToken::Ink))
 }
 
 const fn at(step: u64, now_us: u64) -> CursorPosition {
@@ -60,7 +65,12 @@ fn with_message(scene: Scene, payload: &str, recipient: NodeId) -> Scene {
 fn with_message_between(mut scene: Scene, payload: &str, sender: NodeId, recipient: NodeId) -> Scene {
     let pill = Pill { label: "", payload: Some(&Chip::new(payload, Tint::Ok)) };
     let mut pen = scene.pen(Layer::Labels, HitTarget::Message(sender.code().into()));
-    pill.paint(&mut pen, cell(300.0), false, MarkRole::Message(sender.code(), recipient.code()));
+    pill.paint(
+        &mut pen,
+        cell(300.0),
+        Look { tint: Tint::Ok, is_reply: false },
+        MarkRole::Message(sender.code(), recipient.code()),
+    );
     scene
 }
 
@@ -101,10 +111,13 @@ fn interrupted_movement_continues_from_where_it_is() {
 
 #[test]
 fn marks_that_follow_virtual_time_never_lag() {
-    let mut motion = Motion::default();
-    for (index, step) in (0..).zip([0, 0, 1, 2, 2, 3]) {
-        let scene = chip_at(10.0 * index as f64);
-        assert_eq!(*motion.advance(&scene, at(step, index), Some(16_000)), scene, "frame {index}");
+    let unnamed = |x: f64| frame(&|widgets| widgets.chip(cell(x), &Chip::new("owl", Tint::Ok)));
+    for scene_at in [chip_at as fn(f64) -> Scene, unnamed] {
+        let mut motion = Motion::default();
+        for (index, step) in (0..).zip([0, 0, 1, 2, 2, 3]) {
+            let scene = scene_at(10.0 * index as f64);
+            assert_eq!(*motion.advance(&scene, at(step, index), Some(16_000)), scene, "frame {index}");
+        }
     }
 }
 
@@ -197,8 +210,10 @@ fn new_marks_wait_for_a_delivered_datum_but_other_nodes_do_not() {
 
 #[test]
 fn text_that_is_no_longer_true_does_not_linger() {
-    let text = |x, content| frame(&|widgets| _ = widgets.text(cell(x), content, font::BODY, ColorToken::Ink));
-    assert_eq!(shown(&picture(&text(0.0, "owl"), &text(200.0, "fox"), 1_000), &["owl", "fox"]), ["fox"]);
+    assert_eq!(
+        shown(&picture(&text_at(0.0, "owl"), &text_at(200.0, "fox"), 1_000), &["owl", "fox"]),
+        ["fox"]
+    );
 }
 
 #[test]
@@ -206,7 +221,7 @@ fn link_swings_to_its_new_end() {
     let link = |from, to: u16| {
         let (mut scene, end) = (frame(&|_| {}), Point::new(100.0 * f64::from(to), 100.0));
         let mut pen = scene.pen(Layer::Links, HitTarget::Link(from, to));
-        pen.identify(Identity::named("link")).line(
+        pen.identify(Identity { role: MarkRole::Line, ..Identity::named(from) }).line(
             Point::default(),
             end,
             Style::stroke(ColorToken::Link, 1.0),
@@ -260,9 +275,8 @@ fn log_scrolls_without_overprinting() {
 
 #[test]
 fn text_changes_at_once() {
-    let text = |x, content| frame(&|widgets| _ = widgets.text(cell(x), content, font::BODY, ColorToken::Ink));
-    for after in [text(0.0, "$90"), text(4.0, "$90")] {
-        assert_eq!(picture(&text(0.0, "$100"), &after, 0), after);
+    for after in [text_at(0.0, "$90"), text_at(4.0, "$90")] {
+        assert_eq!(picture(&text_at(0.0, "$100"), &after, 0), after);
     }
     let labeled_by_hand = frame(&|widgets| {
         widgets.chip(cell(0.0), &Chip::new("", Tint::Ok));
@@ -295,5 +309,109 @@ fn very_large_scenes_are_exact_unless_the_crowd_is() {
             pen.identify(identity).circle(Point::default(), 1.0, Style::fill(ColorToken::Dot));
         }
         assert_eq!(start(&chip_at(0.0), &after).is_moving(), is_moving);
+    }
+}
+
+#[test]
+fn mark_without_an_identity_fades_instead_of_moving() {
+    let chip = |x| frame(&|widgets| widgets.chip(cell(x), &Chip::new("owl", Tint::Ok)));
+    let picture = picture(&chip(0.0), &chip(60.0), HALF_US / 2);
+    assert_eq!(places(&picture, "owl"), [20.0, 80.0]);
+    assert!(picture.marks().all(|mark| mark.style.opacity < 1.0));
+}
+
+#[test]
+fn widgets_with_one_identity_do_not_move() {
+    let pair = |x: f64| {
+        frame(&|widgets| {
+            for x in [x, x + 200.0] {
+                widgets.nested("keys").chip(cell(x), &Chip::new("owl", Tint::Ok));
+            }
+        })
+    };
+    assert_eq!(places(&picture(&pair(0.0), &pair(60.0), HALF_US), "owl"), [80.0, 280.0]);
+}
+
+/// Returns three events from `first` on. Each has its number in a disc, and a 5 in a box below.
+fn timeline(first: u32) -> Scene {
+    frame(&|widgets| {
+        for id in first..first + 3 {
+            let (mut event, rect) = (widgets.nested(id), cell(80.0 * f64::from(id - first)));
+            for (rect, content) in [(rect, id.to_string()), (Rect { y: 40.0, ..rect }, "5".to_owned())] {
+                event.pen().rect(rect, 3.0, Style::fill(ColorToken::Sheet));
+                event.text(rect, &content, font::BODY.middle(), ColorToken::Ink);
+            }
+        }
+    })
+}
+
+#[test]
+fn object_moves_as_one_piece_and_makes_room_for_the_next() {
+    let halfway = picture(&timeline(11), &timeline(12), HALF_US);
+    let numbers = ["11", "12", "13", "14", "5"].map(|content| places(&halfway, content));
+    assert_eq!(numbers, [vec![], vec![60.0], vec![140.0], vec![], vec![60.0, 140.0]]);
+    assert_eq!(picture(&timeline(11), &timeline(12), SETTLING_US), timeline(12));
+}
+
+#[test]
+fn scrolling_bubbles_never_cover_each_other() {
+    let chat = |first: u32| {
+        frame(&|widgets| {
+            for id in first..first + 3 {
+                let rect = Rect::new(0.0, 43.0 * f64::from(id - first), 120.0, 37.0);
+                widgets.bubble(rect, &Chip::new(format!("#{id}"), Tint::Ok), "Hello");
+            }
+        })
+    };
+    // The new bubble is typed on the spot, or comes from a message.
+    for before in [chat(1), with_message(chat(1), "#4", HOLDER)] {
+        for tenth in 0..20 {
+            let picture = picture(&before, &chat(2), tenth * MOVEMENT_US / 10);
+            let is_old_bubble = |mark: &&Mark| {
+                matches!(mark.shape, Shape::Rect { .. }) && mark.identity.datum != digest("#4")
+            };
+            let bubbles: Vec<Rect> =
+                picture.marks().filter(is_old_bubble).map(|mark| mark.shape.bounds()).collect();
+            assert!(bubbles.windows(2).all(|pair| !pair[0].intersects(pair[1])), "{tenth}: {bubbles:?}");
+            assert_eq!(shown(&picture, &["#2", "#3"]), ["#2", "#3"], "{tenth}");
+        }
+    }
+}
+
+#[test]
+fn node_carries_its_text() {
+    let node = |x: f64, role: &'static str| {
+        let mut scene = frame(&|_| {});
+        let (at, ink) = (Point::new(x, 100.0), Style::fill(ColorToken::Ink));
+        let mut pen = scene.pen(Layer::Nodes, HitTarget::Node(HOLDER.code()));
+        pen.circle(at, 30.0, Style::fill(ColorToken::Sheet)).text(at, role, font::BODY.middle(), ink);
+        scene
+    };
+    let halfway = picture(&node(100.0, "joining"), &node(300.0, "serving"), HALF_US);
+    assert_eq!([places(&halfway, "joining"), places(&halfway, "serving")], [vec![], vec![200.0]]);
+}
+
+#[test]
+fn moving_text_is_never_printed_over_another() {
+    let label_at = |x| {
+        frame(&|widgets| {
+            widgets.text(cell(100.0), "fox", font::BODY.middle(), ColorToken::Ink);
+            widgets.nested("label").text(cell(x), "owl", font::BODY.middle(), ColorToken::Ink);
+        })
+    };
+    let shown = |at_us| shown(&picture(&label_at(0.0), &label_at(200.0), at_us), &["fox", "owl"]);
+    assert_eq!([shown(HALF_US / 2), shown(HALF_US)], [vec!["fox", "owl"], vec!["fox"]]);
+}
+
+#[test]
+fn dimming_is_gradual_and_changes_no_identity() {
+    let lit = with_message(chip_at(0.0), "fox", HOLDER);
+    let mut dimmed = lit.clone();
+    dimmed.marks_mut().for_each(|mark| mark.style = mark.style.dimmed());
+    for (before, after) in [(&lit, &dimmed), (&dimmed, &lit)] {
+        let halfway = picture(before, after, HALF_US / 2);
+        assert!(halfway.marks().map(|mark| &mark.shape).eq(lit.marks().map(|mark| &mark.shape)));
+        assert!(halfway.marks().all(|mark| (mark.style.dimming, mark.style.opacity) == (0.5, 1.0)));
+        assert_eq!(&picture(before, after, HALF_US), after);
     }
 }

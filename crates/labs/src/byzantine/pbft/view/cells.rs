@@ -23,7 +23,15 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, c
             )
         }
         (Column::ViewChange, ..) => {
-            draw_tally(diagram, Some(id), cell, &lane.voters[0], layout.params.quorum(), Tint::Neutral);
+            draw_tally(
+                diagram,
+                Some(id),
+                column,
+                cell,
+                &lane.voters[0],
+                layout.params.quorum(),
+                Tint::Neutral,
+            );
             (if id == layout.primary() { strings::VIEW_NEXT_PRIMARY } else { return }, ColorToken::Ink)
         }
         (Column::NewView, _, Some(has_entered)) => {
@@ -117,6 +125,7 @@ fn draw_proposal(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, cel
 fn draw_tally(
     diagram: &mut Diagram<'_>,
     owner: Option<NodeId>,
+    column: Column,
     mut cell: Rect,
     voters: &[NodeId],
     needed: usize,
@@ -129,7 +138,7 @@ fn draw_tally(
     let votes = Vec::from_iter((0..needed).map(|seat| voters.get(seat).map(vote).unwrap_or_default()));
     let frame = cell.take_left(needed as f64 * (cell.height - 4.0) + 18.0);
     let outline = if (1..needed).contains(&voters.len()) { ColorToken::Warn } else { ColorToken::Control };
-    let mut widgets = diagram.widgets(owner).named(frame.x as u32);
+    let mut widgets = diagram.widgets(owner).named(column as u8);
     widgets.pen().rect(frame, 6.0, Style::fill(ColorToken::Sheet).with_stroke(outline, 1.2));
     widgets.tally(frame.inset(5.0, 3.0), &votes, needed);
     if voters.len() >= needed {
@@ -145,7 +154,7 @@ fn draw_votes(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, column
         Phase::Commit => 0,
     };
     let (voters, client) = (&lane.voters[phase as usize], lane.slot.and_then(|slot| buyer(slot.proposal)));
-    draw_tally(diagram, Some(id), cell, voters, needed, tint(client));
+    draw_tally(diagram, Some(id), column, cell, voters, needed, tint(client));
     let Some(slot) = lane.slot else { return };
     let others = layout
         .round
@@ -193,5 +202,5 @@ pub(super) fn draw_replies(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
             diagram.widgets(None).text(rect, &text, font::BODY.bold().end(), ColorToken::Ink);
         }
     }
-    draw_tally(diagram, None, cell, &voters, layout.params.reply_quorum(), tint(leader));
+    draw_tally(diagram, None, Column::Reply, cell, &voters, layout.params.reply_quorum(), tint(leader));
 }

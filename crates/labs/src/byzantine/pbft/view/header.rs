@@ -4,12 +4,25 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::Rule;
 
 use super::history::{Column, MAX_ROUNDS, Round, Rounds, buyer};
-use super::layout::{Layout, selection};
+use super::layout::{Layout, part, selection};
 use super::text::buyer_name;
 use crate::byzantine::pbft::strings;
 use crate::byzantine::strings::{evidence, property};
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, rounds: &Rounds) {
+    diagram.part("headline", |diagram| draw_outcome(diagram, layout, rounds));
+    let mut below_tabs = layout.headings;
+    let mut tabs = below_tabs.take_top(26.0);
+    for (index, &column) in layout.columns.iter().enumerate() {
+        let extra = if column == Column::PrePrepare { 20.0 } else { 0.0 };
+        let tab = tabs.take_left(tabs.width / (layout.columns.len() - index) as f64 + extra);
+        if !diagram.is_hidden(part(column)) {
+            diagram.part(part(column), |diagram| draw_heading(diagram, layout, index, (tab, below_tabs)));
+        }
+    }
+}
+
+fn draw_outcome(diagram: &mut Diagram<'_>, layout: &Layout<'_>, rounds: &Rounds) {
     let mut rest = layout.header;
     let mut top = rest.take_top(if diagram.is_short() { 25.0 } else { 29.0 });
     let mut bottom = rest.take_top(26.0);
@@ -40,7 +53,6 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, rounds: &Roun
     }
     widgets.value(top, &title, if layout.is_wide { 24.0 } else { 18.0 }, Anchor::Start, ColorToken::Ink);
     widgets.text(bottom, &detail, font::BODY, ColorToken::InkSoft);
-    draw_headings(diagram, layout);
 }
 
 fn title(diagram: &Diagram<'_>, round: &Round) -> String {
@@ -55,7 +67,7 @@ fn outcome(diagram: &Diagram<'_>, round: &Round) -> (String, Option<(Icon, Color
         (fill!(strings::VIEW_DIVERGED, lang, sequence), violated)
     } else if diagram.is_violated(property::VALID_RESULT) {
         (strings::VIEW_DECEIVED.get(lang).to_owned(), violated)
-    } else if let Some((number, ticket)) = sale.filter(|_| !diagram.options.is_question_open) {
+    } else if let Some((number, ticket)) = sale.filter(|_| !diagram.is_masked("outcome")) {
         let name = buyer_name(Some(NodeId::client(number)));
         (fill!(strings::VIEW_SOLD_ONCE, lang, ticket, name), Some((Icon::Tick, ColorToken::Ok)))
     } else {
@@ -99,54 +111,51 @@ fn draw_tabs(diagram: &mut Diagram<'_>, rect: Rect, layout: &Layout<'_>, rounds:
     }
 }
 
-fn draw_headings(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
+/// Draws the heading of the column at `index`. In a narrow diagram, that is a tab with a line below it.
+fn draw_heading(
+    diagram: &mut Diagram<'_>,
+    layout: &Layout<'_>,
+    index: usize,
+    (tab, below_tabs): (Rect, Rect),
+) {
     let (lang, params, quorum) = (diagram.lang(), layout.params, layout.params.quorum());
-    let mut below_tabs = layout.headings;
-    let mut tabs = below_tabs.take_top(26.0);
-    for (index, &column) in layout.columns.iter().enumerate() {
-        let (title, rule, count) = match column {
-            Column::Request => (strings::COLUMN_REQUEST, strings::COLUMN_REQUEST_RULE, 0),
-            Column::PrePrepare => (strings::COLUMN_PRE_PREPARE, strings::COLUMN_PRE_PREPARE_RULE, 0),
-            Column::Prepare => (strings::COLUMN_PREPARE, strings::COLUMN_PREPARE_RULE, quorum - 1),
-            Column::Commit if !params.is_enabled(Rule::CommitPhase) => {
-                (strings::COLUMN_COMMIT, strings::COLUMN_SKIPPED, 0)
-            }
-            Column::Commit => (strings::COLUMN_COMMIT, strings::COLUMN_COMMIT_RULE, quorum),
-            Column::Reply => (strings::COLUMN_REPLY, strings::COLUMN_REPLY_RULE, params.reply_quorum()),
-            Column::Timeout => (strings::COLUMN_TIMEOUT, strings::COLUMN_TIMEOUT_RULE, 0),
-            Column::ViewChange => (strings::COLUMN_VIEW_CHANGE, strings::COLUMN_VIEW_CHANGE_RULE, quorum),
-            Column::NewView => (strings::COLUMN_NEW_VIEW, strings::COLUMN_NEW_VIEW_RULE, 0),
-        };
-        let (title, is_active) = (title.get(lang), column == layout.active);
-        let rule = if diagram.options.is_question_open { String::new() } else { fill!(rule, lang, count) };
-        if !layout.is_wide {
-            let extra = if column == Column::PrePrepare { 20.0 } else { 0.0 };
-            let rect = tabs.take_left(tabs.width / (layout.columns.len() - index) as f64 + extra);
-            let hotspot = toggle(diagram, title, [selection(layout.round), vec![index as u32]].concat());
-            diagram.button(None, rect, title, is_active, Some(hotspot));
-            if is_active {
-                diagram.widgets(None).text(below_tabs, &rule, font::BODY.middle(), ColorToken::InkSoft);
-            }
-            continue;
+    let column = layout.columns[index];
+    let (title, rule, count) = match column {
+        Column::Request => (strings::COLUMN_REQUEST, strings::COLUMN_REQUEST_RULE, 0),
+        Column::PrePrepare => (strings::COLUMN_PRE_PREPARE, strings::COLUMN_PRE_PREPARE_RULE, 0),
+        Column::Prepare => (strings::COLUMN_PREPARE, strings::COLUMN_PREPARE_RULE, quorum - 1),
+        Column::Commit if !params.is_enabled(Rule::CommitPhase) => {
+            (strings::COLUMN_COMMIT, strings::COLUMN_SKIPPED, 0)
         }
-        let mut rect = layout.column(column, layout.headings).inset(2.0, 1.0);
-        let mut widgets = diagram.widgets(None).behind();
-        let bar = if is_active {
-            ColorToken::Accent
-        } else if column < layout.active {
-            ColorToken::InkSoft
-        } else {
-            ColorToken::Rule
-        };
-        widgets.text(rect.take_top(17.0), title, font::TITLE, if is_active { bar } else { ColorToken::Ink });
-        widgets.text(rect.take_top(16.0), &rule, font::BODY, ColorToken::InkSoft);
-        widgets.pen().rect(rect.take_bottom(4.0), 1.0, Style::fill(bar));
-        if index % 2 == 1 {
-            widgets.pen().rect(
-                layout.column(column, layout.body),
-                0.0,
-                Style::fill(ColorToken::Sunk).faded(0.5),
-            );
+        Column::Commit => (strings::COLUMN_COMMIT, strings::COLUMN_COMMIT_RULE, quorum),
+        Column::Reply => (strings::COLUMN_REPLY, strings::COLUMN_REPLY_RULE, params.reply_quorum()),
+        Column::Timeout => (strings::COLUMN_TIMEOUT, strings::COLUMN_TIMEOUT_RULE, 0),
+        Column::ViewChange => (strings::COLUMN_VIEW_CHANGE, strings::COLUMN_VIEW_CHANGE_RULE, quorum),
+        Column::NewView => (strings::COLUMN_NEW_VIEW, strings::COLUMN_NEW_VIEW_RULE, 0),
+    };
+    let (title, is_active) = (title.get(lang), column == layout.active);
+    let rule = if diagram.is_masked("rules") { String::new() } else { fill!(rule, lang, count) };
+    if !layout.is_wide {
+        let hotspot = toggle(diagram, title, [selection(layout.round), vec![index as u32]].concat());
+        diagram.button(None, tab, title, is_active, Some(hotspot));
+        if is_active {
+            diagram.widgets(None).text(below_tabs, &rule, font::BODY.middle(), ColorToken::InkSoft);
         }
+        return;
+    }
+    let mut rect = layout.column(column, layout.headings).inset(2.0, 1.0);
+    let mut widgets = diagram.widgets(None).behind();
+    let bar = if is_active {
+        ColorToken::Accent
+    } else if column < layout.active {
+        ColorToken::InkSoft
+    } else {
+        ColorToken::Rule
+    };
+    widgets.text(rect.take_top(17.0), title, font::TITLE, if is_active { bar } else { ColorToken::Ink });
+    widgets.text(rect.take_top(16.0), &rule, font::BODY, ColorToken::InkSoft);
+    widgets.pen().rect(rect.take_bottom(4.0), 1.0, Style::fill(bar));
+    if index % 2 == 1 {
+        widgets.pen().rect(layout.column(column, layout.body), 0.0, Style::fill(ColorToken::Sunk).faded(0.5));
     }
 }

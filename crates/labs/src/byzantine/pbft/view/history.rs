@@ -61,6 +61,12 @@ pub(super) fn buyer(proposal: Proposal) -> Option<NodeId> {
     proposal.request.map(|request| request.client)
 }
 
+/// Returns whether a client is still waiting for the result of `request`.
+pub(super) fn is_awaited(world: World<'_>, request: Request) -> bool {
+    let client = world.node(request.client).and_then(|node| node.machine()?.client());
+    client.is_some_and(|client| client.timestamp == request.timestamp && !client.operations.is_empty())
+}
+
 /// Returns a node's position among the replicas, or among the clients.
 pub(super) fn index(id: NodeId) -> usize {
     usize::from(id.number()) - 1
@@ -125,13 +131,12 @@ impl Round {
         if self.is_view_change() {
             return self.lanes.iter().all(|lane| lane.reported.is_none() || lane.has_entered.is_some());
         }
-        let is_awaited = |request: Request| {
-            let client = world.node(request.client).and_then(|node| node.machine()?.client());
-            client
-                .is_some_and(|client| client.timestamp == request.timestamp && !client.operations.is_empty())
-        };
         self.purchases.iter().any(|purchase| purchase.ticket.is_some())
-            || !self.purchases.iter().filter_map(|purchase| purchase.request).any(is_awaited)
+            || !self
+                .purchases
+                .iter()
+                .filter_map(|purchase| purchase.request)
+                .any(|request| is_awaited(world, request))
     }
 
     fn add_request(&mut self, request: Request) {
@@ -175,7 +180,7 @@ fn round_id(message: &Message) -> Option<RoundId> {
 }
 
 #[derive(Clone)]
-pub(in crate::byzantine) struct Rounds {
+pub(super) struct Rounds {
     /// The oldest is first.
     pub(super) recent: Vec<Round>,
     /// The index of the round to show. Rounds overlap, so the diagram follows one until it has finished.

@@ -23,6 +23,20 @@ pub(super) fn tint(buyer: Option<NodeId>) -> Tint {
     buyer.map_or(Tint::Neutral, |client| Tint::owner(index(client)))
 }
 
+/// Returns the name by which a lesson refers to a column.
+pub(super) const fn part(column: Column) -> &'static str {
+    match column {
+        Column::Request => "requests",
+        Column::PrePrepare => "pre-prepares",
+        Column::Prepare => "prepares",
+        Column::Commit => "commits",
+        Column::Reply => "replies",
+        Column::Timeout => "timeouts",
+        Column::ViewChange => "view-changes",
+        Column::NewView => "new-views",
+    }
+}
+
 /// Returns the selection that shows a round. A column may follow it.
 pub(super) fn selection(round: &Round) -> Vec<u32> {
     vec![round.id.0 as u32, round.id.1 as u32]

@@ -1,38 +1,72 @@
 //! The view of PBFT, after Figure 1 of Castro and Liskov (1999): a lane for each replica and a column for each phase.
-//! It shows one sequence number or one view change at a time.
+//! It shows one sequence number or one view change at a time. If the user schedules loyal replicas by hand, it shows
+//! the tree of their configurations instead.
 
 mod cells;
+mod configurations;
 mod fields;
 mod header;
 mod history;
 mod layout;
 mod text;
+mod tree;
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Message, Params, PbftNode, Stage, VoteTactic};
 
-use self::history::{Arrow, Column, Rounds};
-use self::layout::{Layout, tint};
+use self::configurations::{Path, is_explored, received_prepares};
+use self::history::{Arrow, Column, Rounds, is_awaited};
+use self::layout::{Layout, part, tint};
 use self::text::buyer_name;
 use super::model::PbftModel;
 use super::strings::{self, command_name, setting};
-use super::{Node, World, query};
+use super::{Node, Step, World, query};
 use crate::byzantine::strings::{CONTROL_FOUR, CONTROL_THREE, timer_name};
 
+/// The past that either picture shows.
+#[derive(Clone, Default)]
+pub(in crate::byzantine) struct PbftHistory {
+    rounds: Rounds,
+    path: Path,
+}
+
+impl History<PbftNode> for PbftHistory {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        self.rounds.record(world, step);
+        self.path.record(world, step);
+    }
+}
+
 impl LabView for PbftModel {
-    type History = Rounds;
+    type History = PbftHistory;
 
     const FORMATTERS: Formatters<PbftNode> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<PbftNode> = fields::state;
+    const PARTS: &'static [&'static str] = &[
+        "requests",
+        "pre-prepares",
+        "prepares",
+        "commits",
+        "replies",
+        "timeouts",
+        "view-changes",
+        "new-views",
+        "tree",
+        "branches",
+        "choices",
+        "replicas",
+    ];
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome", "rules"];
     const EPOCH_LABEL: fn(u64) -> String = |view| format!("v{view}");
 
-    fn summary(&self, _: World<'_>, rounds: &Rounds, _: &Settings) -> Map<String, Value> {
-        let round = rounds.current();
+    fn summary(&self, world: World<'_>, history: &PbftHistory, _: &Settings) -> Map<String, Value> {
+        let round = history.rounds.current();
         merge_fields([json!({
             "messages": round.arrows.len(),
             "pre_prepared": round.count(Stage::PrePrepared),
             "prepared": round.count(Stage::Prepared),
+            "first_prepares": received_prepares(world),
             "committed": round.count(Stage::Committed),
         })])
     }
@@ -65,7 +99,10 @@ impl LabView for PbftModel {
         }
     }
 
-    fn draw(&self, world: World<'_>, rounds: &Rounds, diagram: &mut Diagram<'_>) {
+    fn draw(&self, world: World<'_>, PbftHistory { rounds, path }: &PbftHistory, diagram: &mut Diagram<'_>) {
+        if !path.0.is_empty() {
+            return tree::draw(diagram, world, path);
+        }
         let Some(params) = world.params() else { return };
         let layout = Layout::new(diagram, world, params, rounds);
         header::draw(diagram, &layout, rounds);
@@ -81,6 +118,9 @@ impl LabView for PbftModel {
         else {
             return MessageStyle::background();
         };
+        if is_explored(world) {
+            return MessageStyle::background().with_tint(tint(buyer));
+        }
         let proposal = match message {
             Message::ViewChange(change) => change.prepared.last().map(|proof| proof.proposal),
             Message::NewView(start) => start.proposals.last().copied(),
@@ -155,9 +195,10 @@ fn is_secondary(world: World<'_>, (from, to): (NodeId, NodeId), message: &Messag
         Message::ViewChange(change) => world.params().is_some_and(|params| params.primary(change.view) != to),
         Message::PrePrepare(proposal) | Message::Prepare(proposal) | Message::Commit(proposal) => {
             let loyal = world.servers().filter_map(|node| node.machine().filter(|it| it.traitor().is_none()));
-            loyal
+            let is_early = loyal
                 .filter_map(PbftNode::replica)
-                .all(|replica| replica.service.executed + 1 < proposal.sequence)
+                .all(|replica| replica.service.executed + 1 < proposal.sequence);
+            is_early || proposal.request.is_some_and(|request| !is_awaited(world, request))
         }
         _ => false,
     }
@@ -182,7 +223,7 @@ fn draw_clients(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
         diagram.node(id, layout.node(id), &style);
     }
     if !layout.round.is_view_change() {
-        cells::draw_replies(diagram, layout);
+        diagram.part(part(Column::Reply), |diagram| cells::draw_replies(diagram, layout));
     }
 }
 
@@ -210,11 +251,13 @@ fn draw_replica(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId) {
         active => active,
     };
     for &column in layout.columns.iter().filter(|&&column| layout.is_wide || column == kept) {
-        if !is_traitor {
-            cells::draw(diagram, layout, id, column);
-        } else if layout.is_wide || column == layout.active {
-            draw_remark(diagram, layout, id, column);
-        }
+        diagram.part(part(column), |diagram| {
+            if !is_traitor {
+                cells::draw(diagram, layout, id, column);
+            } else if layout.is_wide || column == layout.active {
+                draw_remark(diagram, layout, id, column);
+            }
+        });
     }
 }
 
@@ -240,13 +283,16 @@ fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
             matches!(arrow.column, Column::Request | Column::ViewChange) && arrow.to != layout.primary();
         let color = if is_copy { ColorToken::Rule } else { tint(arrow.buyer).stroke() };
         let (from, to) = layout.ends(arrow);
-        let mut widgets = diagram.widgets(None).behind().exact();
-        widgets.arrow(from, to, color);
-        widgets.pen().circle(from, 3.0, Style::fill(color));
+        diagram.part(part(arrow.column), |diagram| {
+            let mut widgets = diagram.widgets(None).behind().exact();
+            widgets.arrow(from, to, color);
+            widgets.pen().circle(from, 3.0, Style::fill(color));
+        });
     }
     diagram.message_paths(&|message| {
-        let arrow = message.body.get().and_then(|body| Arrow::new(message.from, message.to, body));
-        // Messages without a column of their own travel beside the nodes, as requests do.
+        let body = message.body.get::<Message>().filter(|body| layout.round.includes(body));
+        let arrow = body.and_then(|body| Arrow::new(message.from, message.to, body));
+        // Messages of other rounds, and those without a column of their own, travel beside the nodes as requests do.
         let beside = Arrow { column: Column::Request, from: message.from, to: message.to, buyer: None };
         Some(layout.ends(arrow.filter(|arrow| layout.columns.contains(&arrow.column)).unwrap_or(beside)))
     });

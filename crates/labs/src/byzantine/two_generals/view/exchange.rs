@@ -6,6 +6,9 @@ use faultscope_protocol::byzantine::two_generals::{Message, sender};
 use super::history::{Fate, Messenger, Round};
 use crate::byzantine::two_generals::strings::{self, setting};
 
+/// The number of copies of the plan in the part `copies`.
+const COPIES: usize = 3;
+
 pub(super) fn letter(general: NodeId) -> &'static str {
     if general == sender(0) { "A" } else { "B" }
 }
@@ -27,32 +30,79 @@ fn knowledge(index: u8, depth: u8, lang: Lang) -> String {
 pub(super) fn draw(diagram: &mut Diagram<'_>, area: Rect, round: &Round) {
     let count = diagram.settings().read(setting::ACKNOWLEDGEMENTS) + 1;
     let area = area.centered(area.width, f64::from(count) * 84.0);
-    let can_deliver = diagram.options.exercise_verbs.is_some() && diagram.may_suggest("deliver");
+    if diagram.is_lit("copies") {
+        return diagram.part("copies", |diagram| draw_copies(diagram, area));
+    }
     for index in 0..count {
         let mut row = area.row(index.into(), count.into(), 0.0).centered(area.width, 46.0);
-        let is_rightward = sender(index) == sender(0);
-        let button = if is_rightward { row.take_left(66.0) } else { row.take_right(66.0) };
-
-        let caption = row.take_top(16.0).inset(4.0, 0.0);
-        let (left, right) = (row.at(0.01, 0.5), row.at(0.99, 0.5));
-        let (from, to) = if is_rightward { (left, right) } else { (right, left) };
+        let button = if sender(index) == sender(0) { row.take_left(66.0) } else { row.take_right(66.0) };
         let messenger = round.messengers.get(usize::from(index));
-        let fate = messenger.map(|messenger| messenger.fate);
-        draw_arrow(diagram, from, to, fate);
-        draw_caption(diagram, caption, index, fate);
-        let hotspot = messenger.and_then(|messenger| capture(diagram, messenger, index));
-        let is_primary = fate == Some(Fate::Traveling);
-        let button = Rect { y: button.bottom() - 29.0, height: 28.0, ..button };
-        diagram.button(None, button, diagram.localize(strings::CAPTURE), is_primary, hotspot);
-        if let Some(messenger) = messenger.filter(|_| is_primary && can_deliver) {
-            let x = if is_rightward { row.right() - button.width } else { row.x };
-            let label = diagram.localize(strings::DELIVER);
-            let hotspot = Hotspot::new(label, Interaction::Act(vec![Action::Deliver(messenger.id)]));
-            diagram.button(None, Rect { x, ..button }, label, true, Some(hotspot));
-        }
-        diagram.message_paths(&|message| {
-            (message.body.get::<Message>()?.position().1 == index).then_some((from, to))
+        let part = match count - index {
+            1 => "last",
+            2 => "second-last",
+            _ => "messages",
+        };
+        let is_removed = diagram.is_lit("removed") && (diagram.is_lit(part) || diagram.is_lit("messages"));
+        diagram.part("messages", |diagram| {
+            diagram.part(part, |diagram| match is_removed {
+                true => diagram.part("removed", |diagram| draw_removed(diagram, row, index)),
+                false => draw_message(diagram, row, index, messenger.map(|messenger| messenger.fate)),
+            });
         });
+        if !diagram.is_hidden("buttons") {
+            diagram.part("buttons", |diagram| draw_buttons(diagram, row, button, index, messenger));
+        }
+    }
+}
+
+fn draw_message(diagram: &mut Diagram<'_>, mut row: Rect, index: u8, fate: Option<Fate>) {
+    let caption = row.take_top(16.0).inset(4.0, 0.0);
+    let (left, right) = (row.at(0.01, 0.5), row.at(0.99, 0.5));
+    let (from, to) = if sender(index) == sender(0) { (left, right) } else { (right, left) };
+    draw_arrow(diagram, from, to, fate);
+    draw_caption(diagram, caption, index, fate);
+    diagram.message_paths(&|message| {
+        (message.body.get::<Message>()?.position().1 == index).then_some((from, to))
+    });
+}
+
+/// Draws the button that captures a messenger and, in an exercise, the one at the far end of `row` that delivers it.
+fn draw_buttons(
+    diagram: &mut Diagram<'_>,
+    row: Rect,
+    button: Rect,
+    index: u8,
+    messenger: Option<&Messenger>,
+) {
+    let can_deliver = diagram.options.exercise_verbs.is_some() && diagram.may_suggest("deliver");
+    let hotspot = messenger.and_then(|messenger| capture(diagram, messenger, index));
+    let traveling = messenger.filter(|messenger| messenger.fate == Fate::Traveling);
+    let button = Rect { y: button.bottom() - 29.0, height: 28.0, ..button };
+    diagram.button(None, button, diagram.localize(strings::CAPTURE), traveling.is_some(), hotspot);
+    if let Some(messenger) = traveling.filter(|_| can_deliver) {
+        let x = if sender(index) == sender(0) { row.right() - button.width } else { row.x };
+        let label = diagram.localize(strings::DELIVER);
+        let hotspot = Hotspot::new(label, Interaction::Act(vec![Action::Deliver(messenger.id)]));
+        diagram.button(None, Rect { x, ..button }, label, true, Some(hotspot));
+    }
+}
+
+/// Strikes out a message for the proof of impossibility. That supposes a correct protocol, so no run can show it.
+fn draw_removed(diagram: &mut Diagram<'_>, mut row: Rect, index: u8) {
+    let text = fill!(strings::NOT_NEEDED, diagram.lang(), message = message_name(index, diagram.lang()));
+    diagram.widgets(None).text(row.take_top(16.0), &text, font::BODY.bold().middle(), ColorToken::Accent);
+    draw_arrow(diagram, row.at(0.01, 0.5), row.at(0.99, 0.5), None);
+    diagram.widgets(None).badge(row.center(), Icon::Cross, ColorToken::Accent);
+}
+
+/// Sketches the alternative to acknowledgements, which is to send the plan several times.
+fn draw_copies(diagram: &mut Diagram<'_>, area: Rect) {
+    for index in 0..COPIES {
+        let text = fill!(strings::COPY, diagram.lang(), number = index + 1);
+        let (mut row, mut widgets) =
+            (area.row(index, COPIES, 0.0).centered(area.width, 46.0), diagram.widgets(None));
+        widgets.text(row.take_top(16.0), &text, font::BODY.bold().middle(), ColorToken::Accent);
+        widgets.arrow(row.at(0.01, 0.5), row.at(0.99, 0.5), ColorToken::Accent);
     }
 }
 

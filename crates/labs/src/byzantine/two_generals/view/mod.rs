@@ -18,6 +18,9 @@ impl LabView for TwoGeneralsModel {
 
     const FORMATTERS: Formatters<General> = Formatters::without_commands(strings::message, strings::note);
     const STATE: StateFn<General> = fields::state;
+    const PARTS: &'static [&'static str] =
+        &["messages", "last", "second-last", "buttons", "removed", "copies"];
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         general_name(node.id, lang)
@@ -30,7 +33,8 @@ impl LabView for TwoGeneralsModel {
 
     fn draw(&self, _: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
         let mut area = diagram.area().centered(900.0, 580.0);
-        draw_verdict(diagram, area.take_top(if diagram.is_short() { 46.0 } else { 64.0 }), round);
+        let top = area.take_top(if diagram.is_short() { 46.0 } else { 64.0 });
+        diagram.part("headline", |diagram| draw_verdict(diagram, top, round));
         let tents = if diagram.is_wide() {
             [area.take_left(150.0), area.take_right(150.0)].map(|column| column.centered(140.0, 160.0))
         } else {
@@ -80,7 +84,7 @@ fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
         None => strings::GOAL.get(lang).to_owned(),
     };
     let (title, color) =
-        match round.attacks[0].zip(round.attacks[1]).filter(|_| !diagram.options.is_question_open) {
+        match round.attacks[0].zip(round.attacks[1]).filter(|_| !diagram.is_masked("outcome")) {
             None => (fill!(strings::ROUND, lang, round = round.number.max(1)), ColorToken::Ink),
             Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
             Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),

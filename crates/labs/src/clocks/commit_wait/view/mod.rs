@@ -25,6 +25,8 @@ impl LabView for CommitWaitModel {
 
     const FORMATTERS: Formatters<Server> = Formatters::without_commands(strings::message, strings::note);
     const STATE: StateFn<Server> = fields::state;
+    const PARTS: &'static [&'static str] = &["post", "comment", "replay"];
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome", "wait"];
 
     fn summary(&self, _: World<'_>, exchange: &Exchange, _: &Settings) -> Map<String, Value> {
         merge_fields([json!({
@@ -53,7 +55,11 @@ impl LabView for CommitWaitModel {
     fn draw(&self, world: World<'_>, exchange: &Exchange, diagram: &mut Diagram<'_>) {
         let area = diagram.area();
         let live = Panel { exchange, is_replay: false };
-        if !diagram.is_wide() || area.height < COMPARISON_HEIGHT {
+        if !diagram.is_wide()
+            || area.height < COMPARISON_HEIGHT
+            || diagram.is_hidden("replay")
+            || diagram.is_masked("replay")
+        {
             return draw_panels(diagram, area.centered(area.width, 420.0), world, &[live]);
         }
         let replayed = replay::with_wait_toggled(world, exchange, diagram.now_us());
@@ -121,16 +127,18 @@ fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, panel: Panel<'_>) {
     let (icon, color) =
         if is_ordered { (Icon::Tick, ColorToken::Ok) } else { (Icon::Cross, ColorToken::Danger) };
     let font = if diagram.is_wide() { font::TITLE } else { font::BODY.bold() };
-    let mut widgets = diagram.widgets(None);
     rect.take_top(4.0);
-    widgets.badge(rect.take_left(24.0).at(0.0, 0.0) + Point::new(9.0, 9.0), icon, color);
-    widgets.paragraph(rect, &text, font, color);
+    diagram.part(if panel.is_replay { "replay" } else { "outcome" }, |diagram| {
+        let mut widgets = diagram.widgets(None);
+        widgets.badge(rect.take_left(24.0).at(0.0, 0.0) + Point::new(9.0, 9.0), icon, color);
+        widgets.paragraph(rect, &text, font, color);
+    });
 }
 
 /// Returns a sentence on the order of the timestamps, and whether that order is right. A violation by transactions
 /// that are not shown takes precedence over a pair that is in order.
 fn verdict(diagram: &Diagram<'_>, Panel { exchange, is_replay }: Panel<'_>) -> Option<(String, bool)> {
-    let pair = exchange.post.zip(exchange.comment).filter(|_| !diagram.options.is_question_open);
+    let pair = exchange.post.zip(exchange.comment).filter(|_| !diagram.is_masked("outcome"));
     let shown = pair.map(|(post, comment)| {
         let (earlier, later) = (millis(post.timestamp_us), millis(comment.timestamp_us));
         let is_ordered = post.timestamp_us < comment.timestamp_us;

@@ -10,6 +10,10 @@ use crate::clocks::commit_wait::{Node, World};
 
 /// The space beyond the window for the label of a timestamp.
 const STAMP_WIDTH: f64 = 76.0;
+/// The distance from a timeline to the middle of its first row of intervals.
+const FIRST_ROW: f64 = 20.0;
+/// The same for the second row, in which the post's server waits for its interval to pass the timestamp.
+const SECOND_ROW: f64 = 46.0;
 
 /// An exchange to draw. Only that of the run itself has nodes and messages to act on.
 #[derive(Clone, Copy)]
@@ -43,13 +47,19 @@ pub(super) fn draw(
     let mut axis = plot.take_bottom(40.0);
     let cells = if diagram.is_wide() {
         let mut column = plot.take_left(146.0);
+        column.take_top(SECOND_ROW - FIRST_ROW - 2.0);
         [column.take_top(72.0), column.take_bottom(72.0)].map(|cell| Rect { width: 136.0, ..cell })
     } else {
         [plot.take_top(24.0), plot.take_bottom(28.0).take_top(24.0)]
     };
-    let pixels_per_us = (plot.width - STAMP_WIDTH) / (until_us - from_us) as f64;
-    let lanes = Lanes::arrows(plot, 2, (35.0, 35.0)).scaled(from_us, pixels_per_us);
-    let timelines = Timelines { lanes, now_us: signed_us(diagram.now_us()) };
+    let (now_us, uncertainty_us) = (signed_us(diagram.now_us()), signed_us(params.uncertainty_us));
+    let stamp_us =
+        exchange.post.map_or(now_us + signed_us(params.ahead_us) + uncertainty_us, |post| post.timestamp_us);
+    // The wait ends when a whole interval lies beyond the timestamp.
+    let pixels_per_us = ((plot.width - STAMP_WIDTH) / (until_us - from_us) as f64)
+        .min((plot.width - 8.0) / (stamp_us + 2 * uncertainty_us - from_us) as f64);
+    let lanes = Lanes::arrows(plot, 2, (SECOND_ROW + 13.0, FIRST_ROW + 15.0)).scaled(from_us, pixels_per_us);
+    let timelines = Timelines { lanes, now_us };
     let caption = if diagram.is_wide() { axis.take_left(120.0) } else { axis.take_bottom(14.0) };
     let title = diagram.localize(strings::TRUE_TIME);
     let mut widgets = diagram.widgets(None).behind().exact();
@@ -65,15 +75,27 @@ pub(super) fn draw(
         } else {
             draw_server(diagram, cell, node, lane.tint, current);
         }
-        diagram.widgets(None).lane(&lanes, index, lane.tint.stroke());
-        match if node.id == POST_SERVER { exchange.post } else { exchange.comment } {
-            Some(transaction) => timelines.draw_transaction(diagram, lane, transaction),
-            None if node.machine().is_some() => timelines.draw_interval(diagram, lane, current, false),
-            None => {}
+        let (part, shown) =
+            if node.id == POST_SERVER { ("post", exchange.post) } else { ("comment", exchange.comment) };
+        diagram.part(part, |diagram| {
+            diagram.widgets(None).lane(&lanes, index, lane.tint.stroke());
+            match shown {
+                Some(transaction) => timelines.draw_transaction(diagram, lane, transaction),
+                None if node.machine().is_some() => {
+                    timelines.draw_interval(diagram, lane, FIRST_ROW, current, false);
+                }
+                None => {}
+            }
+        });
+        if let Some(post) = exchange.post.filter(|_| node.id == POST_SERVER && exchange.wait_us() != Some(0))
+            && let Some(interval) = if post.ended_us.is_some() { post.final_interval } else { Some(current) }
+        {
+            diagram
+                .part("wait", |diagram| timelines.draw_interval(diagram, lane, SECOND_ROW, interval, false));
         }
     }
-    timelines.draw_wait_label(diagram, exchange);
-    timelines.draw_message(diagram, exchange);
+    diagram.part("wait", |diagram| timelines.draw_wait_label(diagram, exchange));
+    diagram.part("comment", |diagram| timelines.draw_message(diagram, exchange));
     if !is_replay {
         diagram
             .message_paths(&|message| Some((lanes.at(0, message.sent_us), lanes.at(1, message.arrives_us))));
@@ -150,12 +172,19 @@ impl Timelines {
     }
 
     /// Draws an interval: filled if a transaction has read it, and dashed while it still moves with the clock.
-    fn draw_interval(&self, diagram: &mut Diagram<'_>, lane: &Lane, interval: Interval, is_read: bool) {
+    fn draw_interval(
+        &self,
+        diagram: &mut Diagram<'_>,
+        lane: &Lane,
+        row: f64,
+        interval: Interval,
+        is_read: bool,
+    ) {
         let (left, right) = (self.lanes.x(interval.earliest_us), self.lanes.x(interval.latest_us));
         if right <= left {
             return;
         }
-        let bar = Rect::new(left, lane.y + 20.0 * lane.outward - 11.0, right - left, 22.0);
+        let bar = Rect::new(left, lane.y + row * lane.outward - 11.0, right - left, 22.0);
         let (earliest, latest) = (millis(interval.earliest_us), millis(interval.latest_us));
         let long = fill!(strings::INTERVAL, diagram.lang(), earliest, latest);
         let outline = Style::stroke(lane.tint.stroke(), 1.25).with_fill(ColorToken::Sheet);
@@ -172,9 +201,9 @@ impl Timelines {
     }
 
     fn draw_transaction(&self, diagram: &mut Diagram<'_>, lane: &Lane, transaction: Transaction) {
-        self.draw_interval(diagram, lane, transaction.interval, true);
+        self.draw_interval(diagram, lane, FIRST_ROW, transaction.interval, true);
         let start = Point::new(self.lanes.x(transaction.started_us), lane.y);
-        let stamp = Point::new(self.lanes.x(transaction.timestamp_us), lane.y + 20.0 * lane.outward);
+        let stamp = Point::new(self.lanes.x(transaction.timestamp_us), lane.y + FIRST_ROW * lane.outward);
         let waited = self.lanes.x(transaction.ended_us.unwrap_or(self.now_us)) - start.x;
         let mut widgets = diagram.widgets(None).exact();
         if waited > 0.0 {
@@ -219,7 +248,6 @@ impl Timelines {
             (Some(0), _) => return,
             (Some(wait_us), _) => (fill!(strings::HIDDEN_FOR, lang, wait = millis(wait_us)), &*detail),
             (None, Some(_)) => (strings::ABORTED.get(lang).to_owned(), ""),
-            (None, None) if diagram.options.is_question_open => return,
             (None, None) => (strings::HIDING.get(lang).to_owned(), &*detail),
         };
         // The text ends before the message leaves, if there is room.

@@ -44,21 +44,19 @@ pub(super) fn draw_arithmetic(estimate: Option<Estimate>, rect: Rect, diagram: &
 }
 
 pub(super) fn draw(client: NodeId, estimate: Option<Estimate>, mut rect: Rect, diagram: &mut Diagram<'_>) {
-    let (lang, is_wide, is_hidden) = (diagram.lang(), diagram.is_wide(), diagram.options.is_question_open);
+    let (lang, is_wide, shows_error) = (diagram.lang(), diagram.is_wide(), !diagram.is_masked("error"));
     let mut widgets = diagram.widgets(None);
     widgets.pen().line(rect.at(0.0, 0.0), rect.at(1.0, 0.0), Style::stroke(ColorToken::Rule, 1.0));
     if rect.height >= 80.0 {
         widgets.text(rect.take_top(26.0), strings::HOW_FAR.get(lang), font::BODY.bold(), ColorToken::InkSoft);
-    }
-    if is_hidden {
-        return;
     }
     let Some(estimate) = estimate else {
         widgets.text(rect.take_top(30.0), strings::NO_ESTIMATE.get(lang), font::BODY, ColorToken::InkSoft);
         return;
     };
     let (shown, mut side) = (estimate.shown, rect.take_left(0.34 * rect.width));
-    let figure = format!("{} ± {} ms", millis(shown.offset_us), millis(shown.sample.delay_us() / 2));
+    let bound = if shows_error { millis(shown.sample.delay_us() / 2) } else { "?".to_owned() };
+    let figure = format!("{} ± {bound} ms", millis(shown.offset_us));
     widgets.value(side.take_top(32.0), &figure, 26.0, Anchor::Start, ColorToken::Ink);
     let color = |is_ok| if is_ok { ColorToken::InkSoft } else { ColorToken::Danger };
     if is_wide && side.height >= 48.0 {
@@ -68,11 +66,21 @@ pub(super) fn draw(client: NodeId, estimate: Option<Estimate>, mut rect: Rect, d
             _ => strings::WITHIN_BOUND,
         };
         let verdict = with_millis(verdict, estimate.error_us(), lang);
-        widgets.paragraph(side.take_top(33.0), &verdict, font::BODY, color(estimate.is_within_bound));
+        diagram.part("error", |diagram| {
+            diagram.widgets(None).paragraph(
+                side.take_top(33.0),
+                &verdict,
+                font::BODY,
+                color(estimate.is_within_bound),
+            );
+        });
     }
     let took = with_millis(strings::TOOK, shown.duration_us, lang);
-    widgets.text(side.take_top(16.0), &took, font::BODY, color(shown.duration_us >= 0));
-    draw_band(estimate, tint(client), rect.centered(rect.width - 16.0, 68.0), diagram);
+    diagram.part("duration", |diagram| {
+        diagram.widgets(None).text(side.take_top(16.0), &took, font::BODY, color(shown.duration_us >= 0));
+    });
+    let band = rect.centered(rect.width - 16.0, 68.0);
+    diagram.part("error", |diagram| draw_band(estimate, tint(client), band, diagram));
 }
 
 /// Draws the interval θ ± δ/2 on an axis that also holds the true offset.

@@ -77,8 +77,9 @@ pub(super) fn draw(
         let chip = Chip::new(label, tint(if is_server { SERVER } else { client }));
         let width = chip.width().min(if index == 2 { rect.right() - at.x } else { rect.width / 2.0 });
         let x = [rect.x, at.x - width, at.x, rect.right() - width][index];
-        widgets.pen().circle(at, 4.0, Style::fill(chip.tint.stroke()));
-        widgets.chip(Rect::new(x, at.y + if is_server { -28.0 } else { 7.0 }, width, 21.0), &chip);
+        let mut stamp = widgets.nested(("stamp", index));
+        stamp.pen().circle(at, 4.0, Style::fill(chip.tint.stroke()));
+        stamp.chip(Rect::new(x, at.y + if is_server { -28.0 } else { 7.0 }, width, 21.0), &chip);
     }
     draw_legs(points, legs_us, diagram);
     for message in world.messages_in_flight().filter(|message| [message.from, message.to].contains(&client)) {

@@ -20,6 +20,8 @@ impl LabView for NtpModel {
     const FORMATTERS: Formatters<NtpNode> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<NtpNode> = fields::state;
+    const PARTS: &'static [&'static str] = &["exchange", "arithmetic", "estimate", "sliders"];
+    const ANSWER_PARTS: &'static [&'static str] = &["error", "duration"];
 
     fn summary(&self, _: World<'_>, history: &NtpHistory, _: &Settings) -> Map<String, Value> {
         fields::summary(history)
@@ -51,23 +53,19 @@ impl LabView for NtpModel {
             return;
         }
         let (client, shown) = history.shown();
-        exchange::draw_sliders(
-            world,
-            client,
-            area.take_bottom(if diagram.is_wide() { 26.0 } else { 38.0 }),
-            diagram,
-        );
-        estimate::draw(client, shown.estimate, area.take_bottom(0.21 * height), diagram);
+        let sliders = area.take_bottom(if diagram.is_wide() { 26.0 } else { 38.0 });
+        diagram.part("sliders", |diagram| exchange::draw_sliders(world, client, sliders, diagram));
+        let result = area.take_bottom(0.21 * height);
+        if history.latest_estimate.is_some() {
+            diagram.part("estimate", |diagram| estimate::draw(client, shown.estimate, result, diagram));
+        }
         area.take_bottom(gap);
         if diagram.is_wide() {
-            estimate::draw_arithmetic(
-                shown.estimate,
-                area.take_right((0.38 * area.width).min(290.0)),
-                diagram,
-            );
+            let rect = area.take_right((0.38 * area.width).min(290.0));
+            diagram.part("arithmetic", |diagram| estimate::draw_arithmetic(shown.estimate, rect, diagram));
             area.take_right(16.0);
         }
-        exchange::draw(world, client, shown, area, diagram);
+        diagram.part("exchange", |diagram| exchange::draw(world, client, shown, area, diagram));
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

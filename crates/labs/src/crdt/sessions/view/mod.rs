@@ -1,13 +1,18 @@
-//! The view: the choice of guarantee, the clients with their latest reads, and the replicas with their versions.
+//! The view: the choice of guarantee, the replicas and the clients.
+//!
+//! Clients that move between replicas have their reads drawn along the true order of the writes. Causal consistency
+//! needs no such order, so there each replica shows its versions of every key instead.
 
+mod axis;
 mod fields;
 mod history;
 mod nodes;
 
+use faultscope_core::Message as _;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Message, REPLICAS, Sessions};
 
-use self::history::Recent;
+use self::history::{Recent, write_count};
 use super::model::SessionsModel;
 use super::strings::setting::Scenario;
 use super::strings::{self, command_name, setting};
@@ -20,6 +25,8 @@ impl LabView for SessionsModel {
     const FORMATTERS: Formatters<Sessions> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Sessions> = fields::state;
+    const PARTS: &'static [&'static str] = &["states", "markers", "reads", "latest", "allowed", "buttons"];
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome"];
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match REPLICAS.contains(&node.id) {
@@ -47,19 +54,53 @@ impl LabView for SessionsModel {
 
     fn draw(&self, world: World<'_>, recent: &Recent, diagram: &mut Diagram<'_>) {
         let (mut area, is_wide, is_short) = (diagram.area(), diagram.is_wide(), diagram.is_short());
-        draw_guarantees(diagram, area.take_top(if is_wide { 28.0 } else { 48.0 }), recent);
-        area.take_top(if is_short { 3.0 } else { 12.0 });
-        draw_footer(diagram, area.take_bottom(if is_short { 16.0 } else { 44.0 }), recent);
+        // An exercise cannot change a setting.
+        if !diagram.is_hidden("buttons") && diagram.options.exercise_verbs.is_none() {
+            let rect = area.take_top(if is_wide { 28.0 } else { 48.0 });
+            diagram.part("buttons", |diagram| draw_guarantees(diagram, rect, recent));
+        }
+        area.take_top(if is_short { 3.0 } else { 10.0 });
+        let hint = match (recent.states.len() > 1 && diagram.selection().is_empty(), self.is_sticky) {
+            (false, _) => strings::REQUEST_HINT,
+            (true, true) => strings::FETCH_HINT,
+            (true, false) => strings::AXIS_HINT,
+        };
+        draw_footer(diagram, area.take_bottom(if is_short { 16.0 } else { 20.0 }), hint);
+        let gap = if is_wide { 0.08 * area.width } else { 4.0 };
+        if !self.is_sticky {
+            let replicas = area.take_top(if is_short { 58.0 } else { 62.0 });
+            let clients = area.take_bottom(if is_short { 60.0 } else { 90.0 });
+            for (index, id) in REPLICAS.into_iter().enumerate() {
+                nodes::draw_lagging_replica(diagram, replicas.column(index, 3, gap), world, id, recent);
+                nodes::draw_session(diagram, clients.column(index, 3, gap), world, CLIENTS[index], 0.0);
+            }
+            // The default route between the outer replicas would cross the choice of guarantee.
+            let (from, to) = (replicas.at(0.25, 1.0), replicas.at(0.75, 1.0));
+            let dip = Point::new(0.0, 24.0);
+            diagram.route(REPLICAS[0], REPLICAS[2], [from, from + dip, to + dip, to]);
+            area.take_bottom(if is_short { 2.0 } else { 8.0 });
+            return axis::draw(diagram, area, world, recent);
+        }
         let height = area.height;
         let clients = area.take_top((0.36 * height).max(94.0));
         let replicas = area.take_bottom((0.31 * height).max(108.0));
         let targets = area.take_bottom(if is_short { 24.0 } else { 32.0 });
-        let gap = if is_wide { 0.08 * area.width } else { 4.0 };
         for (index, id) in REPLICAS.into_iter().enumerate() {
             nodes::draw_client(diagram, clients.column(index, 3, gap), world, CLIENTS[index], recent);
             nodes::draw_replica(diagram, replicas.column(index, 3, gap), world, id, recent.newest);
             nodes::draw_targets(diagram, targets.column(index, 3, gap), id);
         }
+    }
+
+    fn summary(&self, world: World<'_>, recent: &Recent, _: &Settings) -> Map<String, Value> {
+        let held = REPLICAS.into_iter().filter_map(|id| query::replica(world, id));
+        let fewest = held.map(|replica| write_count(replica.received)).min().unwrap_or_default();
+        let latest = recent.reads.iter().rev().find_map(|read| read.result);
+        let figures = json!({
+            "behind": write_count(recent.newest).saturating_sub(fewest),
+            "verdict": latest.map_or("none", |(_, verdict)| verdict.describe().0),
+        });
+        figures.as_object().cloned().unwrap_or_default()
     }
 
     fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
@@ -69,6 +110,7 @@ impl LabView for SessionsModel {
                 style.with_payload(nodes::version_chip(write.key, write.version))
             }
             Message::Fetch { .. } | Message::Pull { .. } => MessageStyle::background(),
+            Message::Read { .. } | Message::Value { .. } => MessageStyle::labeled(sent.body.name()),
             _ => style,
         }
     }
@@ -121,7 +163,8 @@ fn draw_guarantees(diagram: &mut Diagram<'_>, rect: Rect, recent: &Recent) {
         let set = Interaction::Set(setting::GUARANTEE.key, GUARANTEE_IDS[index].to_owned());
         let hotspot = Hotspot::new(strings::guarantee_name(guarantee, lang), set);
         let is_selected =
-            recent.guarantee.unwrap_or(diagram.settings().read(setting::GUARANTEE)) == *guarantee;
+            recent.reads.last().map_or(diagram.settings().read(setting::GUARANTEE), |read| read.guarantee)
+                == *guarantee;
         diagram.button(
             None,
             cell(index + 1),
@@ -132,8 +175,8 @@ fn draw_guarantees(diagram: &mut Diagram<'_>, rect: Rect, recent: &Recent) {
     }
 }
 
-/// Draws the latest note, and below it the first violation or a hint. If only one line fits, the hint yields.
-fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
+/// Draws the first violation, or else a hint.
+fn draw_footer(diagram: &mut Diagram<'_>, rect: Rect, hint: LocalizedText) {
     let lang = diagram.lang();
     let violations = [
         (property::READ_YOUR_WRITES, strings::READ_YOUR_WRITES_VIOLATED),
@@ -144,25 +187,10 @@ fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
     ];
     let violated = violations.iter().filter(|(id, _)| diagram.is_violated(*id));
     if let Some((_, text)) = violated.min_by_key(|(id, _)| diagram.violated_at_us(*id)) {
-        diagram.widgets(None).text(
-            rect.take_bottom(16.0),
-            text.get(lang),
-            font::BODY.bold().middle(),
-            ColorToken::Danger,
-        );
-    } else if !diagram.is_short() || recent.note.is_none() {
-        let has_writes = recent.note.is_some() && diagram.selection().is_empty();
-        let hint = if has_writes { strings::FETCH_HINT } else { strings::REQUEST_HINT };
-        diagram.widgets(None).text(
-            rect.take_bottom(16.0),
-            hint.get(lang),
-            font::BODY.middle(),
-            ColorToken::InkSoft,
-        );
-    }
-    if let Some((id, note)) = recent.note.filter(|_| !diagram.options.is_question_open) {
-        let text = nodes::labeled(diagram, id, &strings::note(&note, lang));
-        let font = if diagram.is_short() { font::BODY } else { font::TITLE };
-        diagram.widgets(None).text(rect, &text, font.middle(), ColorToken::Ink);
+        diagram.widgets(None).text(rect, text.get(lang), font::BODY.bold().middle(), ColorToken::Danger);
+    } else {
+        diagram.part("buttons", |diagram| {
+            diagram.widgets(None).text(rect, hint.get(lang), font::BODY.middle(), ColorToken::InkSoft);
+        });
     }
 }

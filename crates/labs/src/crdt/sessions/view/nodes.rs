@@ -1,47 +1,64 @@
 //! The boxes of clients and replicas. A request takes two taps: *Read* or *Write* on a client, and then a replica.
 //!
-//! Between them, the selection is the client's index followed by [`READ`] or [`WRITE`].
+//! Between them, the selection is the client's index followed by [`READ`] or [`WRITE`]. To fetch a write from the axis,
+//! it is the number of writes up to that one, followed by [`FETCH`].
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Key, LOGGED_VERSIONS, Replica, Versions};
 
-use super::history::Recent;
+use super::history::{Recent, Verdict, write_count};
 use crate::crdt::sessions::strings::setting::{self, Scenario};
 use crate::crdt::sessions::strings::{self, command_name};
 use crate::crdt::sessions::{KEY_IDS, World, query};
 
 const READ: u32 = 0;
 const WRITE: u32 = 1;
+pub(super) const FETCH: u32 = 2;
 
 pub(super) fn version_chip(key: Key, version: u32) -> Chip {
     Chip::new(version.to_string(), Tint::owner([0, 2, 3][key as usize]))
 }
 
 /// Returns `text` after the name of a node.
-pub(super) fn labeled(diagram: &Diagram<'_>, id: NodeId, text: &str) -> String {
+fn labeled(diagram: &Diagram<'_>, id: NodeId, text: &str) -> String {
     let name = diagram.node_style(id, NodeShape::Box).name;
     fill!(strings::LABELED, diagram.lang(), name, text)
 }
 
 /// Returns the scenario's id and display name for a key.
-fn key_names(diagram: &Diagram<'_>, key: Key) -> (&'static str, &'static str) {
+pub(super) fn key_names(diagram: &Diagram<'_>, key: Key) -> (&'static str, &'static str) {
     let names =
         [strings::PHOTO, strings::ALBUM, strings::REPLY, strings::VISITORS, strings::HOME, strings::REPORT];
     let index = diagram.settings().read(setting::SCENARIO) as usize * Key::ALL.len() + key as usize;
     (KEY_IDS[index], diagram.localize(names[index]))
 }
 
+/// Returns whether a score describes `versions` completely, which it does in a game without reports.
+pub(super) fn is_score(diagram: &Diagram<'_>, versions: Versions) -> bool {
+    diagram.settings().read(setting::SCENARIO) == Scenario::Baseball && versions.get(Key::Z) == 0
+}
+
+/// Formats versions as a score, or else as a vector.
+pub(super) fn versions_text(diagram: &Diagram<'_>, versions: Versions) -> String {
+    match is_score(diagram, versions) {
+        true => format!("{}-{}", versions.get(Key::X), versions.get(Key::Y)),
+        false => versions.to_string(),
+    }
+}
+
 fn keys_of(client: NodeId) -> impl Iterator<Item = Key> {
     Key::ALL.into_iter().filter(move |key| key.writer() == client)
 }
 
-pub(super) fn draw_client(
+/// Draws a client's box with its buttons and, if they leave `reserved` pixels of height, its vectors. Returns the
+/// area that remains.
+pub(super) fn draw_session(
     diagram: &mut Diagram<'_>,
     rect: Rect,
     world: World<'_>,
     id: NodeId,
-    recent: &Recent,
-) {
+    reserved: f64,
+) -> Rect {
     let (lang, index, client) = (diagram.lang(), query::index(id), query::client(world, id));
     let mut style = diagram.node_style(id, NodeShape::Box);
     style.icon = diagram.is_wide().then_some(Icon::User);
@@ -54,27 +71,34 @@ pub(super) fn draw_client(
         let is_selected = diagram.selection() == selection;
         let select = Interaction::Select(if is_selected { Vec::new() } else { selection });
         let hotspot = client.map(|_| Hotspot::new(labeled(diagram, id, text.get(lang)), select));
-        diagram.button(
-            Some(id),
-            buttons.column(kind as usize, count, 0.0),
-            text.get(lang),
-            is_selected,
-            hotspot,
-        );
+        let rect = buttons.column(kind as usize, count, 0.0);
+        diagram
+            .part("buttons", |diagram| diagram.button(Some(id), rect, text.get(lang), is_selected, hotspot));
     }
-    let Some(client) = client else { return };
-    if inside.height >= 64.0 {
+    if let Some(client) = client.filter(|_| inside.height >= 29.0 + reserved) {
         for (text, vector) in [(strings::WRITE_VECTOR, client.writes), (strings::READ_VECTOR, client.reads)] {
-            let text = fill!(text, lang, vector);
-            diagram.widgets(id).first_fitting(
-                inside.take_bottom(15.0),
-                &[&text],
-                font::BODY.middle(),
-                ColorToken::InkSoft,
-            );
+            let line = inside.take_bottom(15.0);
+            if vector != Versions::default() {
+                let text = fill!(text, lang, vector = versions_text(diagram, vector));
+                diagram.widgets(id).first_fitting(line, &[&text], font::BODY.middle(), ColorToken::InkSoft);
+            }
         }
     }
-    let Some((result, (verdict, tint))) = client.result.zip(recent.verdicts[index]) else {
+    inside
+}
+
+/// Draws a client with the result of its latest read.
+pub(super) fn draw_client(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    world: World<'_>,
+    id: NodeId,
+    recent: &Recent,
+) {
+    let (lang, mut inside) = (diagram.lang(), draw_session(diagram, rect, world, id, 30.0));
+    let Some(client) = query::client(world, id) else { return };
+    let verdict = recent.verdicts[query::index(id)].map(Verdict::describe);
+    let Some((result, (_, verdict, tint))) = client.result.zip(verdict) else {
         diagram.widgets(id).text(
             inside,
             strings::NO_READ.get(lang),
@@ -84,7 +108,7 @@ pub(super) fn draw_client(
         return;
     };
     let line = inside.take_bottom((0.35 * inside.height).max(15.0));
-    if !diagram.options.is_question_open {
+    if !diagram.is_masked("outcome") {
         let font = if diagram.is_wide() { font::BODY.bold() } else { font::CAPTION };
         diagram.widgets(id).text(line, verdict.get(lang), font.middle(), tint.text());
     }
@@ -92,8 +116,8 @@ pub(super) fn draw_client(
 }
 
 fn draw_result(diagram: &mut Diagram<'_>, rect: Rect, id: NodeId, result: Versions) {
-    if diagram.settings().read(setting::SCENARIO) == Scenario::Baseball {
-        let score = format!("{}-{}", result.get(Key::X), result.get(Key::Y));
+    if is_score(diagram, result) {
+        let score = versions_text(diagram, result);
         diagram.widgets(id).value(rect, &score, 32.0, Anchor::Middle, ColorToken::Ink);
         return;
     }
@@ -105,6 +129,46 @@ fn draw_result(diagram: &mut Diagram<'_>, rect: Rect, id: NodeId, result: Versio
             chip.label = label;
         }
         diagram.widgets(id).named(key).chip(cell, &chip);
+    }
+}
+
+/// Makes a replica fetch a write, or pull all writes if that one is too old to be logged.
+fn fetch_hotspot(diagram: &Diagram<'_>, id: NodeId, key: Key, version: u32, newest: u32) -> Hotspot {
+    let (key_id, name) = key_names(diagram, key);
+    let is_logged = newest.saturating_sub(version) < LOGGED_VERSIONS;
+    let fetch = format!("{}.{key_id}.{version}", command_name::FETCH);
+    let action = Action::command(id, if is_logged { &fetch } else { command_name::SYNC });
+    let text = fill!(strings::FETCH, diagram.lang(), key = name, version = version.to_string());
+    Hotspot::new(labeled(diagram, id, &text), Interaction::Act(vec![action]))
+}
+
+/// Draws a replica with the number of writes that it lacks, or with the buttons for the selection.
+pub(super) fn draw_lagging_replica(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    world: World<'_>,
+    id: NodeId,
+    recent: &Recent,
+) {
+    let (lang, style) = (diagram.lang(), diagram.node_style(id, NodeShape::Box));
+    let inside = diagram.data_box(id, rect, NodeStyle { icon: Some(Icon::Cylinder), ..style });
+    let received = query::replica(world, id).map(|replica| replica.received).unwrap_or_default();
+    let chosen =
+        recent.states.iter().find(|state| diagram.selection() == [write_count(state.versions), FETCH]);
+    if let Some((key, version)) = chosen.and_then(|state| state.key.map(|key| (key, state.versions.get(key))))
+        && version > received.get(key)
+    {
+        let hotspot = fetch_hotspot(diagram, id, key, version, recent.newest.get(key));
+        diagram.button(Some(id), inside, strings::FETCH_HERE.get(lang), true, Some(hotspot));
+    } else if matches!(diagram.selection(), [_, READ | WRITE]) {
+        draw_targets(diagram, inside, id);
+    } else {
+        let text = match write_count(recent.newest).saturating_sub(write_count(received)) {
+            0 => strings::UP_TO_DATE.get(lang).to_owned(),
+            1 => strings::ONE_BEHIND.get(lang).to_owned(),
+            count => fill!(strings::BEHIND, lang, count),
+        };
+        diagram.widgets(id).first_fitting(inside, &[&text], font::BODY.middle(), ColorToken::InkSoft);
     }
 }
 
@@ -121,8 +185,7 @@ pub(super) fn draw_replica(
     let inside = if is_wide { diagram.node(id, rect, &style) } else { diagram.data_box(id, rect, style) };
     let replica = query::replica(world, id).unwrap_or(&empty);
     for key in Key::ALL {
-        let (mut row, (key_id, name)) =
-            (inside.row(key as usize, Key::ALL.len(), 0.0), key_names(diagram, key));
+        let (mut row, name) = (inside.row(key as usize, Key::ALL.len(), 0.0), key_names(diagram, key).1);
         let title = row.take_left(if is_wide { 64.0 } else { (row.width - 52.0).clamp(40.0, 52.0) });
         let with_letter = format!("{} {name}", strings::letter(&key));
         diagram.widgets(id).first_fitting(
@@ -145,15 +208,8 @@ pub(super) fn draw_replica(
                     chip.tint = Tint::Warn;
                 } else {
                     (chip.tint, chip.state) = (Tint::Neutral, ChipState::Pending);
-                    let is_logged = newest.saturating_sub(version) < LOGGED_VERSIONS;
-                    let fetch = format!("{}.{key_id}.{}", command_name::FETCH, chip.label);
-                    let action = Action::command(id, if is_logged { &fetch } else { command_name::SYNC });
-                    let text = fill!(strings::FETCH, diagram.lang(), key = name, version = chip.label);
-                    diagram.hotspot(
-                        id,
-                        cell,
-                        Hotspot::new(labeled(diagram, id, &text), Interaction::Act(vec![action])),
-                    );
+                    let hotspot = fetch_hotspot(diagram, id, key, version, newest);
+                    diagram.hotspot(id, cell, hotspot);
                 }
             }
             diagram
@@ -166,7 +222,7 @@ pub(super) fn draw_replica(
 
 /// Draws the buttons that send the selected request to `replica`.
 pub(super) fn draw_targets(diagram: &mut Diagram<'_>, rect: Rect, replica: NodeId) {
-    let &[index, kind] = diagram.selection() else { return };
+    let &[index, kind @ (READ | WRITE)] = diagram.selection() else { return };
     let (Some(&client), target) = (CLIENTS.get(index as usize), replica.to_string()) else { return };
     let buttons: Vec<_> = if kind == READ {
         vec![(

@@ -29,6 +29,7 @@ impl LabView for MonitorModel {
     const FORMATTERS: Formatters<MonitoringNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<MonitoringNode> = state;
+    const ANSWER_PARTS: &'static [&'static str] = &["outcome"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch} !");
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -224,7 +225,7 @@ fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: N
     };
     let is_missed =
         !on_call.is_monitor_down && [SHOP, CART_ID, SEARCH_ID, DATABASE_ID].iter().any(is_unreported);
-    if is_missed && !diagram.options.is_question_open {
+    if is_missed && !diagram.is_masked("outcome") {
         let (status, tint) = match diagram.violated_at_us(property::ON_CALL_KNOWS) {
             Some(_) => (strings::OUTAGE_MISSED, Tint::Danger),
             None => (strings::UNAWARE, Tint::Warn),

@@ -62,7 +62,7 @@ impl StatusTable<'_> {
             self.draw_scrapes(widgets, scrapes, index, id, target);
             let analysis = analysis.centered(analysis.width, 22.0);
             match method {
-                Localization::None => self.draw_errors(widgets, analysis, target, counts_errors),
+                Localization::None => self.draw_errors(widgets, analysis, id, target, counts_errors),
                 Localization::Trace => {
                     self.draw_span(widgets, analysis, id, trace.map_or(&[], |trace| trace));
                 }
@@ -74,7 +74,7 @@ impl StatusTable<'_> {
                 Chip::new(alert_title(*kind).get(self.lang), tint).pending_if(!is_firing)
             });
             let chips: Vec<Chip> = chips.collect();
-            widgets.chips(alerts.centered(alerts.width, 25.0 * chips.len() as f64 - 3.0), &chips);
+            widgets.nested(id).chips(alerts.centered(alerts.width, 25.0 * chips.len() as f64 - 3.0), &chips);
         }
     }
 
@@ -110,7 +110,14 @@ impl StatusTable<'_> {
     }
 
     /// Draws the failures since the previous scrape, as a count or as a share of the service's requests.
-    fn draw_errors(&self, widgets: &mut WidgetPainter<'_>, mut rect: Rect, target: &Target, as_count: bool) {
+    fn draw_errors(
+        &self,
+        widgets: &mut WidgetPainter<'_>,
+        mut rect: Rect,
+        id: NodeId,
+        target: &Target,
+        as_count: bool,
+    ) {
         if matches!(target.value, SampleStatus::None | SampleStatus::TimedOut) {
             widgets.text(rect, "–", font::BODY, ColorToken::Quiet);
             return;
@@ -122,7 +129,12 @@ impl StatusTable<'_> {
             if as_count { failed.to_string() } else { format!("{}%", 100 * u64::from(failed) / full) };
         let color = if failed > 0 { ColorToken::Danger } else { ColorToken::InkSoft };
         widgets.text(rect.take_right(if as_count { 22.0 } else { 38.0 }), &label, font::BODY.end(), color);
-        widgets.bar(rect.centered(rect.width, 10.0), f64::from(failed) / full as f64, 0.0, Tint::Danger);
+        widgets.nested(id).bar(
+            rect.centered(rect.width, 10.0),
+            f64::from(failed) / full as f64,
+            0.0,
+            Tint::Danger,
+        );
     }
 
     /// Draws a service's span, nested inside its caller's. Traces have no timings, so the width shows only depth.

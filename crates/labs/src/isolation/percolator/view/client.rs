@@ -92,7 +92,7 @@ fn draw_stages(
             _ => (Tint::Neutral, ChipState::Pending, ColorToken::InkSoft),
         };
         let chip = Chip::new((index + 1).to_string(), tint).with_state(state);
-        let mut widgets = diagram.widgets(id).named(index);
+        let mut widgets = diagram.widgets(id);
         if rect.height < 90.0 {
             widgets.chip(rect.centered(rect.width, Chip::HEIGHT).column(index, stages.len(), 3.0), &chip);
             continue;

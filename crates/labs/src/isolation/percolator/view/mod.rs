@@ -6,7 +6,7 @@ mod history;
 mod row;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::isolation::percolator::{CLIENTS, Message, ORACLE, Percolator, ROWS};
+use faultscope_protocol::isolation::percolator::{CLIENTS, Command, Message, ORACLE, Percolator, ROWS};
 
 use self::history::Recent;
 use super::model::PercolatorModel;
@@ -21,9 +21,14 @@ impl LabView for PercolatorModel {
     const FORMATTERS: Formatters<Percolator> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Percolator> = fields::state;
+    const ANSWER_PARTS: &'static [&'static str] = &["commentary", "outcome"];
 
     fn summary(&self, _: World<'_>, recent: &Recent, _: &Settings) -> Map<String, Value> {
         merge_fields([json!({ "total": recent.snapshot.map(|(_, [bob, joe])| bob + joe) })])
+    }
+
+    fn command_obstacle(&self, world: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        (!query::client(world, node.id)?.accepts(*command)).then_some(strings::STILL_BUSY)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -113,7 +118,7 @@ fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
     rect.take_top(if diagram.is_short() { 4.0 } else { 8.0 });
     let size = if diagram.is_wide() { 22.0 } else { 16.0 };
     diagram.widgets(None).value(rect.take_top(28.0), &text, size, Anchor::Middle, color);
-    if let Some((id, note)) = recent.note.filter(|_| !diagram.options.is_question_open) {
+    if let Some((id, note)) = recent.note.filter(|_| !diagram.is_masked("commentary")) {
         let name = diagram.node_style(id, NodeShape::Box).name;
         let text = fill!(strings::LABELED, lang, name, text = strings::note(&note, lang));
         diagram.widgets(None).first_fitting(rect, &[&text], font::BODY.middle(), ColorToken::InkSoft);
@@ -128,7 +133,7 @@ fn verdict(diagram: &Diagram<'_>, recent: &Recent) -> (String, ColorToken) {
         Some((ts, key)) => Some(fill!(strings::NOT_ATOMIC, lang, ts, key)),
         None => diagram.evidence(first_committer_wins::START).map(|ts| fill!(strings::LOST_UPDATE, lang, ts)),
     };
-    match (recent.snapshot.filter(|_| !diagram.options.is_question_open), violation) {
+    match (recent.snapshot.filter(|_| !diagram.is_masked("outcome")), violation) {
         (Some((ts, [bob, joe])), violation) if bob + joe != TOTAL || violation.is_none() => {
             let (mark, color) =
                 if bob + joe == TOTAL { (" ✓", ColorToken::Ok) } else { (" ✗", ColorToken::Danger) };

@@ -37,6 +37,8 @@ impl LabView for MultiPaxosModel {
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<MultiPaxosNode> = fields::state;
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
+    const PARTS: &'static [&'static str] = diagram::PARTS;
+    const ANSWER_PARTS: &'static [&'static str] = diagram::ANSWER_PARTS;
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         role_name(&node, lang)
@@ -144,10 +146,11 @@ fn vote_chip(vote: Vote) -> Chip {
 }
 
 impl MultiPaxosDiagramSource<'_> {
-    fn chip(&self, slot: u64, vote: Vote) -> Chip {
+    /// Returns the chip of an entry at a node, which is solid if that node `has_learned` it.
+    fn chip(&self, slot: u64, vote: Vote, has_learned: bool) -> Chip {
         match self.violated_slot == Some(slot) {
             true => vote_chip(vote).with_state(ChipState::Lost),
-            false => vote_chip(vote).pending_if(!is_chosen(self.world, slot, vote)),
+            false => vote_chip(vote).pending_if(!has_learned),
         }
     }
 }
@@ -169,7 +172,8 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
             let MultiPaxosNode::Proposer(proposer) = self.world.node(id)?.machine()? else { return None };
             let entry = *proposer.proposals.get(&slot).or_else(|| proposer.replica.log.get(&slot))?;
             let caption = fill!(strings::SLOT, self.lang, slot);
-            Some(CaptionedValue { chip: self.chip(slot, Vote { ballot, entry }), caption })
+            let has_learned = proposer.replica.log.get(&slot) == Some(&entry);
+            Some(CaptionedValue { chip: self.chip(slot, Vote { ballot, entry }, has_learned), caption })
         });
         (progress, value)
     }
@@ -183,6 +187,12 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
         durable_acceptor_state(self.world.node(id)?)?.0
     }
 
+    fn holds_chosen(&self, id: NodeId, slot: u64) -> bool {
+        let accepted =
+            self.world.node(id).and_then(|node| durable_acceptor_state(node)?.1.get(&slot).copied());
+        accepted.is_some_and(|vote| is_chosen(self.world, slot, vote))
+    }
+
     fn storage(&self, id: NodeId) -> StoredValues<'_> {
         let logs = self.world.servers().filter_map(durable_acceptor_state);
         let last_slot = logs.filter_map(|(_, accepted)| Some(*accepted.iter().next_back()?.0)).max();
@@ -190,7 +200,7 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
             let node = self.world.node(id)?;
             let accepted = durable_acceptor_state(node).and_then(|(_, accepted)| accepted.get(&slot));
             let learned = || Some(Chip::new(format_entry(chosen_log(node)?.get(&slot)?), Tint::Ok));
-            accepted.map(|&vote| self.chip(slot, vote)).or_else(learned)
+            accepted.map(|&vote| self.chip(slot, vote, false)).or_else(learned)
         };
         StoredValues::Log(last_slot.unwrap_or(0), Box::new(entry))
     }

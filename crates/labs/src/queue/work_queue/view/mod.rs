@@ -77,7 +77,6 @@ impl LabView for WorkQueueModel {
                 draw_broker(node, history, diagram, rect, workers);
                 continue;
             }
-            diagram.link(broker.id, node.id);
             let mut style = diagram.node_style(node.id, NodeShape::Box);
             let inside = if node.id.is_client() {
                 if rect.height < 50.0 && rect.width < 150.0 {
@@ -200,7 +199,7 @@ fn draw_broker(
             let mut row = rect.take_top(44.0);
             widgets.text(row.take_top(16.0), caption.get(lang), font::BODY.bold(), color);
             row.take_top(5.0);
-            widgets.chips(row, &chips);
+            widgets.nested(color).chips(row, &chips);
         }
     }
 }
@@ -242,7 +241,12 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, w
     for slot in window.indices().filter(|_| workers > 1) {
         let worker = item_at(slot).and_then(|(position, _)| holder(position));
         if let Some((worker, cell)) = worker.zip(window.cell(holders, slot)) {
-            widgets.first_fitting(cell, &[&worker.to_string()], font::CAPTION.middle(), ColorToken::InkSoft);
+            widgets.nested(slot).first_fitting(
+                cell,
+                &[&worker.to_string()],
+                font::CAPTION.middle(),
+                ColorToken::InkSoft,
+            );
         }
     }
     let [ready, unacked, on_disk] =

@@ -2,10 +2,10 @@
 
 use faultscope_framework::lab::control::{Control, ControlKind, SwitchOption};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
+use faultscope_framework::lab::text_setting::on_one_line;
 use faultscope_framework::lab::units::format_scaled;
-use faultscope_sim::Action;
 
-use crate::components::panels::PanelProps;
+use super::PanelProps;
 use crate::prelude::*;
 
 /// Properties of [`DirectControls`].
@@ -15,12 +15,18 @@ pub(crate) struct DirectControlsProps {
     /// The keys of the only sliders and text fields to show, in a lesson step that hands them over.
     #[prop_or_default]
     pub only: Option<Vec<String>>,
+    /// The index of the button whose press is waiting.
+    #[prop_or_default]
+    pub queued: Option<usize>,
+    /// The index of the button that the narrator suggests.
+    #[prop_or_default]
+    pub suggested: Option<usize>,
 }
 
 /// The row of direct controls.
 #[component]
 pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
-    let DirectControlsProps { panel, only } = props;
+    let DirectControlsProps { panel, only, .. } = props;
     // The index and text of the field being edited. Re-rendering during playback must not overwrite it.
     let draft = use_state(|| None::<(usize, String)>);
     let session = panel.handle.read();
@@ -33,7 +39,7 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
     let render = |(index, Control { label, kind }): (usize, Control)| {
         let label = label.get(panel.lang);
         let control = match kind {
-            ControlKind::Button(actions) => button(label, actions, &panel.on_intent),
+            ControlKind::Button(_) => button(label, index, props),
             ControlKind::Slider { key, stops } => slider(label, key, stops, &session, &panel.on_intent),
             ControlKind::Switch(options) => switch(label, &options, panel),
             ControlKind::TextField(key) => text_field(label, key, index, &draft, &session, &panel.on_intent),
@@ -47,12 +53,16 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
     }
 }
 
-/// Renders a button. It uses `aria-disabled`, because it often disables itself and would lose the focus.
-fn button(label: &'static str, actions: Vec<Action>, on_intent: &Callback<Intent>) -> Html {
-    let is_disabled = actions.is_empty();
-    let onclick =
-        (!is_disabled).then(|| on_intent.reform(move |_: MouseEvent| Intent::ActAndPlay(actions.clone())));
-    html! { <button type="button" class="btn" aria-disabled={is_disabled.then_some("true")} {onclick}>{ label }</button> }
+/// Renders a button. It is never disabled: a press that comes too early waits, and one that is pointless is explained.
+fn button(label: &'static str, index: usize, props: &DirectControlsProps) -> Html {
+    let is_queued = props.queued == Some(index);
+    let class = classes!(
+        "btn",
+        is_queued.then_some("queued"),
+        (props.suggested == Some(index)).then_some("suggested")
+    );
+    let onclick = props.panel.on_intent.reform(move |_: MouseEvent| Intent::Press(index));
+    html! { <button type="button" {class} {onclick}>{ label }</button> }
 }
 
 /// Renders a switch twice: as a row of buttons, and as the menu that replaces them on a small screen.
@@ -133,8 +143,10 @@ fn text_field(
     let Some(&setting) = session.schema().iter().find(|setting| setting.key == key) else {
         return Html::default();
     };
-    let value =
-        draft.as_ref().filter(|(edited, _)| *edited == index).map_or(stored, |(_, text)| text).to_owned();
+    let value = draft
+        .as_ref()
+        .filter(|(edited, _)| *edited == index)
+        .map_or_else(|| on_one_line(stored), |(_, text)| text.clone());
     // While the run is paused, the effect of the text may still lie ahead.
     let play = on_intent.reform(|()| Intent::Play);
     let onkeydown = Callback::from(move |event: KeyboardEvent| {

@@ -1,0 +1,126 @@
+//! A clip of a lesson's beats.
+//!
+//! The clip is one transition, which is suspended rather than ended when it pauses or reaches its end. A reader who steps
+//! or acts leaves it for an ordinary run, until the scrubber or a restart leads back.
+
+use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::lesson::LessonClip;
+use faultscope_framework::run::lesson::sentence::Sentence;
+use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
+
+use super::Controller;
+use crate::lesson::LessonState;
+use crate::strings;
+
+/// A lesson's clip, and what the page shows of it.
+pub(super) struct BeatClip {
+    clip: LessonClip,
+    /// The real time from the start at which the clip is, or was left, in microseconds.
+    pub(super) at_us: u64,
+    /// The zero-based index of the beat in the caption, or `None` if the reader has left the clip.
+    beat: Option<usize>,
+}
+
+impl Controller {
+    /// Replaces the open lesson by a paused clip of `steps`, which [`LessonClip::parse_steps`] reads. An error is
+    /// localised.
+    pub(super) fn open_beat_clip(&mut self, steps: &str) -> Result<(), String> {
+        let lang = self.environment.lang;
+        let lesson = match &self.lesson.state {
+            LessonState::Open(progress) => progress.lesson(),
+            LessonState::Failed(reason) => return Err(reason.clone()),
+            _ => return Err(strings::CLIP_NEEDS_LESSON.get(lang).to_owned()),
+        };
+        let count = lesson.steps.len();
+        let range = LessonClip::parse_steps(steps, count)
+            .ok_or_else(|| fill!(strings::INVALID_CLIP_STEPS, lang, steps, count))?;
+        let clip = LessonClip::new(self.run.read().lab(), lesson, &range)
+            .map_err(|error| error.message(lang))?
+            .ok_or_else(|| strings::CLIP_HAS_ONLY_EXERCISES.get(lang).to_owned())?;
+        self.player.stop();
+        (self.lesson.state, self.beat_clip) =
+            (LessonState::About, Some(BeatClip { clip, at_us: 0, beat: None }));
+        self.seek_beats(0, false);
+        Ok(())
+    }
+
+    /// Returns whether a clip of beats is playing or paused, and the reader has not left it.
+    pub(super) fn is_in_beat_clip(&self) -> bool {
+        self.beat_clip.is_some() && self.player.playback.beat().is_some()
+    }
+
+    /// Stops a clip of beats where it is, so that the reader can take over. Returns whether the reader was in one.
+    pub(super) fn leave_beat_clip(&mut self) -> bool {
+        let was_in_clip = self.is_in_beat_clip();
+        if was_in_clip {
+            self.player.stop();
+        }
+        was_in_clip
+    }
+
+    /// Returns the transition of the clip of beats, if there is one.
+    pub(super) fn beat_transition(&self) -> Option<&CursorTransition> {
+        let planned = &self.beat_clip.as_ref()?.clip.transition;
+        Some(self.player.playback.transition().filter(|_| self.is_in_beat_clip()).unwrap_or(planned))
+    }
+
+    /// Returns the current sentence of a clip of beats, or `None` for any other page. It is empty once the reader has
+    /// left the clip.
+    pub fn clip_caption(&self) -> Option<Sentence> {
+        let BeatClip { clip, beat, .. } = self.beat_clip.as_ref()?;
+        let beat = beat.and_then(|index| clip.beats.get(index));
+        Some(beat.map(|beat| beat.sentence(&self.run.read(), self.environment.lang)).unwrap_or_default())
+    }
+
+    /// Moves a clip of beats to `at_us` of real time from its start, or else to its last moment. Under reduced motion, the
+    /// clip is the last frame of each beat.
+    pub(super) fn seek_beats(&mut self, at_us: u64, plays: bool) {
+        let Some(BeatClip { clip, .. }) = &self.beat_clip else { return };
+        let lang = self.environment.lang;
+        let stills = self.environment.prefers_reduced_motion.then(|| clip.transition.end_frames(lang));
+        let mut transition = stills.flatten().unwrap_or_else(|| clip.transition.clone());
+        transition.set_lang(lang, 0);
+        // The reader may have changed the run.
+        if !self.is_in_beat_clip() {
+            self.replace_run(clip.session.fork());
+        }
+        let at_us = at_us.min(transition.real_us().saturating_sub(1));
+        self.run.handle.write(|session| transition.seek(session, at_us));
+        self.player.playback.set_target(PlaybackTarget::Transition(transition));
+        self.player.playback.set_elapsed_us(at_us);
+        if !plays {
+            self.player.playback.toggle_transition();
+        }
+    }
+
+    /// Returns whether a clip of beats is at its last moment.
+    pub(super) fn have_beats_ended(&self) -> bool {
+        let elapsed_us = self.player.playback.elapsed_us();
+        self.is_in_beat_clip() && self.beat_transition().is_some_and(|it| elapsed_us + 1 >= it.real_us())
+    }
+
+    /// Keeps the last beat on the screen, or starts again if the clip loops.
+    pub(super) fn on_beats_end(&mut self) {
+        let is_looping = self.is_clip_looping();
+        self.seek_beats(if is_looping { 0 } else { u64::MAX }, is_looping);
+    }
+
+    /// Brings a clip's caption and scrubber up to date with playback. Returns whether the caption has changed.
+    pub(super) fn follow_beat_clip(&mut self) -> bool {
+        let Some(shown) = &mut self.beat_clip else { return false };
+        let beat = self.player.playback.beat();
+        match beat {
+            Some(_) => {
+                shown.at_us = self.player.playback.elapsed_us();
+                self.selection.lesson_nodes.clone_from(&self.run.read().focus().highlighted_nodes);
+            }
+            None if shown.beat.is_some() => {
+                self.run.handle.write(|session| session.set_focus(Focus::default()));
+                self.selection.lesson_nodes.clear();
+            }
+            None => {}
+        }
+        std::mem::replace(&mut shown.beat, beat) != beat
+    }
+}

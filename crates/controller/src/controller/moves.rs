@@ -1,0 +1,158 @@
+//! Records the user's moves for the narrator, and queues the press of a button that cannot act yet.
+
+use std::rc::Rc;
+
+use faultscope_framework::lab::i18n::{LocalizedText, fill};
+use faultscope_framework::run::buttons;
+use faultscope_framework::run::move_log::{MoveKind, MoveLog};
+use faultscope_framework::run::session::Session;
+
+use super::Controller;
+use crate::narrator::PlayState;
+use crate::strings;
+
+/// The real time for which playback keeps the first sentence about a move, in microseconds.
+const MIN_SENTENCE_US: u64 = 1_500_000;
+
+/// What the user has done to the displayed run.
+#[derive(Default)]
+pub(super) struct UserMoves {
+    /// Replaced whenever the run is edited, which tells the narrator to look again.
+    log: Rc<MoveLog>,
+    /// The log of the next run to open, if that repeats the displayed run's actions.
+    next_log: Option<MoveLog>,
+    queued: Option<QueuedPress>,
+    /// What remains of [`MIN_SENTENCE_US`].
+    hold_us: u64,
+}
+
+/// A press that waits for its button to have actions.
+#[derive(Clone, Copy)]
+struct QueuedPress {
+    /// The button's index among the lab's controls.
+    index: usize,
+    label: LocalizedText,
+    /// The cursor's step when the wait was planned.
+    from_step: u64,
+    /// The step after which the button acts.
+    ready_step: u64,
+}
+
+impl UserMoves {
+    /// Forgets the moves when another run is displayed.
+    pub(super) fn reset(&mut self) {
+        *self = Self { log: Rc::new(self.next_log.take().unwrap_or_default()), ..Self::default() };
+    }
+
+    /// Keeps the moves for `next`, which is about to be displayed and repeats their actions from the start.
+    pub(super) fn carry_over(&mut self, change: Option<MoveKind>, next: &Session) {
+        self.next_log = Some(self.log.restarted(change, next));
+    }
+
+    /// Accounts for a frame that took `real_us`.
+    pub(super) const fn tick(&mut self, real_us: u64) {
+        self.hold_us = self.hold_us.saturating_sub(real_us);
+    }
+}
+
+impl Controller {
+    /// Returns what the narrator needs to know, besides the run.
+    pub fn play_state(&self) -> PlayState {
+        let is_playing = self.player.playback.is_playing();
+        let is_sentence_new = is_playing && self.moves.hold_us > 0;
+        PlayState {
+            log: self.moves.log.clone(),
+            is_playing,
+            is_sentence_new,
+            queued_control: self.queued_control(),
+        }
+    }
+
+    /// Returns the index of the lab's control whose press is waiting, if any.
+    pub fn queued_control(&self) -> Option<usize> {
+        self.moves.queued.map(|press| press.index)
+    }
+
+    /// Notes an edit of the run, with the move that made it, if any. A queued press then waits in the edited run.
+    pub(super) fn record_move(&mut self, kind: Option<MoveKind>) {
+        let mut log = MoveLog::clone(&self.moves.log);
+        self.moves.hold_us = if kind.is_some() { MIN_SENTENCE_US } else { 0 };
+        log.record(kind, &self.run.read());
+        self.moves.log = Rc::new(log);
+        self.moves.queued = self.moves.queued.and_then(|press| self.plan_press(press.index, press.label));
+    }
+
+    fn plan_press(&self, index: usize, label: LocalizedText) -> Option<QueuedPress> {
+        let session = self.run.read();
+        Some(QueuedPress {
+            index,
+            label,
+            from_step: session.step(),
+            ready_step: buttons::ready_step(&session, index)?,
+        })
+    }
+
+    /// Presses the button at `index` among the lab's controls. It acts at once, or else as soon as it can.
+    pub(super) fn press(&mut self, index: usize) {
+        let session = self.run.read();
+        let controls = session.variant().controls(session.world(), session.settings());
+        drop(session);
+        let Some(label) = controls.get(index).map(|control| control.label) else { return };
+        self.moves.queued.take_if(|press| press.index == index);
+        match self.plan_press(index, label) {
+            Some(press) if press.ready_step == press.from_step => self.apply_press(press),
+            Some(press) => {
+                self.moves.queued = None;
+                self.record_move(Some(MoveKind::Queued(label)));
+                self.moves.queued = Some(press);
+                self.play();
+            }
+            None if self.shows_play_panel() => self.record_move(Some(MoveKind::Unavailable(label))),
+            None => {
+                let lang = self.environment.lang;
+                self.notice = Some(fill!(strings::BUTTON_UNAVAILABLE, lang, label = label.get(lang)).into());
+            }
+        }
+    }
+
+    fn apply_press(&mut self, press: QueuedPress) {
+        let session = self.run.read();
+        let actions = buttons::actions(&session, session.state(), press.index);
+        drop(session);
+        self.act_and_play(&actions, Some(press.label));
+    }
+
+    /// Withdraws the queued press. Returns whether there was one.
+    pub(super) fn cancel_press(&mut self) -> bool {
+        let was_queued = self.moves.queued.take().is_some();
+        if was_queued {
+            self.record_move(None);
+        }
+        was_queued
+    }
+
+    /// Follows the cursor after an input: the queued press acts once playback reaches its step, and is withdrawn if the
+    /// user has moved elsewhere. Returns whether it acted.
+    pub(super) fn update_moves(&mut self, is_frame: bool) -> bool {
+        if !self.player.playback.is_playing() {
+            self.moves.hold_us = 0;
+        }
+        let step = self.run.read().step();
+        let Some(press) = self.moves.queued.filter(|it| !(it.from_step..it.ready_step).contains(&step))
+        else {
+            return false;
+        };
+        let has_passed = is_frame && self.player.is_continuous() && step > press.ready_step;
+        if step != press.ready_step && !has_passed {
+            self.cancel_press();
+            return false;
+        }
+        self.moves.queued = None;
+        if press.ready_step > press.from_step {
+            // A frame ends at an arbitrary time, which must not affect the run.
+            self.run.edit(|session| session.seek_step(press.ready_step));
+        }
+        self.apply_press(press);
+        true
+    }
+}

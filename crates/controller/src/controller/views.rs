@@ -1,0 +1,138 @@
+//! Decides what surrounds the diagram: the view mode, the *Inspect* drawer and *Tools*.
+
+use faultscope_framework::run::lesson_progress;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::RunSpec;
+
+use super::Controller;
+use crate::effect::Effect;
+use crate::input::Environment;
+use crate::intent::{Intent, LessonIntent, Tab};
+use crate::lesson::{LessonState, RECORDER_PARAM};
+use crate::view_mode::ViewMode;
+
+/// Returns the mode in which a link opens.
+///
+/// The drawer is open if the link names panels or a comparison, or if the user left it open and the link names no
+/// lesson. Otherwise a lesson or an unmodified lab opens in *Learn*, and any other run in *Play*.
+pub(super) fn initial_mode(session: &Session, requests_lesson: bool, environment: &Environment) -> ViewMode {
+    let panels = session.panels();
+    let is_lesson = requests_lesson
+        || lesson_progress::find_link_token(panels).is_some()
+        || session.user_lesson().is_some();
+    if names_panels(session) || session.comparison().is_some() || (environment.prefers_inspect && !is_lesson)
+    {
+        return ViewMode::Inspect;
+    }
+    let default_run = RunSpec::new(session.lab().id, session.lab().variants[0].info().id);
+    let is_untouched = session.spec_without_cursor() == default_run && session.step() <= session.boot_steps();
+    // The editor and the recorder take the place of the lesson.
+    let is_editing = session.traits().has_editor || panels.iter().any(|panel| panel == RECORDER_PARAM);
+    if is_lesson || is_editing || is_untouched || environment.is_lab_link {
+        ViewMode::Learn
+    } else {
+        ViewMode::Play
+    }
+}
+
+/// Returns whether a run's link names a panel other than the lesson and the recorder.
+fn names_panels(session: &Session) -> bool {
+    let lesson_token = lesson_progress::find_link_token(session.panels());
+    session.panels().iter().any(|panel| Some(panel) != lesson_token && panel != RECORDER_PARAM)
+}
+
+impl Controller {
+    /// Opens the drawer if the displayed run's link names panels, except in the projector view.
+    pub(super) fn open_drawer_for_link(&mut self) {
+        if names_panels(&self.run.read()) && self.layout.view_mode != ViewMode::Presentation {
+            self.layout.view_mode = ViewMode::Inspect;
+        }
+    }
+
+    /// Returns the effective view mode. An embed has no drawer, and an on-call exercise closes it, since its panels
+    /// would reveal the fault.
+    pub fn visible_mode(&self) -> ViewMode {
+        match self.layout.view_mode {
+            ViewMode::Presentation => ViewMode::Presentation,
+            _ if self.clip.is_some() || self.is_on_call() => ViewMode::Learn,
+            view_mode => view_mode,
+        }
+    }
+
+    /// Returns the mode that remains when the drawer is closed, whose tab the header marks.
+    pub fn mode_without_drawer(&self) -> ViewMode {
+        match self.layout.view_mode {
+            ViewMode::Inspect if self.is_teaching() => ViewMode::Learn,
+            ViewMode::Inspect => ViewMode::Play,
+            view_mode => view_mode,
+        }
+    }
+
+    /// Returns whether the side panel is that of *Play*, which the projector view keeps.
+    pub fn shows_play_panel(&self) -> bool {
+        match self.visible_mode() {
+            ViewMode::Presentation => {
+                self.layout.view_before_presentation == ViewMode::Play && !self.is_teaching()
+            }
+            view_mode => view_mode == ViewMode::Play,
+        }
+    }
+
+    /// Returns whether stepping, the speed, the clock, the timeline and the faults are shown.
+    pub fn shows_tools(&self) -> bool {
+        self.layout.is_tools_open || self.visible_mode() == ViewMode::Inspect
+    }
+
+    /// Returns the panel shown on a phone. Only the drawer has tabs.
+    pub fn visible_tab(&self) -> Tab {
+        if self.visible_mode() == ViewMode::Inspect { self.layout.tab } else { Tab::Lesson }
+    }
+
+    /// Returns whether a lesson is open or being recorded.
+    fn is_teaching(&self) -> bool {
+        self.lesson.state != LessonState::About || self.layout.is_recording
+    }
+
+    /// Switches from *Play*, whose side panel would hide a lesson or the recorder, to *Learn* if either is open.
+    pub(super) fn leave_play_to_teach(&mut self) {
+        if self.layout.view_mode == ViewMode::Play && self.is_teaching() {
+            self.layout.view_mode = ViewMode::Learn;
+            self.reset_tools();
+        }
+    }
+
+    pub(super) fn set_view_mode(&mut self, view_mode: ViewMode) {
+        if view_mode != ViewMode::Presentation {
+            self.effects.push(Effect::StorePrefersInspect(view_mode == ViewMode::Inspect));
+        }
+        if self.layout.view_mode != ViewMode::Presentation {
+            self.layout.view_before_presentation = self.layout.view_mode;
+        }
+        self.layout.view_mode = view_mode;
+        if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {
+            // These views have neither tabs nor space for a comparison.
+            (self.layout.tab, self.comparison) = (Tab::Lesson, None);
+            self.run.edit(|session| session.set_comparison(None));
+        }
+        if view_mode == ViewMode::Play && self.lesson.state != LessonState::About {
+            self.on_intent(Intent::Lesson(LessonIntent::Leave));
+        }
+        self.reset_tools();
+    }
+
+    /// Selects a tab, and opens the drawer that has it.
+    pub(super) fn open_tab(&mut self, tab: Tab) {
+        self.layout.tab = tab;
+        if matches!(self.layout.view_mode, ViewMode::Learn | ViewMode::Play) && self.clip.is_none() {
+            self.set_view_mode(ViewMode::Inspect);
+        }
+    }
+
+    /// Closes *Tools*, except beside the editor and the recorder on a large screen, whose users move through the run
+    /// all the time.
+    pub(super) fn reset_tools(&mut self) {
+        let is_editing = self.layout.is_recording || self.run.read().traits().has_editor;
+        let has_room = self.layout.view_mode == ViewMode::Learn && !self.environment.is_phone;
+        self.layout.is_tools_open = is_editing && has_room && self.lesson.state == LessonState::About;
+    }
+}

@@ -1,0 +1,88 @@
+//! Clips of a run, and of a lesson's beats.
+
+use faultscope_controller::script_api;
+use faultscope_controller::view::embed::ClipSpan;
+
+use crate::prelude::*;
+
+fn open_clip(link: &str, commands: &[&str]) -> Page {
+    let mut page = Page::open_in(link, None, Environment { is_embedded: true, ..Environment::default() });
+    for command in commands {
+        script_api::execute(&mut page.controller, command).0.unwrap();
+    }
+    page
+}
+
+#[test]
+fn scrubber_covers_the_clip_and_is_divided_at_its_actions() {
+    let link = "raft:basic;r1;s42;servers=3;@100000heal;@400000crash.n2;@401000heal;@700000restart.n2";
+    let mut page = open_clip(link, &["start 300000", "end 800000"]);
+    let span = page.controller.clip_span().unwrap();
+    assert_eq!(span, ClipSpan { start_us: 300_000, end_us: 800_000 });
+    assert_eq!(span.divisions(page.session().run().actions().iter().map(|it| it.time.at_us)), [20, 80]);
+
+    page.send(Intent::SeekTime(span.time_us(100.0)));
+    page.settle();
+    assert_eq!((page.session().now_us(), span.percent(900_000)), (800_000, 100.0));
+    page.send(Intent::TogglePlay);
+    assert!(page.is_playing() && page.session().now_us() == 300_000, "the clip should start again");
+}
+
+#[test]
+fn scrubber_of_an_endless_run_starts_at_its_cursor_and_grows() {
+    for link in ["raft", "raft:basic;r1;s42;t60"] {
+        let mut page = open_clip(link, &[]);
+        let span = page.controller.clip_span().unwrap();
+        assert_eq!(span.start_us, page.session().now_us(), "{link}");
+        page.send(Intent::SeekTime(span.end_us + 1));
+        page.settle();
+        assert!(page.controller.clip_span().unwrap().end_us > page.session().now_us(), "{link}");
+    }
+    assert_eq!(Page::open("raft").controller.clip_span(), None);
+}
+
+#[test]
+fn lesson_plays_as_a_clip_of_its_beats() {
+    for prefers_reduced_motion in [false, true] {
+        let environment = Environment { is_embedded: true, prefers_reduced_motion, ..Environment::default() };
+        let mut page = Page::open_in("raft", Some("first-election"), environment);
+        let run = |page: &mut Page, command: &str| {
+            let (result, effects) = script_api::execute(&mut page.controller, command);
+            page.perform(effects);
+            result
+        };
+        let caption = |page: &Page| page.controller.clip_caption().unwrap().text();
+        assert!(run(&mut page, "clip 2-99").unwrap_err().contains("2-99"));
+        run(&mut page, "clip 2-3").unwrap();
+        let (first, start) = (caption(&page), page.session().cursor_position());
+        assert!(first.contains("times out first") && page.session().focus().dims(), "{first}");
+        assert!(!page.has_lesson() && !page.is_playing());
+
+        // The second step has a question, which must not stop the clip.
+        page.frame_ms = 100.0;
+        page.send(Intent::TogglePlay);
+        let mut captions = vec![first.clone()];
+        page.wait_until(|page| {
+            captions.push(caption(page));
+            !page.is_playing()
+        });
+        captions.dedup();
+        let span = page.controller.clip_span().unwrap();
+        assert!(captions.len() > 2 && !captions.contains(&String::new()), "{captions:?}");
+        assert_eq!(page.controller.clip_divisions(span).len() + 1, captions.len());
+        assert!(script_api::state(&page.controller).contains(r#""ended":true"#));
+
+        page.send(Intent::Act(Action::Crash { node: NodeId::server(1), keep: 0 }));
+        assert!(caption(&page).is_empty() && !page.session().focus().dims(), "acting should leave the clip");
+        page.send(Intent::SeekClip(0));
+        assert_eq!((caption(&page), page.session().cursor_position()), (first.clone(), start));
+
+        run(&mut page, "loop 1").unwrap();
+        page.send(Intent::SeekClip(span.end_us - 500_000));
+        page.send(Intent::TogglePlay);
+        page.wait_until(|page| caption(page) == first);
+        assert!(page.is_playing());
+        page.send(Intent::TogglePlay);
+        assert!(!page.is_playing() && caption(&page) == first);
+    }
+}

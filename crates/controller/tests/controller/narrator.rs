@@ -1,0 +1,242 @@
+//! The panel of *Play*: the narrator's sentence, challenges, and presses that wait.
+
+use faultscope_controller::narrator::{Narrator, NarratorView};
+use faultscope_controller::progress::CompletedLessons;
+use faultscope_controller::view_mode::ViewMode;
+use faultscope_controller::{Effect, script_api};
+use faultscope_framework::lab::Correctness;
+use faultscope_framework::run::buttons;
+use faultscope_framework::run::lesson::sentence::SpanKind;
+use faultscope_sim::Property;
+
+use crate::prelude::*;
+
+/// The indices of *Crash the leader* and *Heal* in Raft, and of *Transfer* in 2PC.
+const CRASH_LEADER: usize = 0;
+const HEAL: usize = 3;
+const TRANSFER: usize = 0;
+
+/// A page in *Play*, with the narrator that its panel would own.
+struct Play {
+    page: Page,
+    narrator: Narrator,
+}
+
+impl Play {
+    fn open(link: &str) -> Self {
+        let mut page = Page::open(link);
+        page.send(Intent::SetViewMode(ViewMode::Play));
+        let lab = page.session().lab().id;
+        let path = format!("{}/../labs/src/{lab}/{lab}.narrator", env!("CARGO_MANIFEST_DIR"));
+        let narrator =
+            Narrator::new(Some(&std::fs::read_to_string(path).unwrap()), CompletedLessons::default());
+        Self { page, narrator }
+    }
+
+    fn view(&mut self) -> NarratorView {
+        self.narrator.view(&self.page.session(), &self.page.controller.play_state(), Lang::En)
+    }
+
+    fn text(&mut self) -> String {
+        self.view().sentence.text()
+    }
+
+    fn met(&mut self) -> Vec<bool> {
+        self.view().challenges.into_iter().map(|(_, is_met)| is_met).collect()
+    }
+
+    /// Plays for this many seconds of real time, and returns the successive sentences.
+    fn listen(&mut self, seconds: u32) -> Vec<String> {
+        let mut sentences = vec![self.text()];
+        for _ in 0..seconds * 5 {
+            (0..10).for_each(|_| _ = self.page.frame());
+            sentences.push(self.text());
+        }
+        sentences.dedup();
+        sentences
+    }
+}
+
+#[test]
+fn move_is_named_at_once_and_its_outcome_when_it_has_happened() {
+    let mut play = Play::open("raft");
+    assert_eq!(play.view().suggested_control, Some(CRASH_LEADER));
+    play.page.send(Intent::Press(CRASH_LEADER));
+    assert_eq!(play.met(), [false; 3]);
+    let sentences = play.listen(20);
+    let [interim, outcome] = &sentences[..] else { panic!("{sentences:#?}") };
+    assert!(interim.starts_with("You crashed the leader n") && interim.ends_with("watch what follows."));
+    assert!(
+        outcome.contains("in touch elected n") && outcome.ends_with("; now crash that leader too."),
+        "{outcome}"
+    );
+    let spans = play.view().sentence.spans;
+    assert_eq!(spans.iter().filter(|span| matches!(span.kind, SpanKind::Name(_))).count(), 2);
+    assert!(spans.iter().any(|span| span.kind == SpanKind::Emphasis && span.text.starts_with("now")));
+    assert_eq!(play.met(), [true, false, false]);
+    assert_eq!(play.narrator.met_challenges().0, "raft/replace-leader");
+}
+
+#[test]
+fn sentence_follows_time_travel_and_undo() {
+    let mut play = Play::open("raft");
+    let (opening, step) = (play.text(), play.page.session().step());
+    play.page.send(Intent::Press(CRASH_LEADER));
+    play.page.send(Intent::Pause);
+    assert!(play.text().ends_with("let the run play to see what follows."), "{}", play.text());
+    play.page.send(Intent::SeekStep(step));
+    assert_eq!(play.text(), opening);
+    play.page.send(Intent::Undo);
+    assert!(play.text().starts_with("You took back your last move"), "{}", play.text());
+    assert_eq!(play.met(), [false; 3], "the election was never shown");
+    play.page.send(Intent::Redo);
+    play.page.send(Intent::SeekTime(3_000_000));
+    play.page.settle();
+    assert!(play.text().contains("in touch elected"), "{}", play.text());
+    play.page.send(Intent::Undo);
+    assert_eq!(play.met(), [true, false, false]);
+}
+
+#[test]
+fn later_move_does_not_cost_an_earlier_one_its_challenge() {
+    let mut play = Play::open("raft");
+    play.page.send(Intent::Press(CRASH_LEADER));
+    play.page.send(Intent::Act(Action::command(NodeId::client(1), "read.x")));
+    play.listen(20);
+    assert_eq!(play.met(), [true, false, false]);
+}
+
+#[test]
+fn actions_of_a_link_are_not_the_users() {
+    let mut acted = Play::open("raft");
+    acted.page.send(Intent::Press(CRASH_LEADER));
+    let mut play = Play::open(&acted.page.url());
+    play.page.send(Intent::Play);
+    assert!(matches!(&play.listen(20)[..], [opening] if !opening.contains("You")));
+    assert_eq!(play.met(), [false; 3]);
+}
+
+#[test]
+fn press_waits_for_a_busy_client_and_gives_the_same_link_at_any_frame_rate() {
+    let runs = [20.0, 47.0].map(|frame_ms| {
+        let mut play = Play::open("commit");
+        let session = play.page.session();
+        assert!(
+            buttons::actions(&session, session.state(), TRANSFER).is_empty(),
+            "the client should be busy"
+        );
+        drop(session);
+        play.page.frame_ms = frame_ms;
+        play.page.send(Intent::Press(TRANSFER));
+        assert_eq!(play.page.controller.queued_control(), Some(TRANSFER));
+        assert!(play.text().contains("will follow"), "{}", play.text());
+        play.page.wait_until(|page| page.controller.queued_control().is_none());
+        assert!(play.text().starts_with("You started a transfer") && play.page.is_playing());
+        assert!(play.page.url().contains("do.c1.transfer"));
+        play.page.session().spec_without_cursor()
+    });
+    assert_eq!(runs[0], runs[1]);
+}
+
+#[test]
+fn undo_and_seeking_withdraw_a_waiting_press() {
+    for intent in [Intent::Undo, Intent::SeekStep(10)] {
+        let mut play = Play::open("commit");
+        let opening = play.text();
+        play.page.send(Intent::Press(TRANSFER));
+        play.page.send(intent);
+        assert_eq!((play.page.controller.queued_control(), play.text()), (None, opening));
+        assert!(play.page.session().run().actions().is_empty());
+    }
+}
+
+#[test]
+fn pointless_press_is_explained() {
+    let mut play = Play::open("raft");
+    play.page.send(Intent::Press(HEAL));
+    assert!(play.text().contains("there was nothing to heal"), "{}", play.text());
+    play.page.send(Intent::SetViewMode(ViewMode::Inspect));
+    play.page.send(Intent::Press(HEAL));
+    assert_eq!(play.page.controller.notice().unwrap().message(), "“Heal” is not possible now.");
+}
+
+#[test]
+fn settings_are_narrated() {
+    let mut play = Play::open("ring");
+    play.page.send(Intent::AdjustSetting("look_up", "owl".to_owned()));
+    assert!(
+        play.text().starts_with("You looked up “owl”, and its hash leads to cache-3;"),
+        "{}",
+        play.text()
+    );
+    play.page.send(Intent::Setting("clients", "2".to_owned()));
+    assert!(play.text().starts_with("You set “Clients” to 2"), "{}", play.text());
+}
+
+#[test]
+fn violation_is_narrated_once_the_cursor_has_passed_it() {
+    let variant = faultscope_labs::lab("raft").unwrap().variant("local-read").unwrap();
+    let Correctness::Naive { broken_by, .. } = variant.info().correctness else { panic!("no flaw") };
+    let mut play = Play::open(broken_by);
+    assert!(!play.text().contains("broken"), "{}", play.text());
+    play.page.send(Intent::SeekTime(1_000_000));
+    assert!(play.text().starts_with("This run has broken the guarantee"), "{}", play.text());
+}
+
+#[test]
+fn only_flawed_variants_offer_their_failure() {
+    for lab in faultscope_labs::all_labs() {
+        for variant in lab.variants {
+            let page = Page::open(&format!("{}:{}", lab.id, variant.info().id));
+            let mut narrator = Narrator::new(None, CompletedLessons::default());
+            let view = narrator.view(&page.session(), &page.controller.play_state(), Lang::En);
+            assert_eq!(view.failure.is_some(), variant.info().correctness != Correctness::Correct);
+            assert!(view.error.unwrap().contains("-narrator.txt") && !view.sentence.spans.is_empty());
+        }
+    }
+    let mut play = Play::open("raft:forget-vote");
+    let (label, intent) = play.view().failure.unwrap();
+    assert_eq!(label.get(Lang::En), "Watch it fail");
+    play.page.send(intent);
+    play.page.settle();
+    assert!(play.page.session().state().properties.iter().any(Property::is_violated));
+}
+
+#[test]
+fn common_nouns_get_an_article_in_english_only() {
+    let script = "lab queue\nnouns Broker\nopening\n  en: {n1} is {n1}\n  zh: {n1} 在运行\n";
+    let (page, met) = (Page::open("queue:work-queue"), CompletedLessons::default());
+    let mut narrator = Narrator::new(Some(script), met);
+    let [en, zh] = [Lang::En, Lang::Zh]
+        .map(|lang| narrator.view(&page.session(), &page.controller.play_state(), lang).sentence.text());
+    assert!(en.starts_with("The broker is the broker") && zh.starts_with("Broker"), "{en} {zh}");
+}
+
+#[test]
+fn switch_of_variant_is_narrated() {
+    let mut play = Play::open("broadcast");
+    play.page.send(Intent::Variant("fifo"));
+    assert!(play.text().starts_with("In FIFO order"), "{}", play.text());
+}
+
+#[test]
+fn scripted_seek_withdraws_a_waiting_press() {
+    let mut play = Play::open("commit");
+    play.page.send(Intent::Press(TRANSFER));
+    assert_eq!(play.page.controller.queued_control(), Some(TRANSFER));
+    script_api::execute(&mut play.page.controller, "step 10").0.unwrap();
+    assert_eq!(play.page.controller.queued_control(), None);
+}
+
+/// A sentence with names renders a diagram of its own, whenever its panel is rendered.
+#[test]
+fn most_frames_do_not_render_the_sentence() {
+    for lesson in [None, Some("first-election")] {
+        let mut page = Page::open_in("raft", lesson, Environment::default());
+        assert!(page.is_playing());
+        let effects =
+            (0..120).flat_map(|frame| page.controller.handle(Input::Frame(1e6 + 16.0 * f64::from(frame))));
+        let renders = effects.filter(|effect| matches!(effect, Effect::Render)).count();
+        assert!(renders <= 30, "{lesson:?}: {renders}");
+    }
+}

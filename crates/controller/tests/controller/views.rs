@@ -1,0 +1,95 @@
+//! The view in which a link opens, the *Inspect* drawer and *Tools*.
+
+use faultscope_controller::intent::Tab;
+use faultscope_controller::view_mode::ViewMode::{self, Inspect, Learn, Play, Presentation};
+use faultscope_framework::render::diagram::legend;
+
+use crate::prelude::*;
+
+fn mode(page: &Page) -> ViewMode {
+    page.controller.visible_mode()
+}
+
+#[test]
+fn drawer_opens_for_panels_comparisons_and_those_who_left_it_open() {
+    for (link, lesson, first_visit, with_preference) in [
+        ("raft", None, Learn, Inspect),
+        ("raft:basic", None, Learn, Inspect),
+        ("raft", Some("first-election"), Learn, Learn),
+        ("raft:forget-vote", None, Play, Inspect),
+        ("raft:basic;r1;s7;@1000crash.n1;t40", None, Play, Inspect),
+        ("raft:basic;r1;s7;t40;plog", None, Inspect, Inspect),
+        ("raft:basic;r1;s7&vs=forget-vote", None, Inspect, Inspect),
+    ] {
+        for (prefers_inspect, expected) in [(false, first_visit), (true, with_preference)] {
+            let page = Page::open_in(link, lesson, Environment { prefers_inspect, ..Environment::default() });
+            assert_eq!(mode(&page), expected, "{link} {lesson:?}");
+            assert_eq!(page.controller.shows_tools(), expected == Inspect, "{link} {lesson:?}");
+        }
+    }
+}
+
+#[test]
+fn tools_and_drawer_do_not_disturb_a_lesson() {
+    let mut page = Page::open_in("raft", Some("first-election"), Environment::default());
+    page.send(Intent::ShowTools(true));
+    assert!(page.controller.shows_tools() && page.lesson().is_in_transition());
+    page.send(Intent::SetViewMode(Inspect));
+    assert_eq!(page.controller.mode_without_drawer(), Learn);
+    page.send(Intent::SetViewMode(Learn));
+    assert!(!page.controller.shows_tools() && page.lesson().is_in_transition());
+}
+
+#[test]
+fn inspecting_a_node_on_a_phone_opens_the_drawer() {
+    let mut page = Page::open(&link_at(LABS[0], 40));
+    page.send(Intent::Tab(Tab::Inspect));
+    assert_eq!((mode(&page), page.controller.visible_tab()), (Inspect, Tab::Inspect));
+    assert_eq!(page.controller.mode_without_drawer(), Play);
+}
+
+#[test]
+fn projector_view_keeps_the_side_panel() {
+    for (link, is_play) in [("raft", false), ("raft:forget-vote", true)] {
+        let mut page = Page::open(link);
+        page.key("w");
+        assert_eq!((mode(&page), page.controller.shows_play_panel()), (Presentation, is_play));
+    }
+}
+
+#[test]
+fn users_lesson_is_not_hidden_by_play() {
+    let mut page = Page::open("raft:forget-vote");
+    let lesson = "run raft:basic;r1;s1\nstep\n  text: Five servers.\n";
+    page.navigate(&faultscope_framework::run::import::link_for_lesson(lesson).unwrap());
+    assert!(page.has_lesson() && mode(&page) == Learn);
+}
+
+#[test]
+fn recorder_opens_the_tools() {
+    let mut page = Page::open(&link_at(LABS[0], 40));
+    page.send(Intent::Record(true));
+    assert!(mode(&page) == Learn && page.controller.shows_tools());
+}
+
+#[test]
+fn drawer_opens_for_a_link_that_is_followed_within_the_page() {
+    for (link, expected) in [
+        ("raft:basic;r1;s7;t40", Play),
+        ("raft:basic;r1;s7;t40;plog", Inspect),
+        ("raft:basic;r1;s7&vs=forget-vote", Inspect),
+    ] {
+        let mut page = Page::open("raft:forget-vote");
+        page.navigate(link);
+        assert_eq!(mode(&page), expected, "{link}");
+    }
+}
+
+#[test]
+fn legend_shows_a_jagged_partition_only_where_one_is_drawn() {
+    for (lab, lines) in [("raft", 2), ("commit", 1)] {
+        let entries = legend(faultscope_labs::lab(lab).unwrap(), Lang::En);
+        let samples = entries.iter().filter(|entry| entry.description.starts_with("A network partition"));
+        assert_eq!(samples.map(|entry| entry.scene.marks().count()).collect::<Vec<_>>(), [lines], "{lab}");
+    }
+}

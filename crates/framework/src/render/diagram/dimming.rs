@@ -1,0 +1,136 @@
+//! Removes what a lesson hides or masks, and dims what its beat does not light. Nothing changes place.
+//!
+//! A dimmed shape keeps 40% of its colours. Of a dimmed node's texts, only its name and the labels of its data and
+//! buttons remain. Shared texts, such as an axis, all remain. They turn grey instead of fading, so that they keep a
+//! legible contrast. Faults and backgrounds are never dimmed.
+
+use faultscope_core::NodeId;
+use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, MarkRole, Rect, Shape, Text, Weight};
+
+use crate::lab::diagram::{Diagram, parts};
+use crate::run::focus::Focus;
+
+/// The font size from which a lower contrast is enough, in pixels (WCAG 2.2, 1.4.3).
+const LARGE_TEXT_SIZE: f32 = 24.0;
+
+/// Returns the node to which a mark belongs.
+pub(super) fn owner_of(mark: &Mark) -> Option<NodeId> {
+    match mark.hit_target {
+        HitTarget::Node(code) | HitTarget::Part { node: code, .. } => NodeId::from_code(code),
+        _ => None,
+    }
+}
+
+/// Returns the bits of the parts to which a mark belongs.
+pub(super) fn parts_of(mark: &Mark) -> u32 {
+    let is_shared = matches!(mark.hit_target, HitTarget::None | HitTarget::Link(..) | HitTarget::Key(_));
+    if mark.groups == 0 && is_shared { parts::FIGURE } else { mark.groups }
+}
+
+/// Returns whether a mark is only a backdrop for others.
+pub(super) fn is_background(mark: &Mark) -> bool {
+    let is_faint = |color| match color {
+        ColorToken::Sheet | ColorToken::Paper => true,
+        ColorToken::Sunk => mark.hit_target == HitTarget::None,
+        _ => false,
+    };
+    !matches!(mark.shape, Shape::Text(_))
+        && mark.style.fill.into_iter().chain(mark.style.stroke).all(is_faint)
+}
+
+/// Returns whether a mark shows a fault: it is red, a partition, or the badge of a frozen node.
+fn is_fault(mark: &Mark) -> bool {
+    [mark.style.fill, mark.style.stroke].contains(&Some(ColorToken::Danger))
+        || matches!(mark.hit_target, HitTarget::Partition(_))
+        || (mark.layer, mark.style.stroke) == (Layer::Labels, Some(ColorToken::Warn))
+}
+
+/// Returns whether each end of a link is among `nodes`. Any other mark has no ends.
+fn ends_among(mark: &Mark, nodes: &[NodeId]) -> [bool; 2] {
+    let HitTarget::Link(from, to) = mark.hit_target else { return [false; 2] };
+    [from, to].map(|code| nodes.iter().any(|node| node.code() == code))
+}
+
+/// Removes hidden nodes, hidden and masked parts, and the texts of masked nodes' data.
+pub(super) fn conceal(diagram: &mut Diagram<'_>, focus: &Focus) {
+    let (concealed, options) = (diagram.concealed_parts(), diagram.options);
+    if concealed == 0 && focus.hidden_nodes.is_empty() && options.masked_nodes.is_empty() {
+        return;
+    }
+    let is_among = |owner: Option<NodeId>, nodes: &[NodeId]| owner.is_some_and(|id| nodes.contains(&id));
+    diagram.scene.retain(&|mark| {
+        let is_data_text = mark.layer != Layer::Nodes && matches!(mark.shape, Shape::Text(_));
+        let is_concealed = parts_of(mark) & concealed != 0
+            || is_among(owner_of(mark), &focus.hidden_nodes)
+            || ends_among(mark, &focus.hidden_nodes).contains(&true)
+            || (is_data_text && is_among(owner_of(mark), &options.masked_nodes));
+        !is_concealed
+    });
+    diagram.hotspots.retain(|placed| !is_among(placed.owner, &focus.hidden_nodes));
+    // The labels of messages may use the space that has become free.
+    let is_content = |mark: &&Mark| mark.layer >= Layer::Strips || matches!(mark.shape, Shape::Text(_));
+    let contents: Vec<Rect> = diagram.scene.marks().filter(is_content).map(Mark::bounds).collect();
+    diagram.occupied.retain(|(rect, _)| contents.iter().any(|bounds| bounds.intersects(*rect)));
+}
+
+/// Dims every mark that the focus does not light.
+pub(super) fn dim(diagram: &mut Diagram<'_>, focus: &Focus) {
+    if !focus.dims() {
+        return;
+    }
+    let lit_parts = parts::groups_of(diagram.source.parts, &focus.lit_parts);
+    let is_lit = |mark: &Mark| {
+        let is_in_lit_part = parts_of(mark) & lit_parts != 0;
+        match owner_of(mark) {
+            Some(id) => focus.lit_nodes.contains(&id) || (is_in_lit_part && focus.lit_nodes.is_empty()),
+            None => is_in_lit_part || ends_among(mark, &focus.lit_nodes) == [true; 2],
+        }
+    };
+    let named_node = |mark: &Mark| {
+        let Shape::Text(text) = &mark.shape else { return None };
+        owner_of(mark).filter(|&id| diagram.is_name_of(id, &text.content))
+    };
+    let named: Vec<NodeId> = diagram.scene.layer(Layer::Nodes).iter().filter_map(named_node).collect();
+    let mut scene = std::mem::take(&mut diagram.scene);
+    scene.retain_mut(&mut |mark| {
+        if is_lit(mark) || is_fault(mark) || is_background(mark) {
+            return true;
+        }
+        let is_dropped =
+            matches!(&mark.shape, Shape::Text(text) if is_secondary(diagram, &named, mark, text));
+        match &mut mark.shape {
+            Shape::Text(text) => {
+                text.text_style.weight = Weight::Regular;
+                mark.style.fill = mark.style.fill.map(|color| dimmed_text_color(color, text));
+            }
+            _ => mark.style = mark.style.dimmed(),
+        }
+        !is_dropped
+    });
+    diagram.scene = scene;
+}
+
+fn dimmed_text_color(color: ColorToken, text: &Text) -> ColorToken {
+    match color {
+        // This text stands on a solid body, which is a middle tone when it is dimmed.
+        ColorToken::Sheet | ColorToken::Paper | ColorToken::OnAccent | ColorToken::OnKey => ColorToken::Ink,
+        _ if text.text_style.size >= LARGE_TEXT_SIZE => ColorToken::Dot,
+        _ => ColorToken::Quiet,
+    }
+}
+
+/// Returns whether a text belongs to a node, but names neither it nor a datum or button. The `named` nodes are
+/// those whose name or id is drawn.
+fn is_secondary(diagram: &Diagram<'_>, named: &[NodeId], mark: &Mark, text: &Text) -> bool {
+    let Some(id) = owner_of(mark) else { return false };
+    let center = text.bounds().center();
+    let is_datum =
+        matches!(mark.identity.role, MarkRole::Chip | MarkRole::Datum | MarkRole::Cell | MarkRole::Vote);
+    // A bold caption outside a server's body is its role, which stays only if nothing else names the server.
+    let is_title = (mark.layer, text.text_style.weight) == (Layer::Nodes, Weight::Bold)
+        && (id.is_client()
+            || !named.contains(&id)
+            || diagram.placement(id).is_some_and(|placement| placement.bounds.contains(center)));
+    let is_button = diagram.hotspots.iter().any(|placed| placed.bounds.contains(center));
+    !(is_datum || is_title || is_button || diagram.is_name_of(id, &text.content))
+}

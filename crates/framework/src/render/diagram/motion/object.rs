@@ -1,0 +1,291 @@
+//! Objects: the groups of marks that have one identity, and move as one piece.
+//!
+//! The first mark of an object is its body, which changes its size on the way. The other marks keep their places on
+//! it. All times are in durations of a movement.
+
+use std::mem::discriminant;
+
+use faultscope_core::collections::VecMap;
+use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Rect, Scene, Shape, digest};
+
+use super::track::{Change, Track, ease_out, smoothstep};
+
+/// The distance beyond which a chip that moves may pass over other marks, in pixels.
+const MAX_SHIFT: f64 = 12.0;
+/// The distance from a node's body up to which its data moves with it, in pixels.
+const NODE_MARGIN: f64 = 12.0;
+/// The progress of a slide by which the place from which it started is clear.
+const CLEARING_PROGRESS: f64 = 0.7;
+
+/// The marks of one frame that are not exact, and the objects that they form.
+#[derive(Default)]
+pub(super) struct TrackedFrame {
+    /// The marks, in paint order.
+    pub(super) tracks: Vec<Track>,
+    pub(super) objects: Vec<Object>,
+}
+
+/// The way in which an object approaches its place.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Approach {
+    /// From nearby or from a smaller size, because it is new.
+    Entrance,
+    /// From its previous place, where it was at rest.
+    Slide,
+    /// At speed, because it was already moving.
+    Redirect,
+    /// From another holder of its datum.
+    Transfer,
+    /// From the message that delivered it, and sooner, because its effects wait for it.
+    Delivery,
+}
+
+impl Approach {
+    /// Returns the time that it takes.
+    pub(super) const fn duration(self) -> f64 {
+        if matches!(self, Self::Delivery) { 2.0 / 3.0 } else { 1.0 }
+    }
+}
+
+#[derive(Clone)]
+struct Movement {
+    /// The body at the start.
+    origin: Shape,
+    /// The size of the other marks at the start, as a fraction of their own.
+    scale: f64,
+    approach: Approach,
+    /// The progress from 0 to 1. It is negative while the object waits.
+    progress: f64,
+    /// Whether the object is painted above all others, because it passes over them.
+    is_raised: bool,
+}
+
+impl Movement {
+    /// Returns the fraction of the way that lies ahead.
+    fn ahead(&self) -> f64 {
+        let progress = self.progress.max(0.0);
+        1.0 - if self.approach == Approach::Redirect { ease_out(progress) } else { smoothstep(progress) }
+    }
+
+    fn scale(&self) -> f64 {
+        1.0 + (self.scale - 1.0) * self.ahead()
+    }
+}
+
+/// A node, a widget, or the marks that share a name.
+pub(super) struct Object {
+    /// What the same object has in every frame.
+    pub(super) key: u32,
+    /// The first mark, as it is in the true frame.
+    pub(super) body: Mark,
+    /// Whether the key comes from a name that no other object has. If not, it comes from the place, and so the
+    /// object never moves.
+    pub(super) is_named: bool,
+    has_text: bool,
+    /// Whether the object moved when only time last passed.
+    follows_time: bool,
+    movement: Option<Movement>,
+}
+
+/// Returns the rectangle that places a shape. That of a text is its anchor, so that it does not depend on the content.
+fn extent(shape: &Shape) -> Rect {
+    match shape {
+        Shape::Text(text) => Rect::from_center(text.at, 0.0, 0.0),
+        _ => shape.bounds(),
+    }
+}
+
+fn key_of(identity: Identity, target: HitTarget) -> u32 {
+    // The target of a link is its ends, one of which may change.
+    digest((identity, if matches!(target, HitTarget::Link(..)) { HitTarget::None } else { target }))
+}
+
+/// Returns whether `mark` lies on the widget that `previous` is part of. Only a new widget has a second body.
+fn continues_widget(previous: &Mark, mark: &Mark) -> bool {
+    (previous.identity, previous.hit_target) == (mark.identity, mark.hit_target)
+        && matches!(mark.shape, Shape::Circle { .. } | Shape::Text(_) | Shape::Glyph { .. })
+}
+
+impl TrackedFrame {
+    /// Returns the marks and objects of `scene`, at rest.
+    pub(super) fn of(scene: &Scene, is_exact: &dyn Fn(&Mark) -> bool) -> Self {
+        let marks = scene.marks().enumerate().filter(|(_, mark)| !is_exact(mark));
+        let tracks = marks.map(|(order, mark)| Track::new(mark.clone(), order)).collect();
+        let mut frame = Self { tracks, objects: Vec::new() };
+        let mut indices: VecMap<u32, usize> = VecMap::new();
+        // Nodes come first, because their marks can be below their bodies.
+        for index in 0..frame.tracks.len() {
+            let Mark { identity, hit_target, layer, .. } = frame.tracks[index].mark;
+            if (identity, layer) == (Identity::default(), Layer::Nodes)
+                && matches!(hit_target, HitTarget::Node(_))
+            {
+                indices.entry(key_of(identity, hit_target)).or_insert_with(|| frame.add_object(index));
+            }
+        }
+        for index in 0..frame.tracks.len() {
+            let object = frame.object_of(index, &mut indices);
+            frame.tracks[index].object = object;
+            if let (Some(object), Shape::Text(_)) = (object, &frame.tracks[index].mark.shape) {
+                frame.objects[object].has_text = true;
+            }
+        }
+        for object in frame.objects.iter_mut().filter(|object| !object.is_named) {
+            let Rect { x, y, width, height } = extent(&object.body.shape);
+            object.key = digest((object.key, [x, y, width, height].map(f64::to_bits)));
+        }
+        frame
+    }
+
+    /// Returns the object of the track at `index`, after adding it if the track is its body.
+    fn object_of(&mut self, index: usize, indices: &mut VecMap<u32, usize>) -> Option<usize> {
+        let mark = &self.tracks[index].mark;
+        let key = key_of(mark.identity, mark.hit_target);
+        if mark.identity == Identity::default() {
+            return indices.get(&key).copied().filter(|&node| self.objects[node].carries(mark));
+        }
+        if mark.identity.role == MarkRole::Plain {
+            return Some(*indices.entry(key).or_insert_with(|| self.add_object(index)));
+        }
+        if index > 0 && continues_widget(&self.tracks[index - 1].mark, mark) {
+            return self.tracks[index - 1].object;
+        }
+        let object = self.add_object(index);
+        if let Some(namesake) = indices.insert(key, object) {
+            self.objects[namesake].is_named = false;
+            self.objects[object].is_named = false;
+        }
+        Some(object)
+    }
+
+    /// Adds an object whose body is the track at `index`, and returns the object's index.
+    fn add_object(&mut self, index: usize) -> usize {
+        self.tracks[index].is_body = true;
+        let body = self.tracks[index].mark.clone();
+        self.objects.push(Object {
+            key: key_of(body.identity, body.hit_target),
+            is_named: body.identity.name != 0 || body.identity == Identity::default(),
+            body,
+            has_text: false,
+            follows_time: false,
+            movement: None,
+        });
+        self.objects.len() - 1
+    }
+
+    /// Returns the time until the labelled objects of `owner` that slide, as in a list that scrolls, have cleared their
+    /// old places.
+    pub(super) fn time_to_clear(&self, owner: HitTarget) -> f64 {
+        let own = self.objects.iter().filter(|object| object.body.hit_target == owner);
+        own.map(Object::time_to_clear).fold(0.0, f64::max)
+    }
+
+    /// Lets time pass.
+    pub(super) fn age(&mut self, elapsed: f64) {
+        self.tracks.retain_mut(|track| track.age(elapsed));
+        for object in &mut self.objects {
+            object.movement.take_if(|movement| {
+                movement.progress += elapsed / movement.approach.duration();
+                movement.progress >= 1.0
+            });
+        }
+    }
+}
+
+impl Object {
+    pub(super) fn is_node(&self) -> bool {
+        self.body.identity == Identity::default()
+    }
+
+    /// Returns whether this node takes along a mark that has no name of its own.
+    pub(super) fn carries(&self, mark: &Mark) -> bool {
+        mark.hit_target == self.body.hit_target
+            && (mark.layer == Layer::Nodes
+                || extent(&self.body.shape).inflated(NODE_MARGIN).contains(extent(&mark.shape).center()))
+    }
+
+    pub(super) const fn is_displaced(&self) -> bool {
+        self.movement.is_some()
+    }
+
+    pub(super) fn is_raised(&self) -> bool {
+        self.movement.as_ref().is_some_and(|movement| movement.is_raised)
+    }
+
+    /// Returns whether the object is on its way from a message or from another holder.
+    pub(super) fn is_arriving(&self) -> bool {
+        let approach = self.movement.as_ref().map(|movement| movement.approach);
+        matches!(approach, Some(Approach::Transfer | Approach::Delivery))
+    }
+
+    fn time_to_clear(&self) -> f64 {
+        match self.movement {
+            Some(Movement { approach: Approach::Slide | Approach::Redirect, progress, .. })
+                if self.has_text && !self.is_node() =>
+            {
+                (CLEARING_PROGRESS - progress).max(0.0)
+            }
+            _ => 0.0,
+        }
+    }
+
+    /// Returns whether the body can take the shape that it had in `old`.
+    pub(super) fn can_follow(&self, old: &Self) -> bool {
+        match (&self.body.shape, &old.body.shape) {
+            (Shape::Path(own), Shape::Path(other)) => own.len() == other.len(),
+            (own, other) => discriminant(own) == discriminant(other),
+        }
+    }
+
+    /// Starts to move the object after `delay`, from where its body is `origin` and its other marks have `scale`
+    /// times their size.
+    pub(super) fn start_from(&mut self, origin: Shape, scale: f64, approach: Approach, delay: f64) {
+        let is_raised = matches!(approach, Approach::Transfer | Approach::Delivery);
+        self.movement = Some(Movement { origin, scale, approach, progress: -delay, is_raised });
+    }
+
+    /// Takes over from the same object in the previous frame. Returns whether it has moved or is still moving.
+    pub(super) fn continue_from(&mut self, old: &Self, change: Change, may_move: bool) -> bool {
+        let center = extent(&self.body.shape).center();
+        let has_moved = may_move && center.distance(extent(&old.body.shape).center()) > 1e-6;
+        self.follows_time = if change == Change::Time { has_moved } else { old.follows_time };
+        if !has_moved {
+            self.movement.clone_from(&old.movement);
+        } else if !self.follows_time {
+            let origin = old.shown_body();
+            let is_chip = matches!(self.body.identity.role, MarkRole::Chip | MarkRole::Datum);
+            self.movement = Some(Movement {
+                is_raised: old.is_raised()
+                    || is_chip && center.distance(extent(&origin).center()) > MAX_SHIFT,
+                origin,
+                scale: old.movement.as_ref().map_or(1.0, Movement::scale),
+                approach: if old.is_displaced() { Approach::Redirect } else { Approach::Slide },
+                progress: 0.0,
+            });
+        }
+        has_moved || self.is_displaced()
+    }
+
+    /// Returns the body where it is drawn now.
+    pub(super) fn shown_body(&self) -> Shape {
+        let mut shape = self.body.shape.clone();
+        if let Some(movement) = &self.movement {
+            shape.move_towards(&movement.origin, movement.ahead());
+        }
+        shape
+    }
+
+    /// Moves one of the object's marks from its true place to where it is drawn now.
+    pub(super) fn displace(&self, mark: &mut Mark, is_body: bool) {
+        let Some(movement) = &self.movement else { return };
+        if is_body {
+            mark.shape = self.shown_body();
+            return;
+        }
+        let (body, center) = (extent(&self.body.shape), extent(&mark.shape).center());
+        let fraction =
+            |offset: f64, length: f64| if length > 0.0 { (offset / length).clamp(0.0, 1.0) } else { 0.5 };
+        let (x, y) = (fraction(center.x - body.x, body.width), fraction(center.y - body.y, body.height));
+        let shown = center + (extent(&self.shown_body()).at(x, y) - body.at(x, y));
+        mark.transform(movement.scale(), shown - center * movement.scale());
+    }
+}

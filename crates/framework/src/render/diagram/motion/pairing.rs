@@ -1,0 +1,132 @@
+//! Finds what two consecutive frames have in common: objects with one identity, and marks that have not changed.
+
+use faultscope_core::collections::VecMap;
+use faultscope_scene::{Mark, Shape, Style};
+
+use super::object::TrackedFrame;
+use super::track::{Change, FadeIn};
+
+/// What becomes of a mark of the previous frame.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Fate {
+    /// It is unchanged, and is the new track with this index.
+    Stays(usize),
+    /// It fades out.
+    Fades,
+    /// It disappears without fading, when the changes of its step are shown.
+    GivesWay,
+    /// It disappears now, because its object is drawn elsewhere.
+    Vanishes,
+}
+
+/// The correspondence between an old frame and a new one.
+pub(super) struct Pairing {
+    /// The fate of each old track.
+    pub(super) fates: Vec<Fate>,
+    /// Whether each new track was there before, or is part of an object that moves.
+    pub(super) is_explained: Vec<bool>,
+    /// Whether each old object is also in the new frame.
+    pub(super) is_kept: Vec<bool>,
+    /// Whether each new object has yet to make its entrance.
+    pub(super) is_new: Vec<bool>,
+}
+
+/// Returns whether two marks are painted alike, apart from their dimming.
+fn look_alike(one: &Mark, other: &Mark) -> bool {
+    one.layer == other.layer
+        && one.shape == other.shape
+        && Style { dimming: other.style.dimming, ..one.style } == other.style
+}
+
+impl Pairing {
+    /// Pairs the objects and the unchanged marks that have the same identity, and starts the objects' movements.
+    pub(super) fn by_identity(old: &TrackedFrame, new: &mut TrackedFrame, change: Change) -> Self {
+        let mut pairing = Self {
+            fates: vec![Fate::Fades; old.tracks.len()],
+            is_explained: vec![false; new.tracks.len()],
+            is_kept: vec![false; old.objects.len()],
+            is_new: vec![true; new.objects.len()],
+        };
+        pairing.add_unchanged(old, new, true);
+        let mut indices: VecMap<u32, usize> = VecMap::new();
+        for (index, object) in old.objects.iter().enumerate() {
+            indices.insert(object.key, index);
+        }
+        // For each old object that moves, its index in the new frame.
+        let mut moved = vec![None; old.objects.len()];
+        for (index, object) in new.objects.iter_mut().enumerate() {
+            let Some(&before) = indices.get(&object.key) else { continue };
+            if object.can_follow(&old.objects[before]) {
+                // An object moves as one piece, or not at all.
+                let may_move = pairing.is_new[index];
+                (pairing.is_kept[before], pairing.is_new[index]) = (true, false);
+                moved[before] = object.continue_from(&old.objects[before], change, may_move).then_some(index);
+            }
+        }
+
+        // An object that moves shows its new marks at once, as far as its body has appeared.
+        let mut fade_ins: Vec<Option<FadeIn>> = vec![None; new.objects.len()];
+        for (track, fate) in old.tracks.iter().zip(&mut pairing.fates) {
+            let moved_to = track.object.and_then(|object| moved[object]);
+            if let Some(object) = moved_to.filter(|_| track.is_body) {
+                fade_ins[object] = Some(track.fade_in);
+            }
+            let is_text = matches!(track.mark.shape, Shape::Text(_));
+            *fate = match *fate {
+                Fate::Fades if moved_to.is_some() => Fate::Vanishes,
+                // A statement that is no longer true does not linger. A label leaves together with its object.
+                Fate::Fades if is_text && track.object.is_none_or(|object| pairing.is_kept[object]) => {
+                    Fate::GivesWay
+                }
+                other => other,
+            };
+        }
+        for (track, is_explained) in new.tracks.iter_mut().zip(&mut pairing.is_explained) {
+            if let Some(fade_in) = track.object.and_then(|object| fade_ins[object]).filter(|_| !*is_explained)
+            {
+                (track.fade_in, *is_explained) = (fade_in, true);
+            }
+        }
+        pairing
+    }
+
+    /// Lets the marks stay whose identity has changed, but that look as they did in the same place.
+    pub(super) fn add_indistinguishable(&mut self, old: &TrackedFrame, new: &mut TrackedFrame) {
+        self.add_unchanged(old, new, false);
+    }
+
+    /// Returns whether the old track at `index` was in the previous true frame, and is about to leave.
+    pub(super) fn is_left_over(&self, old: &TrackedFrame, index: usize) -> bool {
+        matches!(self.fates[index], Fate::Fades | Fate::GivesWay) && !old.tracks[index].is_leaving()
+    }
+
+    /// Pairs each unexplained new track with a left-over one that looks the same.
+    fn add_unchanged(&mut self, old: &TrackedFrame, new: &mut TrackedFrame, needs_identity: bool) {
+        // Most marks keep their order, so the search starts after the latest match.
+        let mut next = 0;
+        for (index, track) in new.tracks.iter_mut().enumerate() {
+            if self.is_explained[index] {
+                continue;
+            }
+            let is_same = |&before: &usize| {
+                let other = &old.tracks[before];
+                let may_pair = match needs_identity {
+                    true => {
+                        (other.mark.identity, other.mark.hit_target)
+                            == (track.mark.identity, track.mark.hit_target)
+                    }
+                    false => other.object.is_none_or(|object| !old.objects[object].is_displaced()),
+                };
+                may_pair && self.is_left_over(old, before) && look_alike(&other.mark, &track.mark)
+            };
+            let Some(before) = (next..old.tracks.len()).chain(0..next).find(is_same) else { continue };
+            next = before + 1;
+            (self.fates[before], self.is_explained[index]) = (Fate::Stays(index), true);
+            track.fade_in = old.tracks[before].fade_in;
+            track.follows_time = old.tracks[before].follows_time;
+            if let Some(object) = track.object {
+                self.is_new[object] = false;
+            }
+        }
+    }
+}

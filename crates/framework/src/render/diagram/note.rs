@@ -1,0 +1,131 @@
+//! Draws a beat's note: a few teal words in a free place, with a thin line to their subject.
+//!
+//! The note is placed before the messages are drawn, so that it stands still while they pass under it.
+
+use faultscope_scene::{Anchor, ColorToken, HitTarget, Layer, Mark, Point, Rect, Segment, Shape, Style};
+
+use super::dimming::{is_background, owner_of, parts_of};
+use super::places;
+use crate::lab::diagram::{Diagram, font, parts};
+use crate::run::focus::FocusNote;
+
+/// The distance between two lines of text, in pixels.
+const LINE_HEIGHT: f64 = 21.0;
+/// The width at which the text wraps, in pixels.
+const MAX_WIDTH: f64 = 220.0;
+/// The least distance from the subject, which leaves room for the line, in pixels.
+const MIN_DISTANCE: u16 = 28;
+/// The distance up to which a place that covers nothing is preferred to a nearer one over a shape, in pixels.
+const MAX_CLEAR_DISTANCE: u16 = 150;
+/// The distance beyond which no place is sought, in pixels.
+const MAX_DISTANCE: u16 = 400;
+/// The space at both ends of the line, in pixels.
+const LINE_GAP: f64 = 4.0;
+/// The length below which the line would look like a stray stroke, in pixels.
+const MIN_LINE_LENGTH: f64 = 14.0;
+
+/// Draws the note, unless its subject is not in the picture or every place would cover a text.
+pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
+    let content = note.text.get(diagram.lang());
+    let lines = font::NOTE.wrap(content, MAX_WIDTH);
+    let width = lines.iter().map(|line| font::NOTE.width_of(line.trim_end())).fold(0.0, f64::max);
+    let subject = subject_of(diagram, note);
+    let Some(bounds) = place(diagram, &subject, (width, LINE_HEIGHT * lines.len() as f64)) else { return };
+    let (anchor, start, end) = line_from(bounds, &subject);
+    diagram.occupied.push((bounds, None));
+    let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::None);
+    // Beside its subject, the line leaves the text horizontally.
+    let bend = if anchor == Anchor::Middle { start } else { Point::new(start.lerp(end, 0.6).x, start.y) };
+    let line = vec![Segment::Move(start), Segment::Cubic(bend, bend.lerp(end, 0.5), end)];
+    pen.path(line, Style::stroke(ColorToken::Accent, 1.0).rounded());
+    let x = match anchor {
+        Anchor::Start => bounds.x,
+        Anchor::Middle => bounds.center().x,
+        Anchor::End => bounds.right(),
+    };
+    let style = Style::fill(ColorToken::Accent).with_halo(ColorToken::Sheet);
+    for (index, line) in lines.iter().enumerate() {
+        let at = Point::new(x, bounds.y + LINE_HEIGHT * (index as f64 + 0.76));
+        pen.text(at, line.trim_end().to_owned(), font::NOTE.anchored(anchor), style);
+    }
+}
+
+/// Returns the marks that a note is about: a node's body, or one owner's share of a part.
+fn subject_of<'a>(diagram: &'a Diagram<'_>, note: &FocusNote) -> Vec<&'a Mark> {
+    let marks = diagram.scene.marks().filter(|mark| mark.style.is_visible());
+    let Some(part) = &note.part else {
+        let body = note.node.and_then(|id| diagram.placement(id)).map(|placed| placed.bounds.inflated(4.0));
+        let is_in_body = |mark: &Mark| body.is_some_and(|body| body.contains_rect(mark.bounds()));
+        return marks.filter(|mark| owner_of(mark) == note.node && is_in_body(mark)).collect();
+    };
+    let group = parts::group_of(diagram.source.parts, part);
+    let mut marks: Vec<&Mark> = marks.filter(|mark| parts_of(mark) & group != 0).collect();
+    let owner = match note.node {
+        Some(_) => note.node.filter(|_| marks.iter().any(|mark| owner_of(mark) == note.node)),
+        None => marks.iter().min_by_key(|mark| mark.style.is_dimmed()).and_then(|mark| owner_of(mark)),
+    };
+    marks.retain(|mark| owner_of(mark) == owner);
+    marks
+}
+
+/// Returns the place for a note of `size`.
+fn place(diagram: &Diagram<'_>, subject: &[&Mark], size: (f64, f64)) -> Option<Rect> {
+    let extent = subject.iter().map(|mark| mark.bounds()).reduce(Rect::union)?;
+    let visible = diagram.scene.marks().filter(|mark| mark.style.is_visible() && !is_background(mark));
+    let (mut texts, mut shapes) = (Vec::new(), Vec::new());
+    for mark in visible {
+        match mark.shape {
+            Shape::Text(_) => texts.push(mark.bounds()),
+            _ => shapes.push((mark.bounds(), mark)),
+        }
+    }
+    let is_legible = |place: &Rect| !texts.iter().any(|text| text.intersects(place.inflated(2.0)));
+    let is_clear = |place: &Rect| {
+        if !is_legible(place)
+            || shapes.iter().any(|(bounds, mark)| touches(mark, *bounds, place.inflated(3.0)))
+        {
+            return false;
+        }
+        let (_, start, end) = line_from(*place, subject);
+        let mut points = (0..=16).map(|step| start.lerp(end, f64::from(step) / 16.0));
+        start.distance(end) >= MIN_LINE_LENGTH
+            && !points.any(|point| texts.iter().any(|text| text.contains(point)))
+    };
+    // Messages fly between the nodes, so the outside is tried first.
+    let outwards = diagram.middle_of_nodes().turn_to(extent.center());
+    let around =
+        |limit| places::around(extent, size, diagram.scene.viewport(), outwards, MIN_DISTANCE..limit);
+    around(MAX_CLEAR_DISTANCE).find(is_clear).or_else(|| around(MAX_DISTANCE).find(is_legible))
+}
+
+/// Returns whether a shape with these `bounds` reaches into `place`. A filled one that surrounds it does not.
+fn touches(mark: &Mark, bounds: Rect, place: Rect) -> bool {
+    if !bounds.intersects(place) || (mark.style.fill.is_some() && bounds.contains_rect(place)) {
+        return false;
+    }
+    let radius = place.height / 2.0;
+    let count = (place.width / radius).ceil().max(1.0) as u32;
+    let middle = place.inset(radius / 2.0, 0.0);
+    (0..=count).any(|step| mark.distance(middle.at(f64::from(step) / f64::from(count), 0.5)) < radius)
+}
+
+/// Returns the side of a note at which its line starts, that start, and the end at the nearest mark of `subject`.
+fn line_from(bounds: Rect, subject: &[&Mark]) -> (Anchor, Point, Point) {
+    let distance = |mark: &&&Mark| mark.distance(bounds.center()) as u32;
+    let Some(nearest) = subject.iter().min_by_key(distance) else {
+        return (Anchor::Middle, bounds.center(), bounds.center());
+    };
+    let (target, outline) = (nearest.bounds().center(), bounds.inflated(LINE_GAP));
+    let (anchor, start) = if target.x < bounds.x {
+        (Anchor::Start, outline.at(0.0, 0.5))
+    } else if target.x > bounds.right() {
+        (Anchor::End, outline.at(1.0, 0.5))
+    } else {
+        (Anchor::Middle, outline.at(0.5, if target.y < bounds.y { 0.0 } else { 1.0 }))
+    };
+    // A step as long as the distance to the mark never enters it.
+    let step = |end: Point, _| {
+        end.towards(target, (nearest.distance(end).min(end.distance(target)) - LINE_GAP).max(0.0))
+    };
+    (anchor, start, (0..4).fold(start, step))
+}

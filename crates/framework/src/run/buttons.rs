@@ -1,0 +1,41 @@
+//! When a lab's button can act.
+//!
+//! A button often lacks its actions for a moment: the client is busy, or there is no leader to crash. A press then waits
+//! for the first step after which it has some. They become ordinary actions of the run, so a link does not depend on
+//! when the press was made.
+
+use faultscope_sim::{Action, SimState};
+
+use crate::lab::control::{Control, ControlKind};
+use crate::lab::liveness_timeout_us;
+use crate::run::session::Session;
+
+/// The maximum number of steps for which a press waits.
+const MAX_WAIT_STEPS: u64 = 2_000;
+
+/// Returns the actions of the control at `index` in a state of the session's run. There are none if it is no button.
+pub fn actions(session: &Session, state: &SimState, index: usize) -> Vec<Action> {
+    match session.variant().controls(&state.world, session.settings()).into_iter().nth(index) {
+        Some(Control { kind: ControlKind::Button(actions), .. }) => actions,
+        _ => Vec::new(),
+    }
+}
+
+/// Returns the first step, from the cursor's on, after which the button at `index` has actions. Returns `None` if there
+/// is none within the variant's settling time and 2,000 steps.
+pub fn ready_step(session: &Session, index: usize) -> Option<u64> {
+    let is_ready = |state: &SimState| !actions(session, state, index).is_empty();
+    if is_ready(session.state()) {
+        return Some(session.step());
+    }
+    let until_us =
+        session.now_us().saturating_add(liveness_timeout_us(session.variant(), session.settings()));
+    let last_step = session.step() + session.step_budget(MAX_WAIT_STEPS);
+    let mut run = session.run().clone();
+    run.rewind(session.step());
+    let search = run.play_until_found(until_us, |state, step| {
+        let found = (!state.is_within_action() && is_ready(state)).then_some(step.number);
+        (found.is_some() || step.number >= last_step).then_some(found)
+    });
+    search.flatten()
+}

@@ -1,0 +1,233 @@
+//! Places the servers on an ellipse, a panel for each one's role and log, and the clients.
+//!
+//! The layout depends only on the size of the diagram and of the cluster, so nothing moves during a run. Where the
+//! panels are too small for logs, or the variant is about comparing logs, those form a table instead.
+
+use faultscope_framework::lab::diagram::Seats;
+use faultscope_framework::lab::diagram::layout::largest_part_outside;
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::raft::{Params, Rule};
+
+use crate::raft::World;
+
+const MAX_RADIUS: f64 = 52.0;
+/// The width and height of the smallest panel, which holds two entries of a log.
+const MIN_PANEL: (f64, f64) = (66.0, 20.0);
+/// The space between a server and the panel beside it.
+const GAP: f64 = 7.0;
+/// The distance by which seats and halos may extend into the diagram's margin.
+pub(super) const OVERHANG: f64 = 9.0;
+/// The sizes of a client, from one with two lines of caption to a bare disc.
+const CLIENT_SIZES: [(f64, f64); 4] = [(120.0, 84.0), (88.0, 68.0), (60.0, 50.0), (BARE_CLIENT, BARE_CLIENT)];
+/// The diameter of a client without a caption.
+const BARE_CLIENT: f64 = 28.0;
+/// The places of the clients, in fractions of the free width and height, grouped by region. The second region lies
+/// well below the first, so that a partition can pass between them.
+const CLIENT_PLACES: [&[(f64, f64)]; 4] = [
+    &[(0.0, 0.0)],
+    &[(0.0, 0.68), (0.0, 0.75), (0.0, 0.82), (0.0, 1.0)],
+    &[(1.0, 0.0), (1.0, 0.68), (1.0, 0.82), (1.0, 1.0)],
+    &[(0.14, 0.0)],
+];
+
+/// A server's place.
+#[derive(Clone, Copy)]
+pub(super) struct Place {
+    pub(super) center: Point,
+    /// The space for the role, log and remark, which overlaps nothing else. It may be empty.
+    pub(super) panel: Rect,
+    /// The alignment that keeps the panel's content next to the server.
+    pub(super) anchor: Anchor,
+}
+
+/// The places of everything in the diagram. Lengths are pixels.
+pub(super) struct Layout {
+    /// The bounds of the ellipse through the servers' centres.
+    pub(super) ellipse: Rect,
+    /// The radius of each server, including its timer.
+    pub(super) radius: f64,
+    pub(super) servers: Vec<Place>,
+    pub(super) clients: Vec<Rect>,
+    /// The area of the table of logs, or `None` if each log is in its server's panel.
+    pub(super) table: Option<Rect>,
+}
+
+/// What has to be placed.
+struct Cluster {
+    /// The unit vector from the middle to each server.
+    directions: Vec<Point>,
+    /// The largest number of seats above one server.
+    seats: usize,
+    clients: usize,
+}
+
+impl Layout {
+    pub(super) fn new(world: World<'_>, mut area: Rect) -> Self {
+        let (count, params) = (world.servers().len(), world.params().copied().unwrap_or_default());
+        let cluster = Cluster {
+            directions: directions(world.config().servers.len().min(count), count),
+            // A joint configuration has two sets of seats.
+            seats: if params.allows_membership_changes() { 2 * count } else { count },
+            clients: world.clients().len(),
+        };
+        let beside = (!compares_logs(&params)).then(|| cluster.fit(area, None, 25.0)).flatten();
+        if let Some(layout) = beside {
+            return layout;
+        }
+        let table = Some(match area.width >= 490.0 {
+            true => area.take_right((0.3 * area.width).clamp(190.0, 280.0)).inset(4.0, 0.0),
+            false => area.take_bottom((count as f64 * 24.0 + 14.0).min(0.34 * area.height)),
+        });
+        area.take_bottom(4.0);
+        cluster.fit(area, table, 14.0).unwrap_or_else(|| {
+            // The servers leave no corner free, so the clients get a row above them.
+            let mut row = area.take_top(if cluster.clients > 0 { BARE_CLIENT } else { 0.0 });
+            let clients = (0..cluster.clients).map(|_| row.take_left(BARE_CLIENT + GAP)).collect();
+            let servers = Cluster { clients: 0, ..cluster };
+            let fitted = servers.fit(area, table, 6.0);
+            Self { clients, ..fitted.unwrap_or_else(|| servers.arrange(area, table, 6.0)) }
+        })
+    }
+
+    /// Returns the height of a row of log entries or seats in a panel.
+    pub(super) fn row_height(&self) -> f64 {
+        (0.46 * self.radius).clamp(MIN_PANEL.1, 26.0)
+    }
+}
+
+/// Returns whether a variant is about the contents of logs at particular indexes.
+fn compares_logs(params: &Params) -> bool {
+    params.allows_membership_changes()
+        || params.snapshot_after > 0
+        || !params.is_enabled(Rule::Leaders4)
+        || !params.is_enabled(Rule::UpToDate)
+}
+
+/// Returns the direction of each of `count` servers, clockwise from the top. Up to two that have joined the
+/// `initial` ones go into the gaps on the right and left, so that the others keep their directions.
+fn directions(initial: usize, count: usize) -> Vec<Point> {
+    let regular = if (3..=5).contains(&initial) && count <= initial + 2 { initial } else { count };
+    let gap = ((regular / 4) as f64 + 0.5) / regular as f64;
+    let turns = (0..regular).map(|index| index as f64 / regular as f64).chain([gap, 1.0 - gap]);
+    turns.take(count).map(|turn| Point::default().polar(1.0, turn)).collect()
+}
+
+impl Cluster {
+    /// Returns the layout with the largest servers, of at least `min_radius`, in which everything has room.
+    fn fit(&self, area: Rect, table: Option<Rect>, min_radius: f64) -> Option<Layout> {
+        let largest =
+            (area.width / 8.7).min(area.height / if table.is_some() { 9.8 } else { 10.8 }).min(MAX_RADIUS);
+        let radii = std::iter::successors(Some(largest), |radius| Some(0.95 * radius));
+        radii.take_while(|&radius| radius >= min_radius).find_map(|radius| {
+            let mut layout = self.arrange(area, table, radius);
+            // Small seats have no names, so they may come close to a neighbour's.
+            let extent = Seats::extent(Point::default(), radius, self.seats);
+            let spacing = if radius < 20.0 { radius - extent.y } else { -2.0 * extent.y };
+            let is_apart = layout.servers.iter().enumerate().all(|(index, one)| {
+                layout.servers[..index].iter().all(|other| one.center.distance(other.center) >= spacing)
+            });
+            is_apart.then_some(())?;
+            let mut taken = self.add_panels(&mut layout, area);
+            (table.is_some() || layout.servers.iter().all(|place| place.panel.area() > 0.0)).then_some(())?;
+            let top = taken.iter().fold(area.bottom(), |top, rect| top.min(rect.y)).max(area.y);
+            let mut frame = area.centered(layout.ellipse.width + 2.0 * radius + 300.0, area.height);
+            frame.take_top(top - area.y);
+            for _ in 0..self.clients {
+                let place = client_place(frame, &taken)?;
+                layout.clients.push(place);
+                taken.push(place);
+            }
+            Some(layout)
+        })
+    }
+
+    /// Places the servers as far apart as `area` allows, leaving space for panels at the sides or else below.
+    fn arrange(&self, area: Rect, table: Option<Rect>, radius: f64) -> Layout {
+        let side = (0.17 * area.width).clamp(104.0, 150.0);
+        let (side, below) = match area.width - 2.0 * side >= (0.7 * area.height).min(420.0) {
+            true => (side + GAP, 0.0),
+            false if table.is_some() => (0.0, (0.3 * (area.height - 200.0)).clamp(0.0, 60.0)),
+            false => (0.0, (0.3 * (area.height - 250.0)).clamp(24.0, 60.0)),
+        };
+        let seats = Seats::extent(Point::default(), radius, self.seats);
+        // The extra space is for the rays of a victory.
+        let above = 0.1 * radius - seats.y;
+        let reach_x = self.directions.iter().fold(0.5, |reach: f64, direction| reach.max(direction.x.abs()));
+        let reach_y = self.directions.iter().fold(0.0, |reach: f64, direction| reach.max(direction.y));
+        let margin = (radius + side).max(seats.right() - OVERHANG);
+        let max_x = ((area.width / 2.0 - margin) / reach_x).min(area.width / 2.0);
+        let max_y =
+            ((area.height - above - radius - below) / (1.0 + reach_y)).min((area.height - above) / 2.0);
+        // A small ring needs all the width that it can get.
+        let half_width = max_x.min(max_y * if max_y < 110.0 { 1.5 } else { 1.12 }).max(1.0);
+        let half_height = max_y.min(max_x * if side > 0.0 { 1.04 } else { 1.12 }).max(1.0);
+        let height = above + ((1.0 + reach_y) * half_height + radius + below).max(2.0 * half_height);
+        let middle = area.centered(area.width, height).at(0.5, 0.0) + Point::new(0.0, above + half_height);
+        let place = |direction: &Point| Place {
+            center: middle + Point::new(direction.x * half_width, direction.y * half_height),
+            panel: Rect::default(),
+            anchor: Anchor::Middle,
+        };
+        Layout {
+            ellipse: Rect::from_center(middle, 2.0 * half_width, 2.0 * half_height),
+            radius,
+            servers: self.directions.iter().map(place).collect(),
+            clients: Vec::new(),
+            table,
+        }
+    }
+
+    /// Gives each server the best free panel: beside it, beside its seats, or below it. Returns all areas in use.
+    fn add_panels(&self, layout: &mut Layout, area: Rect) -> Vec<Rect> {
+        let (radius, row) = (layout.radius, layout.row_height());
+        let disc = |place: &Place| Rect::from_center(place.center, 2.0 * radius, 2.0 * radius);
+        let bodies =
+            layout.servers.iter().map(|place| [disc(place), Seats::extent(place.center, radius, self.seats)]);
+        let mut taken: Vec<Rect> = bodies.flatten().collect();
+        // The lowest server chooses first, so that a panel is cut short at its end and not at its title.
+        let mut order: Vec<(i32, usize)> =
+            layout.servers.iter().map(|place| -place.center.y as i32).zip(0..).collect();
+        sort(&mut order);
+        for (_, index) in order {
+            let (place, direction) = (&mut layout.servers[index], self.directions[index]);
+            let (x, anchor) = match direction.x < -0.01 {
+                true => (place.center.x - radius - GAP - 150.0, Anchor::End),
+                false => (place.center.x + radius + GAP, Anchor::Start),
+            };
+            let beside = Rect::new(x, place.center.y - row, 150.0, 4.0 * row);
+            let below = Rect::new(place.center.x - 66.0, place.center.y + radius + 2.0, 132.0, 4.0 * row);
+            // Below an upper server, a panel would be in the way of its messages.
+            let alternative = match direction.y < -0.6 {
+                true => (beside.translated(Point::new(0.0, -1.7 * row)), anchor),
+                false => (Rect { x: below.moved_into(area).x, ..below }, Anchor::Middle),
+            };
+            let mut best = 0.0;
+            for (rect, anchor) in [(beside, anchor), alternative] {
+                let rect = rect.intersection(area).unwrap_or_default();
+                let panel = taken.iter().fold(rect, |rect, other| largest_part_outside(rect, *other));
+                // Width counts for more, because the narrowest panel decides how many entries all logs show.
+                let score = panel.width.min(104.0) * panel.width.min(104.0) * panel.height.min(3.0 * row);
+                if panel.width >= MIN_PANEL.0 && panel.height >= MIN_PANEL.1 && score > 1.3 * best {
+                    (best, place.panel, place.anchor) = (score, panel, anchor);
+                }
+            }
+            taken.push(place.panel);
+        }
+        taken.retain(|rect| rect.area() > 0.0);
+        taken
+    }
+}
+
+/// Returns the largest free place in the first region of [`CLIENT_PLACES`] that has one.
+fn client_place(frame: Rect, taken: &[Rect]) -> Option<Rect> {
+    for region in CLIENT_PLACES {
+        for (width, height) in CLIENT_SIZES {
+            let centers = region.iter().map(|&(x, y)| frame.inset(width / 2.0, height / 2.0).at(x, y));
+            let mut places = centers.map(|center| Rect::from_center(center, width, height));
+            if let Some(place) = places.find(|place| !taken.iter().any(|other| other.intersects(*place))) {
+                return Some(place);
+            }
+        }
+    }
+    None
+}

@@ -1,0 +1,122 @@
+//! The one line of text that a node gets when something unusual applies to it.
+
+use faultscope_framework::lab::diagram::parts;
+use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::raft::{Command, Raft, Reply, Role, Rule, Server, Value, key_name};
+
+use super::appearance::{follower_status, is_non_member};
+use super::history::{LatestCommand, RaftHistory};
+use super::log::Logs;
+use super::tally::Tally;
+use crate::raft::strings::{self, format_op_short, property};
+use crate::raft::{Node, World};
+
+/// A remark about a node.
+pub(super) struct Remark {
+    /// The wording, and one that is shorter or the same.
+    pub(super) texts: [String; 2],
+    pub(super) tint: Tint,
+}
+
+impl Remark {
+    fn new(text: impl Into<String>, tint: Tint) -> Self {
+        let text = text.into();
+        Self { texts: [text.clone(), text], tint }
+    }
+
+    /// Returns the longer wording if it fits in `width` pixels, and otherwise the shorter.
+    pub(super) fn text(&self, width: f64) -> &str {
+        &self.texts[usize::from(font::CAPTION.width_of(&self.texts[0]) > width)]
+    }
+
+    /// Returns a node's remark. A violation comes first, then a lease or the result of a request, then an obstacle.
+    pub(super) fn of(
+        diagram: &Diagram<'_>,
+        world: World<'_>,
+        history: &RaftHistory,
+        logs: &Logs<'_>,
+        node: Node<'_>,
+    ) -> Option<Self> {
+        let (lang, raft) = (diagram.lang(), node.machine()?);
+        let request = history.requests.get(&node.id);
+        if let Some(request) = request.filter(|request| is_stale_read(diagram, node.id, request)) {
+            return Some(Self::new(
+                fill!(strings::STALE, lang, result = format_request(request, lang)),
+                Tint::Danger,
+            ));
+        }
+        let Some(server) = raft.as_server() else {
+            return request.map(|request| Self::new(format_request(request, lang), Tint::Neutral));
+        };
+        // A server's own writes are already visible in its log.
+        let read = request.filter(|request| matches!(request.command, Command::Read { .. }));
+        // The log and the seats mark these violations too, but nothing else shows what a read returned.
+        if !read.is_some_and(|read| matches!(read.reply, Some(Reply::Done(_)))) {
+            if let Some(commit) = logs.lost_commits(node).last() {
+                let entry = format_op_short(&commit.entry.op);
+                return Some(Self::new(fill!(strings::LOST_COMMITTED, lang, entry), Tint::Danger));
+            }
+            if rival(diagram, world, node).is_some() {
+                return Some(Self::new(strings::SPLIT_BRAIN.get(lang), Tint::Danger));
+            }
+        }
+        let lease = (server.role == Role::Leader && server.reads.lease_until_us > 0).then(|| {
+            let now_us = node.clock.wall_us(diagram.now_us());
+            match server.reads.lease_until_us.saturating_sub(now_us).div_ceil(1_000) {
+                0 => strings::LEASE_EXPIRED.get(lang).to_owned(),
+                left_ms => fill!(strings::LEASE_LEFT, lang, ms = left_ms),
+            }
+        });
+        let facts: Vec<String> =
+            lease.into_iter().chain(read.map(|read| format_request(read, lang))).collect();
+        if let Some(first) = facts.first() {
+            return Some(Self { texts: [facts.join(" · "), first.clone()], tint: Tint::Neutral });
+        }
+        if is_non_member(world, node.id) {
+            return Some(Self::new(strings::NOT_A_MEMBER.get(lang), Tint::Neutral));
+        }
+        if let Some(tally) = Tally::new(world, history, node.id, server) {
+            return tally
+                .obstacle(lang)
+                .filter(|_| !diagram.is_masked(parts::COUNTS))
+                .map(|texts| Self { texts, tint: Tint::Warn });
+        }
+        let may_forget = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
+        (may_forget && server.current_term > 0 && server.leader_id.is_none())
+            .then(|| Self::new(follower_status(server, lang), Tint::Neutral))
+    }
+}
+
+/// Returns another leader in the same term as the leader `node`.
+pub(super) fn rival<'a>(diagram: &Diagram<'_>, world: World<'a>, node: Node<'_>) -> Option<&'a Server> {
+    diagram.violated_at_us(property::ELECTION_SAFETY)?;
+    let term = leader(node)?.current_term;
+    let others = world.servers().filter(|other| other.id != node.id);
+    others.filter_map(leader).find(|other| other.current_term == term)
+}
+
+fn leader(node: Node<'_>) -> Option<&Server> {
+    node.machine().and_then(Raft::as_server).filter(|server| server.role == Role::Leader)
+}
+
+/// Returns whether `request` is the read that violated linearizability.
+fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &LatestCommand) -> bool {
+    diagram.violated_at_us(property::LINEARIZABLE).is_some_and(|at_us| {
+        let is_node = diagram.evidence(linearizability::NODE) == Some(&id.to_string());
+        is_node && request.replied_us == Some(at_us) && matches!(request.command, Command::Read { .. })
+    })
+}
+
+/// Formats a command, or its result once it has completed.
+fn format_request(request: &LatestCommand, lang: Lang) -> String {
+    match (request.command, request.reply) {
+        (Command::Read { key }, Some(Reply::Done(Value::Read(value)))) => {
+            let value =
+                value.map_or_else(|| strings::NO_VALUE.get(lang).to_owned(), |value| value.to_string());
+            fill!(strings::GOT, lang, key = key_name(key), value)
+        }
+        (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, lang)),
+        (_, Some(reply)) => strings::reply(&reply, lang),
+        (command, None) => format!("{} …", strings::command(&command, lang)),
+    }
+}

@@ -1,0 +1,127 @@
+//! A sentence of a lesson or the narrator. Names have their colours in the diagram. Hovering a node's name or a
+//! glossary term highlights it in both diagrams and the log, and shows a term's definition.
+
+use faultscope_controller::highlight::Highlight;
+use faultscope_controller::view::panels::annotated_text::{
+    TextSegment, is_long, name_colors, split_segments,
+};
+use faultscope_framework::run::lesson::sentence::{Sentence, Span, SpanKind};
+use faultscope_scene::{Style, formulas};
+use web_sys::HtmlElement;
+
+use crate::prelude::*;
+
+/// The maximum number of nodes whose role names are recognised in the text.
+const MAX_NAMED_NODES: usize = 24;
+
+/// Properties of [`SentenceView`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct SentenceProps {
+    pub sentence: Sentence,
+    /// The run that the sentence describes.
+    pub handle: SessionHandle,
+    pub lang: Lang,
+    /// Receives highlight intents.
+    pub on_intent: Callback<Intent>,
+    /// The paragraph's CSS class.
+    #[prop_or("narration")]
+    pub class: &'static str,
+}
+
+/// A paragraph with coloured names and interactive terms.
+#[component]
+pub(crate) fn SentenceView(props: &SentenceProps) -> Html {
+    let text = props.sentence.text();
+    // The text in which a term was last pointed at, and the term's glossary index.
+    let defined = use_state_eq(|| None::<(String, usize)>);
+    let session = props.handle.read();
+    let terms = session.lab().terms;
+    let nodes = session.world().nodes().take(MAX_NAMED_NODES);
+    let names: Vec<(NodeId, String)> =
+        nodes.map(|node| (node.id, session.node_name(node.id, props.lang))).collect();
+    let highlight = |highlight| props.on_intent.reform(move |()| Intent::Highlight(highlight));
+    let clear = highlight(Highlight::Nothing);
+    // These react to movement, not entry, so that a word appearing under a resting pointer is not highlighted.
+    let segment = |segment: TextSegment<'_>| match segment {
+        TextSegment::Plain(text) => unbroken(text),
+        TextSegment::Node(node, word) => html! {
+            <span class="node-reference" onmousemove={highlight(Highlight::Node(node)).reform(|_: MouseEvent| ())}
+                onmouseleave={clear.reform(|_: MouseEvent| ())}>{ word }</span>
+        },
+        TextSegment::Term(index, word) => {
+            let symbol =
+                terms.get(index).and_then(|term| term.sign).map_or(Highlight::Nothing, Highlight::Symbol);
+            let (defined, text) = (defined.setter(), text.clone());
+            let define = highlight(symbol).reform(move |()| defined.set(Some((text.clone(), index))));
+            // Unlike a button element, this wraps with the text around it. Focusing it does all that a click does.
+            html! {
+                <span class="term" role="button" tabindex="0" onfocus={define.reform(|_: FocusEvent| ())}
+                    onmousemove={define.reform(|_: MouseEvent| ())} onmouseleave={clear.reform(|_: MouseEvent| ())}
+                    onblur={clear.reform(|_: FocusEvent| ())}>{ word }</span>
+            }
+        }
+    };
+    let mut explained = Vec::new();
+    let spans = props.sentence.spans.iter().map(|span| {
+        let terms = if matches!(span.kind, SpanKind::Name(_)) { &[] } else { terms };
+        let is_node = |node| session.world().node(node).is_some();
+        let segments = split_segments(&span.text, terms, &mut explained, &names, is_node);
+        styled(span, segments.into_iter().map(segment).collect())
+    });
+    let content: Html = spans.collect();
+    let definition = defined.as_ref().filter(|(at, _)| *at == text).and_then(|(_, index)| terms.get(*index));
+    html! {
+        <>
+            <p class={classes!(props.class, is_long(&text).then_some("long"))}>{ content }</p>
+            if let Some(term) = definition {
+                <p class="definition" role="status">{ term.sentence.get(props.lang) }</p>
+            }
+        </>
+    }
+}
+
+/// Renders a sentence's names and emphasis, without anything to point at.
+pub(crate) fn plain_sentence(sentence: &Sentence) -> Html {
+    sentence.spans.iter().map(|span| styled(span, unbroken(&span.text))).collect()
+}
+
+/// Renders text in which no line ends inside a vector or a formula.
+pub(crate) fn unbroken(text: &str) -> Html {
+    let (mut parts, mut end) = (Vec::new(), 0);
+    for formula in formulas(text) {
+        parts.push(Html::from(&text[end..formula.start]));
+        end = formula.end;
+        parts.push(html! { <span class="formula">{ &text[formula] }</span> });
+    }
+    parts.into_iter().chain([Html::from(&text[end..])]).collect()
+}
+
+fn styled(span: &Span, content: Html) -> Html {
+    match span.kind {
+        SpanKind::Plain => content,
+        SpanKind::Emphasis => html! { <em class="emphasis">{ content }</em> },
+        SpanKind::Name(style) => html! { <Name {style}>{ content }</Name> },
+    }
+}
+
+/// Properties of [`Name`].
+#[derive(PartialEq, Properties)]
+struct NameProps {
+    /// The style of the named node or datum in the diagram.
+    style: Style,
+    children: Html,
+}
+
+/// A name in the colours of what it names.
+#[component]
+fn Name(props: &NameProps) -> Html {
+    let name = use_node_ref();
+    use_effect_with((name.clone(), props.style), |(name, style)| {
+        let Some(name) = name.cast::<HtmlElement>() else { return };
+        for (property, color) in name_colors(style) {
+            // An element's own style is never read-only.
+            let _ = name.style().set_property(property, &color);
+        }
+    });
+    html! { <span class="node-name" ref={name}>{ props.children.clone() }</span> }
+}
