@@ -361,3 +361,12 @@ fn question_hides_only_what_it_masks() {
         assert_eq!(masks(step), (parts.to_owned(), hides_verdicts), "{step}");
     }
 }
+
+#[test]
+fn question_dims_only_with_a_focus_of_its_own() {
+    let undimmed = focus(&at_question());
+    assert!(!undimmed.dims() && undimmed.watches("RequestVote"));
+    assert_eq!(undimmed.hidden_parts, ["logs"]);
+    let page = open_in(&LESSON.replace("  ask\n", "  ask\n    focus seats\n"), reduced_motion());
+    assert_eq!(focus(&page).lit_parts, ["seats"]);
+}

@@ -68,6 +68,13 @@ impl Focus {
         !(self.lit_nodes.is_empty() && self.lit_parts.is_empty() && self.lit_types.is_empty())
     }
 
+    /// Ends the dimming. The lit message types stay foreground.
+    pub fn undim(&mut self) {
+        self.lit_nodes.clear();
+        self.lit_parts.clear();
+        self.watched_types.append(&mut self.lit_types);
+    }
+
     /// Returns whether pacing may spend time on a node's changes: it is not hidden, and it or its parts are not dimmed.
     pub fn follows_node(&self, id: NodeId) -> bool {
         let has_lit_parts = self.lit_nodes.is_empty() && !self.lit_parts.is_empty();

@@ -169,6 +169,8 @@ impl Player {
         let mut focus = beats.last().map(|beat| beat.focus.clone()).unwrap_or_default();
         if let Some(question) = &step.question {
             check_placeholders(&question.texts(), step.line, run.session, &run.bindings)?;
+            // Dimming drops secondary text, which the learner may need for the answer.
+            focus.undim();
             focus = run.light(focus, &question.spotlight)?;
         }
         let StepRun { bindings, hidden, .. } = run;
