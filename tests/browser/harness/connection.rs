@@ -54,7 +54,7 @@ impl Connection {
         session: Option<&str>,
     ) -> Result<Value, String> {
         self.send(method, params, session);
-        self.await_response(method, self.last_id)
+        self.await_response(method, self.last_id, session)
     }
 
     /// Calls a method several times without waiting in between, and panics on an error response.
@@ -64,12 +64,19 @@ impl Connection {
             self.send(method, params, None);
         }
         for _ in first_id..=self.last_id {
-            self.await_response(method, first_id).unwrap_or_else(|error| panic!("{method}: {error}"));
+            self.await_response(method, first_id, None).unwrap_or_else(|error| panic!("{method}: {error}"));
         }
     }
 
-    /// Returns the next response to a call from `first_id` on, and queues the events before it.
-    fn await_response(&mut self, method: &str, first_id: u64) -> Result<Value, String> {
+    /// Returns the next response to a call from `first_id` on, and queues the events before it. Returns an
+    /// error if `session` ends first, because Chromium never answers the pending calls of a terminated worker or a
+    /// removed frame.
+    fn await_response(
+        &mut self,
+        method: &str,
+        first_id: u64,
+        session: Option<&str>,
+    ) -> Result<Value, String> {
         loop {
             let mut message = self
                 .receive(HANG_TIMEOUT)
@@ -80,7 +87,12 @@ impl Connection {
                     None => Ok(message["result"].take()),
                 };
             }
+            let is_detached = message["method"] == "Target.detachedFromTarget"
+                && session.is_some_and(|session| message["params"]["sessionId"] == session);
             self.events.extend(into_event(message));
+            if is_detached {
+                return Err("the session has ended".to_owned());
+            }
         }
     }
 
