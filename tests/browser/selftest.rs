@@ -12,6 +12,7 @@ checks![
     Once(failed_requests_are_detected),
     Once(cross_origin_requests_are_detected),
     Once(worker_errors_are_detected),
+    Once(terminated_worker_does_not_block_the_harness),
     Once(dropping_unfinished_page_panics),
     Once(mouse_and_key_events_are_delivered),
     Once(clicking_covered_element_panics),
@@ -111,6 +112,18 @@ fn worker_errors_are_detected() {
     assert_any_contains(&page.close(), "console error: from the worker");
 }
 
+/// A busy worker stays attached for a while after it is terminated, but no longer answers.
+fn terminated_worker_does_not_block_the_harness() {
+    let script = "<script>
+        const worker = new Worker(URL.createObjectURL(new Blob(['postMessage(0); for (;;);'])));
+        worker.onmessage = () => { worker.terminate(); window.over = true };
+    </script>";
+    let fixture = Fixture::new(script);
+    let mut page = fixture.open(View::DESKTOP);
+    page.wait_for("window.over");
+    page.finish();
+}
+
 fn dropping_unfinished_page_panics() {
     let fixture = Fixture::new("<p>hello");
     let page = fixture.open(View::DESKTOP);
@@ -183,6 +196,9 @@ fn touch_events_are_delivered() {
     page.eval("seen.length = 0");
     page.swipe((10.0, 10.0), (200.0, 400.0));
     assert_eq!(page.eval("seen"), json!(["pointerdown touch", "pointerup touch"]));
+    // A fling left by the swipe would suppress this click.
+    page.tap("button");
+    page.wait_for("seen.includes('click touch')");
     page.finish();
 }
 

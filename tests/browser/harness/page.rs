@@ -29,6 +29,10 @@ const TOUCH: &str = "Input.dispatchTouchEvent";
 /// Number of move events in a drag or swipe.
 const DRAG_STEPS: u32 = 8;
 
+/// Time between a swipe's last move and its end, by their timestamps. Chromium takes a finger to have stopped well
+/// within it.
+const SWIPE_REST_MS: u32 = 200;
+
 /// Pause between attempts when a condition cannot be polled inside the page.
 const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -346,14 +350,19 @@ impl Page {
         self.settle();
     }
 
-    /// Performs a one-finger drag.
+    /// Performs a one-finger drag that comes to rest before the finger lifts.
     pub(crate) fn swipe(&mut self, from: (f64, f64), to: (f64, f64)) {
         let mut moves = interpolate(from, to).map(|point| touch_event("touchMove", Some(point)));
         // A finger that rests would make a long press.
         self.input(TOUCH, [touch_event("touchStart", Some(from))].into_iter().chain(moves.by_ref().take(2)));
-        for event in moves.chain([touch_event("touchEnd", None)]) {
+        for event in moves {
             self.input(TOUCH, [event]);
         }
+        // A finger that lifts while moving starts a fling, even if nothing scrolls. The fling lasts in real time, so
+        // it can outlive the test, and the tap that stops it makes no click.
+        let mut end = touch_event("touchEnd", None);
+        end["timestamp"] = self.eval(&format!("(Date.now() + {SWIPE_REST_MS}) / 1000"));
+        self.input(TOUCH, [end]);
     }
 
     /// Presses a key: `ArrowLeft`, `a`, `?`, `Control+z`, `Shift+Tab`, `Space`.
