@@ -11,7 +11,7 @@ mod site;
 mod timeline;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::failover::{Failover, Message, Rule, SITES, WITNESS_ID};
+use faultscope_protocol::failover::{Command, Failover, Message, Rule, SITES, WITNESS_ID};
 
 use self::appearance::site_name;
 use self::appearance::{client_appearance, in_epoch, site_appearance};
@@ -34,6 +34,13 @@ impl LabView for FailoverModel {
     fn summary(&self, world: World<'_>, history: &History, _: &Settings) -> Map<String, Value> {
         let outage_us = history.recovery.disaster.as_ref().map_or(0, |it| it.outage_us(world.now_us()));
         merge_fields([json!({ "lost": history.lost_count, "outage_us": outage_us })])
+    }
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let site = query::site_of(node)?;
+        // An active site that still waits for its standby can be told to continue without it.
+        let is_sole_site = site.leading.is_some() && site.view.is_alone;
+        (is_sole_site && matches!(command, Command::Activate)).then_some(strings::ALREADY_ACTIVE)
     }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
