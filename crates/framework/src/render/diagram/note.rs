@@ -13,6 +13,8 @@ use crate::run::focus::FocusNote;
 const LINE_HEIGHT: f64 = 21.0;
 /// The width at which the text wraps, in pixels.
 const MAX_WIDTH: f64 = 220.0;
+/// The least width to which a text is narrowed in order to find a clear place, in pixels.
+const MIN_WIDTH: f64 = 90.0;
 /// The least distance from the subject, which leaves room for the line, in pixels.
 const MIN_DISTANCE: u16 = 28;
 /// The distance up to which a place that covers nothing is preferred to a nearer one over a shape, in pixels.
@@ -27,10 +29,10 @@ const MIN_LINE_LENGTH: f64 = 14.0;
 /// Draws the note, unless its subject is not in the picture or every place would cover a text.
 pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
     let content = note.text.get(diagram.lang());
-    let lines = font::NOTE.wrap(content, MAX_WIDTH);
-    let width = lines.iter().map(|line| font::NOTE.width_of(line.trim_end())).fold(0.0, f64::max);
+    let wide = font::NOTE.wrap(content, MAX_WIDTH);
+    let narrow = font::NOTE.wrap(content, (0.65 * size_of_lines(&wide).0).max(MIN_WIDTH));
     let subject = subject_of(diagram, note);
-    let Some(bounds) = place(diagram, &subject, (width, LINE_HEIGHT * lines.len() as f64)) else { return };
+    let Some((bounds, lines)) = place(diagram, &subject, &wide, &narrow) else { return };
     let (anchor, start, end) = line_from(bounds, &subject);
     diagram.occupied.push((bounds, None));
     let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::None);
@@ -68,8 +70,20 @@ fn subject_of<'a>(diagram: &'a Diagram<'_>, note: &FocusNote) -> Vec<&'a Mark> {
     marks
 }
 
-/// Returns the place for a note of `size`.
-fn place(diagram: &Diagram<'_>, subject: &[&Mark], size: (f64, f64)) -> Option<Rect> {
+/// Returns the width and height of a note's lines, in pixels.
+fn size_of_lines(lines: &[String]) -> (f64, f64) {
+    let width = lines.iter().map(|line| font::NOTE.width_of(line.trim_end())).fold(0.0, f64::max);
+    (width, LINE_HEIGHT * lines.len() as f64)
+}
+
+/// Returns the place for a note, and its lines there. The `narrow` ones are used only if the `wide` ones have no
+/// clear place. If neither have, the note avoids what is lit, or else at least its subject.
+fn place<'a>(
+    diagram: &Diagram<'_>,
+    subject: &[&Mark],
+    wide: &'a [String],
+    narrow: &'a [String],
+) -> Option<(Rect, &'a [String])> {
     let extent = subject.iter().map(|mark| mark.bounds()).reduce(Rect::union)?;
     let visible = diagram.scene.marks().filter(|mark| mark.style.is_visible() && !is_background(mark));
     let (mut texts, mut shapes) = (Vec::new(), Vec::new());
@@ -80,10 +94,14 @@ fn place(diagram: &Diagram<'_>, subject: &[&Mark], size: (f64, f64)) -> Option<R
         }
     }
     let is_legible = |place: &Rect| !texts.iter().any(|text| text.intersects(place.inflated(2.0)));
+    let avoids = |place: &Rect, matters: &dyn Fn(&Mark) -> bool| {
+        is_legible(place)
+            && !shapes
+                .iter()
+                .any(|&(bounds, mark)| matters(mark) && touches(mark, bounds, place.inflated(3.0)))
+    };
     let is_clear = |place: &Rect| {
-        if !is_legible(place)
-            || shapes.iter().any(|(bounds, mark)| touches(mark, *bounds, place.inflated(3.0)))
-        {
+        if !avoids(place, &|_| true) {
             return false;
         }
         let (_, start, end) = line_from(*place, subject);
@@ -93,9 +111,18 @@ fn place(diagram: &Diagram<'_>, subject: &[&Mark], size: (f64, f64)) -> Option<R
     };
     // Messages fly between the nodes, so the outside is tried first.
     let outwards = diagram.middle_of_nodes().turn_to(extent.center());
-    let around =
-        |limit| places::around(extent, size, diagram.scene.viewport(), outwards, MIN_DISTANCE..limit);
-    around(MAX_CLEAR_DISTANCE).find(is_clear).or_else(|| around(MAX_DISTANCE).find(is_legible))
+    let find = |lines: &'a [String], limit: u16, is_good: &dyn Fn(&Rect) -> bool| {
+        let (size, view) = (size_of_lines(lines), diagram.scene.viewport());
+        let found = places::around(extent, size, view, outwards, MIN_DISTANCE..limit).find(is_good);
+        found.map(|bounds| (bounds, lines))
+    };
+    let avoids_lit = |place: &Rect| avoids(place, &|mark| !mark.style.is_dimmed());
+    let avoids_subject = |place: &Rect| is_legible(place) && !place.intersects(extent);
+    find(wide, MAX_CLEAR_DISTANCE, &is_clear)
+        .or_else(|| find(narrow, MAX_CLEAR_DISTANCE, &is_clear))
+        .or_else(|| find(wide, MAX_CLEAR_DISTANCE, &avoids_lit))
+        .or_else(|| find(wide, MAX_CLEAR_DISTANCE, &avoids_subject))
+        .or_else(|| find(wide, MAX_DISTANCE, &is_legible))
 }
 
 /// Returns whether a shape with these `bounds` reaches into `place`. A filled one that surrounds it does not.

@@ -15,6 +15,8 @@ use crate::raft::{Node, World};
 const REMARK_HEIGHT: f64 = 16.0;
 /// The smallest height of a row of seats, which then have no names.
 const MIN_SEATS_HEIGHT: f64 = 16.0;
+/// The smallest font size of the count in the middle of the disc, in pixels.
+const MIN_FIGURE_SIZE: f32 = 20.0;
 
 /// The inputs to one frame.
 struct Picture<'a> {
@@ -357,28 +359,36 @@ impl<'a> Picture<'a> {
         }
     }
 
-    /// Writes "3 of 5" and "a majority" in the middle of the disc, if there is room.
+    /// Writes "3 of 5" and "a majority" in the middle of the disc. Where titles or seats are in the way, they shrink,
+    /// then move up, and at last leave only the numbers.
     fn draw_figure(&self, diagram: &mut Diagram<'_>, victory: &Count<'_>) {
         let ellipse = self.layout.ellipse;
-        let size = (0.16 * ellipse.width.min(ellipse.height) as f32).round();
-        let lines = [
-            (victory.tally.figure(victory.arrivals, diagram.lang()), TextStyle { size, ..font::NUMERAL }),
-            (
-                diagram.localize(strings::A_MAJORITY).to_owned(),
-                TextStyle { size: (0.3 * size).max(15.0), ..font::NOTE },
-            ),
-        ];
-        let width = lines.iter().map(|(text, font)| font.width_of(text)).fold(0.0, f64::max);
-        let heights = lines.each_ref().map(|(_, font)| 1.15 * f64::from(font.size));
-        let mut rect = Rect::from_center(ellipse.at(0.5, 0.54), width, heights[0] + heights[1]);
-        if size < 20.0 || !diagram.is_free(rect) {
-            return;
-        }
+        let figure = victory.tally.figure(victory.arrivals, diagram.lang());
+        let texts = [figure.as_str(), diagram.localize(strings::A_MAJORITY)];
         let color = Tint::Epoch(victory.tally.server.current_term).text();
-        diagram.part("majority", |diagram| {
-            for ((text, font), height) in lines.iter().zip(heights) {
-                diagram.widgets(None).named(text).text(rect.take_top(height), text, font.middle(), color);
+        let full_size = 0.16 * ellipse.width.min(ellipse.height) as f32;
+        for (line_count, level) in [(2, 0.54), (2, 0.42), (1, 0.54), (1, 0.42)] {
+            for scale in [1.0_f32, 0.85, 0.7] {
+                let size = (scale * full_size).round().max(MIN_FIGURE_SIZE);
+                let fonts = [
+                    TextStyle { size, ..font::NUMERAL },
+                    TextStyle { size: (0.3 * size).max(15.0), ..font::NOTE },
+                ];
+                let lines = || texts.into_iter().zip(fonts).take(line_count);
+                let height_of = |font: TextStyle| 1.15 * f64::from(font.size);
+                let width = lines().map(|(text, font)| font.width_of(text)).fold(0.0, f64::max);
+                let height: f64 = lines().map(|(_, font)| height_of(font)).sum();
+                let mut rect = Rect::from_center(ellipse.at(0.5, level), width, height);
+                if diagram.is_free(rect) {
+                    diagram.part("majority", |diagram| {
+                        for (text, font) in lines() {
+                            let line = rect.take_top(height_of(font));
+                            diagram.widgets(None).named(text).text(line, text, font.middle(), color);
+                        }
+                    });
+                    return;
+                }
             }
-        });
+        }
     }
 }

@@ -2,14 +2,14 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::parts::group_of;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, LocalizedString};
 use faultscope_framework::render::diagram::{Frame, render_into};
 use faultscope_framework::render::log_table::log_table;
-use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::focus::{Focus, FocusNote};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::raft::LAB;
 use faultscope_protocol::raft::{LogOperation, Raft, Role, key_name};
-use faultscope_scene::{ColorToken, HitTarget, Mark, Scene, Shape, out_of_view};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Scene, Shape, out_of_view};
 use faultscope_sim::TypedWorld;
 
 use crate::testing::{
@@ -29,13 +29,14 @@ fn marks_in<'a>(session: &Session, scene: &'a Scene, id: NodeId, part: &str) -> 
 
 /// Draws the diagram as a beat does that lights every server and `part`.
 fn diagram_lighting(session: &Session, part: &str) -> Scene {
+    diagram_of_beat(session, part, None, DESKTOP)
+}
+
+/// Like [`diagram_lighting`], with a note and a size.
+fn diagram_of_beat(session: &Session, part: &str, note: Option<FocusNote>, size: (f64, f64)) -> Scene {
     let lit_nodes = session.world().servers().map(|node| node.id).collect();
-    let focus = Focus { lit_nodes, lit_parts: vec![part.to_owned()], ..Focus::default() };
-    render_into(
-        Scene::default(),
-        Frame { focus: &focus, ..session.into() },
-        &render_options(session, DESKTOP),
-    )
+    let focus = Focus { lit_nodes, lit_parts: vec![part.to_owned()], note, ..Focus::default() };
+    render_into(Scene::default(), Frame { focus: &focus, ..session.into() }, &render_options(session, size))
 }
 
 #[test]
@@ -141,6 +142,44 @@ fn victory_lasts_for_a_moment_or_while_the_majority_is_lit() {
             "{part:?} at {at_ms} ms"
         );
         assert_eq!(marks_in(&session, &scene, N1, "crown").is_empty(), is_victory, "{part:?} at {at_ms} ms");
+    }
+}
+
+/// The sizes of the diagram on upright phones of several heights, and on one that lies on its side.
+const PHONE_SIZES: [(f64, f64); 4] = [(390.0, 470.0), (390.0, 440.0), (390.0, 354.0), (500.0, 290.0)];
+
+#[test]
+fn majority_is_counted_at_every_size() {
+    for (servers, figure) in [(5, "3 of 5"), (9, "5 of 9")] {
+        let spec = SETTLED.replace("clients=0", &format!("servers={servers};clients=1;commands=0"));
+        let session = session_at(&spec, 35_000);
+        for size in SIZES.into_iter().chain(PHONE_SIZES) {
+            let texts = texts_of(diagram_of_beat(&session, "majority", None, size).marks());
+            assert!(texts.contains(&figure.to_owned()), "{figure} at {size:?}");
+        }
+    }
+}
+
+#[test]
+fn note_on_the_deciding_seat_covers_no_seat() {
+    let mut session = session_at("raft:basic;r1;s1;servers=5;clients=1;commands=0", 400_000);
+    let lacks_one_vote = (0..session.len()).any(|step| {
+        session.seek_step(step);
+        state_of(&session, N1)["votes"].as_array().is_some_and(|votes| votes.len() == 2)
+    });
+    assert!(lacks_one_vote);
+    for size in SIZES.into_iter().chain(PHONE_SIZES) {
+        let text = LocalizedString::from_fn(&|_| "one more to win".to_owned());
+        let note = FocusNote { node: Some(N1), part: Some("deciding".to_owned()), text };
+        let scene = diagram_of_beat(&session, "seats", Some(note), size);
+        let is_text = |mark: &&Mark| matches!(mark.shape, Shape::Text(_));
+        let lines: Vec<&Mark> = scene.layer(Layer::Selection).iter().filter(is_text).collect();
+        assert_eq!(texts_of(lines.iter().copied()).join(" "), "one more to win", "{size:?}");
+        for seat in marks_in(&session, &scene, N1, "seats") {
+            let Shape::Circle { center, radius } = seat.shape else { continue };
+            let inside = Rect::from_center(center, radius, radius);
+            assert!(lines.iter().all(|line| !line.bounds().intersects(inside)), "{size:?}");
+        }
     }
 }
 
