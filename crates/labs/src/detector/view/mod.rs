@@ -11,7 +11,7 @@ mod swim;
 
 use faultscope_framework::lab::control::ControlKind;
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::detector::{DetectionMethod, Member, Message, PeerStatus};
+use faultscope_protocol::detector::{Command, DetectionMethod, Member, Message, PeerStatus};
 
 use self::history::{OBSERVER, Observations};
 use super::model::DetectorModel;
@@ -27,6 +27,14 @@ impl LabView for DetectorModel {
     const STATE: StateFn<Member> = fields::state;
     const ANSWER_PARTS: &'static [&'static str] = &["errors"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch} ?");
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        match (command, node.machine()?.is_unplugged) {
+            (Command::Plug, false) => Some(strings::ALREADY_PLUGGED),
+            (Command::Unplug, true) => Some(strings::ALREADY_UNPLUGGED),
+            _ => None,
+        }
+    }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         let role = strings::MEMBER.get(lang).to_owned();

@@ -12,8 +12,8 @@ mod timeline;
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{
-    Client, Lock, LockAttemptId, MUTEX, Message, Params, Phase, RESOURCE, RecipeStep, SERVICE, StoreCommand,
-    Variant,
+    Client, Command, Lock, LockAttemptId, MUTEX, Message, Params, Phase, RESOURCE, RecipeStep, SERVICE,
+    StoreCommand, Variant,
 };
 
 use self::appearance::{
@@ -37,6 +37,11 @@ impl LabView for LockModel {
     const PARTS: &'static [&'static str] = &["timeline"];
     const ANSWER_PARTS: &'static [&'static str] = &["warnings"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("c{epoch}");
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let is_primary = self.protocol != Variant::Redlock && query::as_store(node)?.is_primary(node.id);
+        (is_primary && matches!(command, Command::Promote)).then_some(strings::ALREADY_PRIMARY)
+    }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         let variant = self.protocol;

@@ -27,11 +27,13 @@ pub(in crate::paxos) struct BallotResponses {
     pub(in crate::paxos) ballot: Ballot,
     pub(in crate::paxos) promised: Vec<NodeId>,
     pub(in crate::paxos) accepted: Vec<NodeId>,
+    /// The acceptors whose `Nack` has arrived.
+    rejected: Vec<NodeId>,
 }
 
 impl BallotResponses {
     pub(in crate::paxos) fn new(instance: u64, ballot: Ballot) -> Self {
-        Self { instance, ballot, promised: Vec::new(), accepted: Vec::new() }
+        Self { instance, ballot, promised: Vec::new(), accepted: Vec::new(), rejected: Vec::new() }
     }
 
     pub(in crate::paxos) fn add_promise(&mut self, acceptor: NodeId) {
@@ -43,6 +45,12 @@ impl BallotResponses {
     pub(in crate::paxos) fn add_acceptance(&mut self, acceptor: NodeId) {
         if !self.accepted.contains(&acceptor) {
             self.accepted.push(acceptor);
+        }
+    }
+
+    pub(in crate::paxos) fn add_rejection(&mut self, acceptor: NodeId) {
+        if !self.rejected.contains(&acceptor) {
+            self.rejected.push(acceptor);
         }
     }
 }
@@ -67,8 +75,6 @@ pub(in crate::paxos) trait DiagramSource {
     fn headline(&self) -> (String, String, Tint);
     /// Returns a proposer's latest ballot and its value.
     fn proposal(&self, id: NodeId) -> (Option<&BallotResponses>, Option<CaptionedValue>);
-    /// Returns whether a proposer still relies on the promises for its latest ballot.
-    fn needs_promises(&self, id: NodeId) -> bool;
     /// Returns the highest ballot that an acceptor has promised.
     fn promise(&self, id: NodeId) -> Option<Ballot>;
     /// Returns whether an acceptor holds a chosen value in a slot of its log, or else in the instance on display.
@@ -196,9 +202,7 @@ fn draw_proposer(
         (strings::PHASE_1, strings::PROMISES, progress.map(|progress| &progress.promised)),
         (strings::PHASE_2, strings::ACCEPTS, progress.map(|progress| &progress.accepted)),
     ];
-    let relied_on = progress.filter(|_| view.needs_promises(id)).map(|progress| progress.ballot);
-    let is_superseded =
-        |acceptor: NodeId| relied_on.is_some_and(|ballot| view.promise(acceptor) > Some(ballot));
+    let has_rejected = |voter: NodeId| progress.is_some_and(|progress| progress.rejected.contains(&voter));
     let (lang, is_hidden) = (diagram.lang(), diagram.is_masked("majority"));
     let is_narrow = content.width < 100.0;
     let value_rect = match is_narrow {
@@ -211,7 +215,7 @@ fn draw_proposer(
         let mut row = content.row(index, 2, 4.0).centered(content.width, 30.0);
         let mut label = row.take_left((row.width - 24.0 * acceptors as f64 - 6.0).min(66.0));
         let vote = |&voter: &NodeId| {
-            let state = if index == 0 && is_superseded(voter) { VoteState::No } else { VoteState::Yes };
+            let state = if index == 0 && has_rejected(voter) { VoteState::No } else { VoteState::Yes };
             Vote { label: voter.to_string(), state, tint }
         };
         let mut votes: Vec<Vote> = voters.into_iter().flatten().map(vote).collect();

@@ -62,6 +62,9 @@ impl PaxosHistory {
                 Some(&Message::Accepted { instance, ballot, .. }) if (instance, ballot) == shown => {
                     progress.add_acceptance(from);
                 }
+                Some(&Message::Nack { instance, ballot, .. }) if (instance, ballot) == shown => {
+                    progress.add_rejection(from);
+                }
                 _ => {}
             }
         }

@@ -7,7 +7,7 @@ mod fields;
 mod history;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::paxos::{Ballot, InstanceState, Message, PROPOSER, Paxos, Vote};
+use faultscope_protocol::paxos::{Ballot, Command, InstanceState, Message, PROPOSER, Paxos, Vote};
 
 use self::appearance::{ballot_appearance, client_appearance, proposer_appearance, role_name};
 use self::controls::{crash_acceptor, running};
@@ -36,6 +36,13 @@ impl LabView for PaxosModel {
     const PARTS: &'static [&'static str] = diagram::PARTS;
     const ANSWER_PARTS: &'static [&'static str] = diagram::ANSWER_PARTS;
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let Paxos::Proposer(proposer) = node.machine()? else { return None };
+        let Command::Propose { instance, .. } = command;
+        let known = proposer.learned.get(instance).map(|_| strings::KNOWS_RESULT);
+        known.or_else(|| proposer.attempts.get(instance).map(|_| strings::ALREADY_PROPOSING))
+    }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         role_name(&node, lang)
@@ -184,10 +191,6 @@ impl DiagramSource for PaxosDiagramSource<'_> {
             CaptionedValue { chip, caption: fill!(text, self.lang, own = attempt.own) }
         });
         (attempt.map(|attempt| &attempt.progress), self.learned(id).or(proposed))
-    }
-
-    fn needs_promises(&self, id: NodeId) -> bool {
-        self.learned(id).is_none()
     }
 
     fn promise(&self, id: NodeId) -> Option<Ballot> {

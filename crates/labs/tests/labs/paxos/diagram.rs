@@ -55,10 +55,17 @@ fn wrongly_learned_values_are_marked() {
     );
 }
 
+/// In the duel, n3 promises a higher ballot at 55 ms, and its `Nack` reaches n1 at 75 ms. The isolated leader never
+/// hears that it has been replaced.
 #[test]
-fn a_replaced_leader_has_its_promises_crossed_out() {
-    let spec = "paxos:multi;r1;s1;clients=0;@100000cut.n1";
-    for (at_us, proposer, crosses) in [(90_000, 1, 0), (1_000_000, 1, 3), (1_000_000, 2, 0)] {
+fn promise_is_crossed_out_once_the_proposer_hears_of_its_rejection() {
+    let duel = "paxos:single;r1;s1;learners=0;clients=0;latency_us=10000-10000;disk_us=30000-30000;backoff=random;\
+        backoff_us=10000-80000;phase_timeout_us=300000;@0disk.n1.0-0;@0disk.n2.0-0;@0disk.n3.0-0;\
+        @5000do.n1.propose.1.7;@45000do.n2.propose.1.8";
+    let isolated = "paxos:multi;r1;s1;clients=0;@100000cut.n1";
+    for (spec, at_us, proposer, crosses) in
+        [(duel, 70_000, 1, 0), (duel, 80_000, 1, 1), (duel, 80_000, 2, 0), (isolated, 1_000_000, 1, 0)]
+    {
         let scene = diagram_at(&session_at(spec, at_us), DESKTOP);
         let marks = marks_of(&scene, NodeId::server(proposer));
         let count = marks.filter(|mark| matches!(mark.shape, Shape::Glyph { icon: Icon::Cross, .. })).count();

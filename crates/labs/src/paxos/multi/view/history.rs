@@ -38,6 +38,9 @@ impl History<MultiPaxosNode> for MultiPaxosHistory {
             {
                 progress.add_acceptance(from);
             }
+            (Some(&Message::Nack { ballot, .. }), Some(from)) if ballot == progress.ballot => {
+                progress.add_rejection(from);
+            }
             _ => {}
         }
     }

@@ -178,11 +178,6 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
         (progress, value)
     }
 
-    /// Returns `true`, because a leader uses the same promises for every later slot.
-    fn needs_promises(&self, _: NodeId) -> bool {
-        true
-    }
-
     fn promise(&self, id: NodeId) -> Option<Ballot> {
         durable_acceptor_state(self.world.node(id)?)?.0
     }
