@@ -111,8 +111,12 @@ fn draw_general(diagram: &mut Diagram<'_>, rect: Rect, side: u8, round: &Round) 
     let count =
         round.messengers.iter().filter(|sent| sent.id.to == id && sent.fate == Fate::Received).count();
     let tally = fill!(strings::RECEIVED, lang, count, expected);
-    let mut widgets = diagram.widgets(id);
-    widgets.text(inside.take_top(18.0), &tally, font::BODY.middle(), ColorToken::InkSoft);
+    // The count belongs to the run, so it would contradict a sketch of another protocol.
+    let is_sketch = diagram.is_lit("removed") || diagram.is_lit("copies");
+    let (line, mut widgets) = (inside.take_top(18.0), diagram.widgets(id));
+    if !is_sketch {
+        widgets.text(line, &tally, font::BODY.middle(), ColorToken::InkSoft);
+    }
     if let Some(attacks) = attacks.filter(|_| inside.height >= 16.0) {
         widgets.icon(
             inside.centered(40.0, 40.0),
