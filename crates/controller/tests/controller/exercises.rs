@@ -314,6 +314,9 @@ fn move_that_would_do_nothing_is_refused_with_the_reason() {
     play(&mut page, Intent::Act(Action::parse("do.c2.abort").unwrap()));
     assert_eq!(refusal(&page, "do.c2.retry"), None);
 
+    let page = open_exercise("queue", "at-least-once", Environment::default());
+    assert!(refusal(&page, "do.c2.poll").unwrap().ends_with("is still busy with its last poll."));
+
     let mut page = user_exercise(
         "reach n3.status = down; allow cut 2; allow pause 1; allow do 1; allow crash 1; solve do crash.n3",
     );

@@ -10,8 +10,8 @@ pub(super) mod history;
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{
-    BROKER, CONSUMER, CONTROLLER, Log, Message, PRODUCER, Params, ProduceResult, Queue, Record, RecordKind,
-    Stable, TopicPartition,
+    BROKER, CONSUMER, CONTROLLER, Command, Log, Message, PRODUCER, Params, Phase, ProduceResult, Queue,
+    Record, RecordKind, Stable, TopicPartition,
 };
 use faultscope_sim::ArmedTimer;
 
@@ -40,6 +40,11 @@ impl LabView for QueueModel {
     const STATE: StateFn<Queue> = fields::state;
     const PARTS: &'static [&'static str] = &["watermark", "position", "assignments"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("E{epoch}");
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let Queue::Consumer(consumer) = node.machine()? else { return None };
+        (matches!(command, Command::Poll) && consumer.phase != Phase::Idle).then_some(strings::STILL_POLLING)
+    }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         let name = match node.role() {
