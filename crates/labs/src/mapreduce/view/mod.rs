@@ -95,8 +95,10 @@ impl LabView for MapReduceModel {
                 .part("reduces", |diagram| cards::draw_reduce(&job, diagram, card, (part, reduce), !is_full));
             if is_full {
                 let output = row(outputs, usize::from(part), job.reduces.len());
-                diagram.part("outputs", |diagram| cards::draw_output(&job, diagram, output, (part, reduce)));
-                diagram.widgets(None).arrow(card.at(1.01, 0.5), output.at(0.0, 0.5), ColorToken::Control);
+                diagram.part("outputs", |diagram| {
+                    cards::draw_output(&job, diagram, output, (part, reduce));
+                    diagram.widgets(None).arrow(card.at(1.01, 0.5), output.at(0.0, 0.5), ColorToken::Control);
+                });
             }
         }
         diagram.part("shuffle", |diagram| shuffle::draw(&job, diagram, &map_cards, &reduce_cards));
