@@ -55,6 +55,15 @@ impl LabView for RaftModel {
         Map::from_iter([(key.to_owned(), value)])
     }
 
+    /// Returns `has_majority`: whether some running server can exchange messages with a majority of its voters.
+    fn summary(&self, world: World<'_>, _: &RaftHistory, _: &Settings) -> Map<String, Value> {
+        let has_majority = world.servers().filter(|node| node.status == Status::Up).any(|node| {
+            let server = node.machine().and_then(Raft::as_server);
+            server.is_some_and(|it| it.config.is_majority(|other| tally::is_reachable(world, node.id, other)))
+        });
+        Map::from_iter([("has_majority".to_owned(), has_majority.into())])
+    }
+
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         match node.machine() {
             Some(Raft::Server(server)) => server_appearance(world, node, server, lang),

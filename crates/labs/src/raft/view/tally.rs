@@ -8,6 +8,17 @@ use super::history::{Arrivals, RaftHistory, Subject, supporters};
 use crate::raft::World;
 use crate::raft::strings::{self, format_op_short};
 
+/// Returns whether `to` is `from`, or else is running and receives its messages.
+fn can_deliver(world: World<'_>, from: NodeId, to: NodeId) -> bool {
+    let is_up = world.node(to).is_some_and(|node| node.status == Status::Up);
+    to == from || is_up && !world.is_partitioned(from, to)
+}
+
+/// Returns whether `to` is `from`, or else can answer its messages.
+pub(super) fn is_reachable(world: World<'_>, from: NodeId, to: NodeId) -> bool {
+    to == from || can_deliver(world, from, to) && !world.is_partitioned(to, from)
+}
+
 /// The tally of a candidate or leader.
 pub(super) struct Tally<'a> {
     pub(super) id: NodeId,
@@ -33,11 +44,8 @@ impl<'a> Tally<'a> {
         if server.role == Role::Follower {
             return None;
         }
-        let receives = |other: NodeId| {
-            let is_up = world.node(other).is_some_and(|node| node.status == Status::Up);
-            other == id || is_up && !world.is_partitioned(id, other)
-        };
-        let is_reachable = |other: NodeId| other == id || receives(other) && !world.is_partitioned(other, id);
+        let receives = |other: NodeId| can_deliver(world, id, other);
+        let is_reachable = |other: NodeId| is_reachable(world, id, other);
         let (mut subject, mut counted) = supporters(history, id, server);
         let supported = subject;
         // The replicas that committed a write stay in view until the client knows, even if some have crashed.
