@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::run::lesson::LessonError;
-use faultscope_framework::run::lesson::narrator::{Commentary, Moment, Script, Stage};
+use faultscope_framework::run::lesson::narrator::{Commentary, Moment, OutcomeTiming, Script, Stage};
 use faultscope_framework::run::lesson::sentence::Sentence;
 use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
@@ -45,6 +45,8 @@ impl PartialEq for PlayState {
 pub struct NarratorView {
     /// What the user did, what came of it, and what to try next.
     pub sentence: Sentence,
+    /// The timing of the sentences, which the panel passes on with [`Intent::TimeOutcome`](crate::intent::Intent).
+    pub timing: Option<OutcomeTiming>,
     /// The index of the lab's control that the sentence suggests, if any.
     pub suggested_control: Option<usize>,
     /// The button that plays a flawed variant's counterexample.
@@ -107,6 +109,7 @@ impl Narrator {
         let challenges = self.script.challenges(session);
         NarratorView {
             sentence: commentary.sentence(stage, session, lang),
+            timing: commentary.timing(lang),
             suggested_control: commentary.suggested_control(session).filter(|_| stage == Stage::Outcome),
             failure: counterexample_actions(session).into_iter().next(),
             challenges: challenges

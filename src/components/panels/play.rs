@@ -43,7 +43,8 @@ pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
     }
 }
 
-/// Fetches the lab's narrator and returns its view, which is empty until then. Stores the challenges that are met.
+/// Fetches the lab's narrator and returns its view, which is empty until then. Stores the challenges that are met, and
+/// tells playback how long the sentences take to read.
 #[hook]
 fn use_narrator(props: &PlayProps) -> NarratorView {
     let lab = props.panel.handle.read().lab().id;
@@ -62,7 +63,14 @@ fn use_narrator(props: &PlayProps) -> NarratorView {
     let met = narrator.as_ref().map(|it| it.met_challenges().clone());
     drop(narrator);
     use_effect_with(met, |met| met.iter().for_each(progress::add_met_challenges));
-    view.unwrap_or_default()
+    let (view, on_intent) = (view.unwrap_or_default(), props.panel.on_intent.clone());
+    // A move that is undone and made again has the same timing, but another state.
+    use_effect_with((view.timing, props.state.clone()), move |(timing, _)| {
+        if let Some(timing) = timing {
+            on_intent.emit(Intent::TimeOutcome(*timing));
+        }
+    });
+    view
 }
 
 fn challenge_list(challenges: &[(String, bool)], lang: Lang) -> Html {

@@ -171,7 +171,7 @@ impl LabPage {
                 } else {
                     { self.view_popover(lang, on_intent) }
                     { self.view_comparison_diagram(summary, label, lang) }
-                    if let Some(passage) = self.controller.playback().fast_forward(&session) {
+                    if let Some(passage) = self.controller.fast_forward() {
                         { fast_forward_badge(passage, lang) }
                     }
                     { violation_list(violations::lines(&session, self.controller.lesson_state().active(), lang), on_seek) }

@@ -1,18 +1,20 @@
-//! Records the user's moves for the narrator, and queues the press of a button that cannot act yet.
+//! Records the user's moves for the narrator, makes time to read its sentences, and queues the press of a button that cannot act yet.
 
 use std::rc::Rc;
 
 use faultscope_framework::lab::i18n::{LocalizedText, fill};
 use faultscope_framework::run::buttons;
+use faultscope_framework::run::lesson::narrator::OutcomeTiming;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog};
+use faultscope_framework::run::pacing::FastForward;
 use faultscope_framework::run::session::Session;
 
 use super::Controller;
 use crate::narrator::PlayState;
 use crate::strings;
 
-/// The real time for which playback keeps the first sentence about a move, in microseconds.
-const MIN_SENTENCE_US: u64 = 1_500_000;
+/// The real time in which playback skips ahead to the step at which a queued press acts, in seconds.
+const QUEUE_WAIT_S: u64 = 2;
 
 /// What the user has done to the displayed run.
 #[derive(Default)]
@@ -22,8 +24,8 @@ pub(super) struct UserMoves {
     /// The log of the next run to open, if that repeats the displayed run's actions.
     next_log: Option<MoveLog>,
     queued: Option<QueuedPress>,
-    /// What remains of [`MIN_SENTENCE_US`].
-    hold_us: u64,
+    /// What remains of the times for reading about the latest move.
+    timing: Option<OutcomeTiming>,
 }
 
 /// A press that waits for its button to have actions.
@@ -36,6 +38,8 @@ struct QueuedPress {
     from_step: u64,
     /// The step after which the button acts.
     ready_step: u64,
+    /// The speed of playback until then, in virtual microseconds per real second.
+    rate: u64,
 }
 
 impl UserMoves {
@@ -49,9 +53,24 @@ impl UserMoves {
         self.next_log = Some(self.log.restarted(change, next));
     }
 
-    /// Accounts for a frame that took `real_us`.
-    pub(super) const fn tick(&mut self, real_us: u64) {
-        self.hold_us = self.hold_us.saturating_sub(real_us);
+    /// Starts the times for reading about the latest move. The panel may repeat them, which restarts nothing.
+    pub(super) fn set_timing(&mut self, timing: OutcomeTiming) {
+        self.timing = self.timing.filter(|known| known.step == timing.step).or(Some(timing));
+    }
+
+    /// Accounts for a frame that took `real_us`, and before which the cursor is at `step`.
+    pub(super) const fn tick(&mut self, real_us: u64, step: u64) {
+        let Some(timing) = &mut self.timing else { return };
+        if timing.interim_us > 0 {
+            timing.interim_us = timing.interim_us.saturating_sub(real_us);
+        } else if step >= timing.step {
+            timing.hold_us = timing.hold_us.saturating_sub(real_us);
+        }
+    }
+
+    /// Returns the speed at which playback skips ahead for a queued press, in virtual microseconds per real second.
+    pub(super) fn skip_rate(&self) -> Option<u64> {
+        self.queued.map(|press| press.rate)
     }
 }
 
@@ -59,7 +78,7 @@ impl Controller {
     /// Returns what the narrator needs to know, besides the run.
     pub fn play_state(&self) -> PlayState {
         let is_playing = self.player.playback.is_playing();
-        let is_sentence_new = is_playing && self.moves.hold_us > 0;
+        let is_sentence_new = is_playing && self.moves.timing.is_some_and(|it| it.interim_us > 0);
         PlayState {
             log: self.moves.log.clone(),
             is_playing,
@@ -73,10 +92,24 @@ impl Controller {
         self.moves.queued.map(|press| press.index)
     }
 
+    /// Returns whether the picture stands still at the outcome of a move, so that it still shows what the narrator says.
+    /// A user who has chosen a speed gets exactly that.
+    pub(super) fn holds_outcome(&self) -> bool {
+        let is_unread = |timing: OutcomeTiming| timing.hold_us > 0 && self.run.read().step() >= timing.step;
+        let is_automatic =
+            self.player.is_continuous() && self.player.is_paced() && self.moves.queued.is_none();
+        is_automatic && self.moves.timing.is_some_and(is_unread)
+    }
+
+    /// Returns the passage that is playing faster than messages can be followed, if any.
+    pub fn fast_forward(&self) -> Option<FastForward> {
+        self.player.playback.fast_forward(&self.run.read()).filter(|_| !self.holds_outcome())
+    }
+
     /// Notes an edit of the run, with the move that made it, if any. A queued press then waits in the edited run.
     pub(super) fn record_move(&mut self, kind: Option<MoveKind>) {
         let mut log = MoveLog::clone(&self.moves.log);
-        self.moves.hold_us = if kind.is_some() { MIN_SENTENCE_US } else { 0 };
+        self.moves.timing = None;
         log.record(kind, &self.run.read());
         self.moves.log = Rc::new(log);
         self.moves.queued = self.moves.queued.and_then(|press| self.plan_press(press.index, press.label));
@@ -84,12 +117,9 @@ impl Controller {
 
     fn plan_press(&self, index: usize, label: LocalizedText) -> Option<QueuedPress> {
         let session = self.run.read();
-        Some(QueuedPress {
-            index,
-            label,
-            from_step: session.step(),
-            ready_step: buttons::ready_step(&session, index)?,
-        })
+        let ready = buttons::ready_position(&session, index)?;
+        let rate = ready.now_us.saturating_sub(session.now_us()).div_ceil(QUEUE_WAIT_S);
+        Some(QueuedPress { index, label, from_step: session.step(), ready_step: ready.step, rate })
     }
 
     /// Presses the button at `index` among the lab's controls. It acts at once, or else as soon as it can.
@@ -134,10 +164,12 @@ impl Controller {
     /// Follows the cursor after an input: the queued press acts once playback reaches its step, and is withdrawn if the
     /// user has moved elsewhere. Returns whether it acted.
     pub(super) fn update_moves(&mut self, is_frame: bool) -> bool {
-        if !self.player.playback.is_playing() {
-            self.moves.hold_us = 0;
-        }
         let step = self.run.read().step();
+        // A user who has paused has had time to read.
+        if let Some(timing) = self.moves.timing.as_mut().filter(|_| !self.player.playback.is_playing()) {
+            timing.interim_us = 0;
+            timing.hold_us = if step >= timing.step { 0 } else { timing.hold_us };
+        }
         let Some(press) = self.moves.queued.filter(|it| !(it.from_step..it.ready_step).contains(&step))
         else {
             return false;

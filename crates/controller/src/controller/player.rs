@@ -174,12 +174,14 @@ impl Controller {
         let real_us = self.player.clock.tick(now_ms);
         let is_moving = self.player.playback.is_playing() && !self.environment.prefers_reduced_motion;
         self.player.motion.tick(real_us, is_moving);
-        self.moves.tick(real_us);
+        self.moves.tick(real_us, self.run.read().step());
         if self.is_planning() && !self.player.playback.is_moving() {
             self.plan_attempt(real_us);
             return Cause::Frame { is_refresh_due: !self.is_planning() };
         }
-        let is_refresh_due = match self.advance_playback(real_us) {
+        let outcome =
+            if self.holds_outcome() { TickOutcome::Advanced } else { self.advance_playback(real_us) };
+        let is_refresh_due = match outcome {
             TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
             // The steps that a search simulates may be discarded, so do not show them.
             TickOutcome::Advanced if self.player.is_searching() => return Cause::Invisible,
@@ -207,14 +209,14 @@ impl Controller {
         let is_lesson = was_in_beat_clip || (was_animating && self.lesson.state.active().is_some());
         let follows_speed = is_lesson && is_speed_chosen && !self.player.playback.is_reading();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
-        self.player.playback.set_paced(self.player.is_paced());
+        let skip_rate = self.moves.skip_rate();
+        self.player.playback.set_paced(self.player.is_paced() && skip_rate.is_none());
+        let rate = speed::rate(speed).max(skip_rate.unwrap_or_default());
         let clip_end_us = self.upcoming_clip_end_us();
         let watched_from =
             (self.player.is_continuous() && self.stops_at_failures()).then(|| self.run.read().step());
-        let outcome = self
-            .run
-            .handle
-            .write(|session| self.player.playback.advance_by(session, real_us, speed::rate(speed)));
+        let outcome =
+            self.run.handle.write(|session| self.player.playback.advance_by(session, real_us, rate));
         if let Some(end_us) = clip_end_us
             && (outcome == TickOutcome::RunEnded || self.run.read().now_us() >= end_us)
         {

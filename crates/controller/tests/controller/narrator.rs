@@ -11,8 +11,9 @@ use faultscope_sim::Property;
 
 use crate::prelude::*;
 
-/// The indices of *Crash the leader* and *Heal* in Raft, and of *Transfer* in 2PC.
+/// The indices of *Crash the leader*, *Partition* and *Heal* in Raft, and of *Transfer* in 2PC.
 const CRASH_LEADER: usize = 0;
+const PARTITION: usize = 2;
 const HEAL: usize = 3;
 const TRANSFER: usize = 0;
 
@@ -34,7 +35,11 @@ impl Play {
     }
 
     fn view(&mut self) -> NarratorView {
-        self.narrator.view(&self.page.session(), &self.page.controller.play_state(), Lang::En)
+        let view = self.narrator.view(&self.page.session(), &self.page.controller.play_state(), Lang::En);
+        if let Some(timing) = view.timing {
+            self.page.send(Intent::TimeOutcome(timing));
+        }
+        view
     }
 
     fn text(&mut self) -> String {
@@ -65,7 +70,7 @@ fn move_is_named_at_once_and_its_outcome_when_it_has_happened() {
     assert_eq!(play.met(), [false; 3]);
     let sentences = play.listen(20);
     let [interim, outcome] = &sentences[..] else { panic!("{sentences:#?}") };
-    assert!(interim.starts_with("You crashed the leader n") && interim.ends_with("watch what follows."));
+    assert!(interim.starts_with("You crashed the leader n") && interim.ends_with("watch what happens."));
     assert!(
         outcome.contains("in touch elected n") && outcome.ends_with("; now crash that leader too."),
         "{outcome}"
@@ -77,13 +82,78 @@ fn move_is_named_at_once_and_its_outcome_when_it_has_happened() {
     assert_eq!(play.narrator.met_challenges().0, "raft/replace-leader");
 }
 
+/// Returns for how long the first sentence about a press stays, and for how long the picture then stands still, in
+/// milliseconds.
+fn time_sentences(play: &mut Play, button: usize) -> (f64, f64) {
+    play.page.send(Intent::Press(button));
+    play.page.wait_until(|page| page.controller.queued_control().is_none());
+    let (moved_ms, interim) = (play.page.now_ms, play.text());
+    while play.text() == interim {
+        assert!(play.page.now_ms - moved_ms < 60_000.0, "{interim}");
+        (0..5).for_each(|_| _ = play.page.frame());
+    }
+    let (told_ms, position) = (play.page.now_ms, play.page.session().cursor_position());
+    play.page.wait_until(|page| page.session().cursor_position() != position);
+    (told_ms - moved_ms, play.page.now_ms - told_ms)
+}
+
+#[test]
+fn both_sentences_can_be_read_before_the_picture_moves_on() {
+    // Each has eleven words.
+    for (lab, button) in [("raft", CRASH_LEADER), ("commit", TRANSFER)] {
+        let mut play = Play::open(lab);
+        let (interim_ms, held_ms) = time_sentences(&mut play, button);
+        assert!(
+            interim_ms >= 2_750.0 && (2_500.0..3_250.0).contains(&held_ms),
+            "{lab}: {interim_ms} {held_ms}"
+        );
+    }
+}
+
+#[test]
+fn chosen_speed_is_kept_at_an_outcome() {
+    let mut play = Play::open("raft");
+    play.page.send(Intent::Speed(play.page.controller.speed()));
+    assert!(time_sentences(&mut play, CRASH_LEADER).1 < 100.0);
+}
+
+#[test]
+fn outcome_of_every_button_is_told_soon() {
+    let mut late = Vec::new();
+    for lab in faultscope_labs::all_labs() {
+        for button in 0..4 {
+            let mut play = Play::open(lab.id);
+            play.page.send(Intent::Press(button));
+            play.page.wait_until(|page| page.controller.queued_control().is_none());
+            let Some(timing) = play.view().timing else { continue };
+            let (moved_ms, sentence) = (play.page.now_ms, play.text());
+            while play.page.session().step() < timing.step && play.page.now_ms - moved_ms < 60_000.0 {
+                play.page.frame();
+            }
+            let waited_ms = play.page.now_ms - moved_ms;
+            late.extend((waited_ms > 5_000.0).then(|| format!("{}: {waited_ms} ms: {sentence}", lab.id)));
+        }
+    }
+    assert!(late.is_empty(), "{late:#?}");
+}
+
+#[test]
+fn elections_fail_beside_a_leader_without_a_majority() {
+    let mut play = Play::open("raft");
+    play.page.send(Intent::Press(CRASH_LEADER));
+    play.listen(20);
+    play.page.send(Intent::Press(PARTITION));
+    let sentences = play.listen(30);
+    assert_eq!(play.met(), [true, true, false], "{sentences:#?}");
+}
+
 #[test]
 fn sentence_follows_time_travel_and_undo() {
     let mut play = Play::open("raft");
     let (opening, step) = (play.text(), play.page.session().step());
     play.page.send(Intent::Press(CRASH_LEADER));
     play.page.send(Intent::Pause);
-    assert!(play.text().ends_with("let the run play to see what follows."), "{}", play.text());
+    assert!(play.text().ends_with("let the run play to see what happens."), "{}", play.text());
     play.page.send(Intent::SeekStep(step));
     assert_eq!(play.text(), opening);
     play.page.send(Intent::Undo);
@@ -129,8 +199,10 @@ fn press_waits_for_a_busy_client_and_gives_the_same_link_at_any_frame_rate() {
         play.page.frame_ms = frame_ms;
         play.page.send(Intent::Press(TRANSFER));
         assert_eq!(play.page.controller.queued_control(), Some(TRANSFER));
-        assert!(play.text().contains("will follow"), "{}", play.text());
+        assert_eq!(play.text(), "Skipping ahead until “Transfer” is possible.");
+        let pressed_ms = play.page.now_ms;
         play.page.wait_until(|page| page.controller.queued_control().is_none());
+        assert!(play.page.now_ms - pressed_ms < 2_200.0);
         assert!(play.text().starts_with("You started a transfer") && play.page.is_playing());
         assert!(play.page.url().contains("do.c1.transfer"));
         play.page.session().spec_without_cursor()

@@ -8,7 +8,7 @@ use faultscope_sim::{Action, SimState};
 
 use crate::lab::control::{Control, ControlKind};
 use crate::lab::liveness_timeout_us;
-use crate::run::session::Session;
+use crate::run::session::{CursorPosition, Session};
 
 /// The maximum number of steps for which a press waits.
 const MAX_WAIT_STEPS: u64 = 2_000;
@@ -21,12 +21,12 @@ pub fn actions(session: &Session, state: &SimState, index: usize) -> Vec<Action>
     }
 }
 
-/// Returns the first step, from the cursor's on, after which the button at `index` has actions. Returns `None` if there
-/// is none within the variant's settling time and 2,000 steps.
-pub fn ready_step(session: &Session, index: usize) -> Option<u64> {
+/// Returns the first position, from the cursor on, at which the button at `index` has actions. Returns `None` if there is
+/// none within the variant's settling time and 2,000 steps.
+pub fn ready_position(session: &Session, index: usize) -> Option<CursorPosition> {
     let is_ready = |state: &SimState| !actions(session, state, index).is_empty();
     if is_ready(session.state()) {
-        return Some(session.step());
+        return Some(session.cursor_position());
     }
     let until_us =
         session.now_us().saturating_add(liveness_timeout_us(session.variant(), session.settings()));
@@ -34,7 +34,8 @@ pub fn ready_step(session: &Session, index: usize) -> Option<u64> {
     let mut run = session.run().clone();
     run.rewind(session.step());
     let search = run.play_until_found(until_us, |state, step| {
-        let found = (!state.is_within_action() && is_ready(state)).then_some(step.number);
+        let position = CursorPosition { step: step.number, now_us: step.at_us };
+        let found = (!state.is_within_action() && is_ready(state)).then_some(position);
         (found.is_some() || step.number >= last_step).then_some(found)
     });
     search.flatten()

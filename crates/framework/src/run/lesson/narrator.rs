@@ -16,7 +16,7 @@ use faultscope_core::NodeId;
 use self::forecast::Forecast;
 pub use self::script::{Challenge, Script};
 use self::script::{Line, Role};
-use super::sentence::MarkedText;
+use super::sentence::{MarkedText, reading_us};
 use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::move_log::{Move, MoveKind, MoveLog, applied_actions};
 use crate::run::session::{NodeName, Session};
@@ -53,6 +53,17 @@ pub enum Stage {
     Paused,
     /// The outcome is true.
     Outcome,
+}
+
+/// How playback makes time for the two sentences about a move.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct OutcomeTiming {
+    /// The step from which the outcome is true.
+    pub step: u64,
+    /// The least real time for which the first sentence stays, in microseconds.
+    pub interim_us: u64,
+    /// The real time for which the picture then stands still while the outcome is read, in microseconds.
+    pub hold_us: u64,
 }
 
 /// A clause of the narrator. Nodes are still placeholders in it, such as `{n1}`.
@@ -116,9 +127,12 @@ impl Commentary {
             let written = first_remark(script.lines(Role::Meanwhile, session), &forecast);
             written.map_or_else(|| fallback::only_the_move(&forecast), |(remark, _)| remark)
         });
-        let written = first_remark(open.iter().flat_map(|challenge| &challenge.suggestions), &forecast);
+        // A press that waits is the next move.
+        let is_waiting = latest.is_some_and(|it| matches!(it.kind, MoveKind::Queued(_)));
+        let suggestions = open.iter().flat_map(|challenge| &challenge.suggestions).filter(|_| !is_waiting);
+        let written = first_remark(suggestions, &forecast);
         let suggested_button = written.as_ref().and_then(|(_, line)| line.button.clone());
-        let is_finished = open.is_empty() && script.challenges(session).next().is_some();
+        let is_finished = !is_waiting && open.is_empty() && script.challenges(session).next().is_some();
         let suggestion = written.map(|(remark, _)| remark).or_else(|| is_finished.then(fallback::go_on));
         Self { meanwhile, outcome, suggestion, suggested_button, successes, nouns: script.nouns.clone() }
     }
@@ -126,6 +140,13 @@ impl Commentary {
     /// Returns the step from which the outcome is true, or `None` if it is as soon as the move has been made.
     pub fn outcome_step(&self) -> Option<u64> {
         self.meanwhile.as_ref().map(|_| self.outcome.step)
+    }
+
+    /// Returns the times that the sentences take to read, without their advice. Returns `None` if there is only one.
+    pub fn timing(&self, lang: Lang) -> Option<OutcomeTiming> {
+        let read_us = |remark: &Remark| reading_us(remark.text.get(lang));
+        let interim_us = read_us(self.meanwhile.as_ref()?);
+        Some(OutcomeTiming { step: self.outcome.step, interim_us, hold_us: read_us(&self.outcome) })
     }
 
     /// Returns the sentence for a stage, with the names that nodes have in `session`.

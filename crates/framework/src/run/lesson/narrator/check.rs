@@ -107,10 +107,10 @@ impl<'a> Visitor<'a> {
             let known: Vec<&str> = controls.iter().map(|control| control.label.get(Lang::En)).collect();
             return Err(format!("there is no button “{label}”; the controls are: {}", known.join(", ")));
         };
-        let Some(step) = buttons::ready_step(&self.session, index) else {
+        let Some(ready) = buttons::ready_position(&self.session, index) else {
             return Ok(MoveKind::Unavailable(controls[index].label));
         };
-        self.play_to(step);
+        self.play_to(ready.step);
         *before = self.session.fork();
         let actions = buttons::actions(&self.session, self.session.state(), index);
         self.session.apply_actions(&actions).map_err(|error| error.message(Lang::En))?;

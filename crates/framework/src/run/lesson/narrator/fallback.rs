@@ -26,6 +26,9 @@ pub(super) fn describe_move(forecast: &Forecast<'_>, lang: Lang) -> String {
     let actions = made.actions().iter().map(|scheduled| &scheduled.action);
     let is_long = actions.len() > MAX_LISTED_ACTIONS;
     match made.kind {
+        MoveKind::Actions(_, Some(strings::CONTROL_HEAL)) if actions.len() > 1 => {
+            strings::NARRATOR_HEALED.get(lang).to_owned()
+        }
         // A button's label says more than the command that it sends.
         MoveKind::Actions(_, Some(label)) if is_long || actions.clone().any(is_command) => {
             fill!(strings::NARRATOR_PRESSED, lang, label = label.get(lang))
@@ -130,7 +133,9 @@ pub(super) fn outcome(forecast: &Forecast<'_>) -> Remark {
             MoveKind::Change(..) => plain(strings::NARRATOR_REPLAYED),
             MoveKind::Reschedule => plain(strings::NARRATOR_NO_VIOLATION),
             MoveKind::Undo => plain(strings::NARRATOR_AS_BEFORE),
-            MoveKind::Queued(_) => plain(strings::NARRATOR_QUEUED),
+            MoveKind::Queued(label) => {
+                remark(forecast, strings::NARRATOR_QUEUED, 0, &|lang| label.get(lang).to_owned())
+            }
             MoveKind::Unavailable(strings::CONTROL_HEAL) => plain(strings::NARRATOR_NOTHING_TO_HEAL),
             MoveKind::Unavailable(_) => plain(strings::NARRATOR_UNAVAILABLE),
         },

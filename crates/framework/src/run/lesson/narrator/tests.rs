@@ -63,7 +63,7 @@ fn common_noun_gets_an_article() {
 #[test]
 fn outcome_waits_for_its_event() {
     let report = last_report("again", "do crash.n2; until time >= 2500ms; do restart.n2");
-    assert_eq!(report.interim.unwrap().0, "n2 is back; watch what follows.");
+    assert_eq!(report.interim.unwrap().0, "n2 is back; watch what happens.");
     assert!(report.sentence.starts_with("You restarted n2, and n2 caught the ball;"), "{}", report.sentence);
     assert_eq!(report.met, ["revive"]);
 }
