@@ -82,6 +82,13 @@ fn diagram_stays_large_and_nothing_is_clipped() {
         let percent = layout["share"].as_f64().unwrap();
         assert!(percent >= f64::from(min_percent), "{name}: the diagram fills only {percent:.0}%");
         assert!(horizontal_overflow(&mut page) <= 0, "{name}: wider than the window");
+        let tabs = page.eval("[...document.querySelectorAll('.tabs [role=tab]')].map(tab => tab.id)");
+        for tab in serde_json::from_value::<Vec<String>>(tabs).unwrap() {
+            page.eval(&format!("document.getElementById('{tab}').click()"));
+            page.wait_for(&format!("document.querySelector('#panel[aria-labelledby={tab}]')"));
+            page.settle();
+            assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], json!([]), "{name}, {tab}");
+        }
         page.finish();
     }
 }
