@@ -60,6 +60,9 @@ impl WindowListeners {
                 link.send_message(Msg::Resized);
             }));
         }
+        if let Some(element) = timeline.cast::<Element>() {
+            listeners.push(prevent_fling(&element));
+        }
         install_test_api(canvas);
         let link = link.clone();
         let sizes = SizeObserver::new(&[canvas.node.cast(), timeline.cast()], move || {
@@ -89,6 +92,16 @@ fn key_listener(window: &Window, link: Scope<LabPage>) -> EventListener {
         if let Some(shortcut) = shortcuts::from_event(event) {
             event.prevent_default();
             link.send_message(Msg::Input(Input::Shortcut(shortcut)));
+        }
+    })
+}
+
+/// Stops a flick from starting a fling. Chromium starts one despite `touch-action: none`, and it swallows the next tap.
+fn prevent_fling(element: &Element) -> EventListener {
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::new_with_options(element, "touchmove", options, |event| {
+        if event.cancelable() {
+            event.prevent_default();
         }
     })
 }
