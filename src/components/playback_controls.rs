@@ -48,7 +48,7 @@ pub(crate) fn playback_bar_row(props: &PlaybackControlsProps) -> Html {
             { step_buttons(props, false) }
             <button type="button" class="position" title={strings::SPEED.get(props.lang)} {onclick}>
                 <span class="step-readout step-count"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></span>
-                <span class="step-readout">{ speed_label(props) }</span>
+                <span class="step-readout">{ speed_label(props, strings::SPEED_AUTOMATIC_BUTTON) }</span>
             </button>
         </div>
     }
@@ -128,10 +128,10 @@ fn step_readout(props: &PlaybackControlsProps) -> Html {
     html! { <p class="step-readout step-count">{ for parts }</p> }
 }
 
-/// Formats a speed such as `1/20×` or `Auto`.
-fn speed_label(props: &PlaybackControlsProps) -> String {
+/// Formats a speed such as `1/20×`, or returns `automatic` while playback is paced.
+fn speed_label(props: &PlaybackControlsProps, automatic: LocalizedText) -> String {
     if props.is_paced {
-        return strings::SPEED_AUTOMATIC.get(props.lang).to_owned();
+        return automatic.get(props.lang).to_owned();
     }
     format!("{}×", format_speed(props.speed))
 }
@@ -165,7 +165,7 @@ fn speed_slider(props: &PlaybackControlsProps) -> Html {
                 </datalist>
             </span>
             <button type="button" class="speed-value" disabled={props.is_paced} title={strings::SPEED_RESET.get(props.lang)}
-                onclick={props.on_intent.reform(|_: MouseEvent| Intent::AutomaticSpeed)}>{ speed_label(props) }</button>
+                onclick={props.on_intent.reform(|_: MouseEvent| Intent::AutomaticSpeed)}>{ speed_label(props, strings::SPEED_AUTOMATIC) }</button>
         </div>
     }
 }

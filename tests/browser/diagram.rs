@@ -181,6 +181,7 @@ fn swipe_creates_partition(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::PHONE);
     let (from, to, _) = partition_line(&mut page);
     page.tap(".faults [data-key=X]");
+    page.wait_for("document.querySelector('.tool-hint')?.checkVisibility()");
     page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
     page.swipe(from, to);
     wait_for_url(&mut page, "cut.", true);

@@ -54,7 +54,7 @@ pub(crate) fn fault_bar(props: &PanelProps, active_tool: Option<Tool>) -> Html {
                 { command_button(heal) }
                 <button type="button" onclick={open_faults} aria-label={strings::ALL_FAULTS.get(lang)} aria-haspopup="dialog" aria-keyshortcuts="F"
                     data-key="F" data-active-faults={(fault_count > 0).then(|| fault_count.to_string())}>
-                    { icon(Icon::Settings) }<span>{ strings::ALL_FAULTS.get(lang) }</span>
+                    { icon(Icon::Fault) }<span>{ strings::ALL_FAULTS.get(lang) }</span>
                 </button>
             </div>
             <div class="group btn-group">
@@ -65,6 +65,14 @@ pub(crate) fn fault_bar(props: &PanelProps, active_tool: Option<Tool>) -> Html {
                 </button>
             </div>
         </div>
+    }
+}
+
+/// Renders the instruction for the active tool, or nothing in selection mode.
+pub(crate) fn tool_hint(active_tool: Option<Tool>, lang: Lang) -> Html {
+    match TOOLS.iter().find(|(tool, ..)| tool.is_some() && *tool == active_tool) {
+        Some(&(.., help)) => html! { <p class="tool-hint" role="status">{ help.get(lang) }</p> },
+        None => Html::default(),
     }
 }
 

@@ -104,7 +104,7 @@ impl LabPage {
                 { assumption_warning(&self.controller.session().read(), "", lang) }
                 if !self.controller.is_on_call() { { legend_sheet::open_button(lang, on_intent) } }
                 <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}
-                    aria-label={strings::RESTART_EMBED.get(lang)} title={strings::RESTART_EMBED.get(lang)}>{ icon(Icon::Restart) }</button>
+                    aria-label={strings::RESTART_EMBED.get(lang)} title={strings::RESTART_EMBED.get(lang)}>{ icon(Icon::Start) }</button>
                 { full_page_link(move || handle.read().link(), lang) }
             </>
         }

@@ -18,7 +18,9 @@ use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
 use crate::components::diagram::accessible_list;
 use crate::components::icons::icon;
-use crate::components::panels::{DirectControls, LessonProps, PanelProps, PlayProps, fault_bar, move_bar};
+use crate::components::panels::{
+    DirectControls, LessonProps, PanelProps, PlayProps, fault_bar, move_bar, tool_hint,
+};
 use crate::components::playback_controls::{
     PlaybackControlsProps, fast_forward_badge, play_button, playback_bar_row, playback_controls, time_panel,
     tools_button,
@@ -170,6 +172,8 @@ impl LabPage {
                     <LazyPanel view={LazyView::Console(panel)} />
                 } else {
                     { self.view_popover(lang, on_intent) }
+                    // An exercise has its own instruction.
+                    if exercise.is_none() { { tool_hint(tool, lang) } }
                     { self.view_comparison_diagram(summary, label, lang) }
                     if let Some(passage) = self.controller.fast_forward() {
                         { fast_forward_badge(passage, lang) }

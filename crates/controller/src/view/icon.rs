@@ -33,6 +33,10 @@ pub enum Icon {
     Branch,
     /// A left-pointing triangle.
     Back,
+    /// A triangle that points left at a bar, for returning to the start.
+    Start,
+    /// A lightning bolt.
+    Fault,
     /// Two sliders.
     Settings,
     /// An arrow out of a box.
