@@ -90,6 +90,10 @@ fn use_visible_status(container: &NodeRef, status: &'static str, hints: usize) {
             focus::set_within(&container, ".goal-status");
         }
         if status != old_status {
+            // Starting from the top hides no more of the task than the new status needs.
+            if let Ok(Some(pane)) = container.closest(".lesson-pane") {
+                pane.set_scroll_top(0);
+            }
             focus::scroll_into_view(&container, ".btn.retry");
             focus::scroll_into_view(&container, ".goal-status");
         } else if hints != old_hints {
