@@ -229,7 +229,7 @@
     #state = null;
     // A picture of the unloaded frame, for printing.
     #snapshotUrl = null;
-    // The card's picture: its URL, its image and, once it has loaded, its layout and the texts of its lesson.
+    // The card's picture: its URL, its kind, its image and, once it has loaded, its layout and the texts of its lesson.
     #picture = {};
     // Whether the element has been laid out. Until then, its width is unknown, and a module may still set `baseUrl`.
     #isLaidOut = false;
@@ -428,7 +428,9 @@
       const [strings, theme] = [this.#strings(), this.#theme()];
       const poster = this.#snapshotUrl || (theme === 'dark' && this.#options['poster-dark']) || this.#options.poster;
       const url = poster || (this.#isLaidOut ? this.#firstFrameUrl() : undefined);
-      if (url !== this.#picture.url) this.#loadPicture(card, url, poster ? 'poster' : this.#kind());
+      // A clip may start anywhere in its lesson, so it takes only the title from the lesson's first frame.
+      const kind = poster ? 'poster' : this.#isSet('clip') ? 'title' : this.#kind();
+      if (url !== this.#picture.url || kind !== this.#picture.kind) this.#loadPicture(card, url, kind);
       const { image, layout = '', lesson } = this.#picture;
       const source = !poster && theme === 'dark' ? `${url}#dark` : url;
       if (image && image.getAttribute('src') !== source) image.src = source;
@@ -440,37 +442,37 @@
       card.lang = this.#language();
       card.setAttribute('aria-label', `${layout === 'lesson' ? strings.start : strings.play}: ${title}`);
       setText(heading, title);
-      setText(subheading, lesson ? strings.steps(lesson.stepCount) : [title !== lab && lab, strings[this.#kind()]].filter(Boolean).join(' · '));
-      setText(sentence, lesson?.sentence ?? '');
+      setText(subheading, layout && lesson ? strings.steps(lesson.stepCount) : [title !== lab && lab, strings[this.#kind()]].filter(Boolean).join(' · '));
+      setText(sentence, layout && lesson ? lesson.sentence : '');
       setText(start, strings.start);
     }
 
-    // Returns the URL of the first frame, if the site has one of exactly what the element will show.
+    // Returns the URL of the first frame, if the site has one of the element's lesson or of exactly its run.
     #firstFrameUrl() {
       const { lessonText, lesson, start, end, single } = this.#options;
       const [, lab, variant] = /^([\w-]+)(:[\w-]+)?$/.exec(this.#fragment()) ?? [];
       // The single-file build may be the only file that is deployed.
-      if (!Object.hasOwn(LAB_TITLES, lab) || lessonText || this.#lessonUrl() || this.#isSet('clip') || single !== undefined) return undefined;
-      if (lesson ? !/^[\w-]+$/.test(lesson) : variant || start || end) return undefined;
+      if (!Object.hasOwn(LAB_TITLES, lab) || lessonText || this.#lessonUrl() || single !== undefined) return undefined;
+      if (lesson ? !/^[\w-]+$/.test(lesson) : variant || start || end || this.#isSet('clip')) return undefined;
       const isNarrow = lesson || this.#viewport.firstChild.offsetWidth <= MAX_NARROW_WIDTH_PX;
       const name = `${lesson ? `lessons/${lesson}` : 'opening'}.${isNarrow ? 'narrow' : 'wide'}.${this.#language()}`;
       return allowedUrl(`frames/embeds/${lab}/${name}.svg`, this.#siteUrl() ?? 'about:blank')?.href;
     }
 
     // Replaces the card's picture, if any. The card shows only its title until the new one has loaded, or if that fails.
-    #loadPicture(card, url, layout) {
+    #loadPicture(card, url, kind) {
       card.querySelector('img')?.remove();
-      const picture = this.#picture = { url, image: url && create('img', { alt: '' }) };
+      const picture = this.#picture = { url, kind, image: url && create('img', { alt: '' }) };
       if (!url) return;
       card.prepend(picture.image);
       picture.image.addEventListener('load', async () => {
         // A local page cannot read the texts, nor can another origin without CORS headers. It still shows the picture.
-        if (layout === 'lesson' && !url.startsWith('file:')) {
+        if (['lesson', 'title'].includes(kind) && !url.startsWith('file:')) {
           picture.lesson = await fetch(url, { cache: 'force-cache' }).then((response) => response.text())
             .then((markup) => JSON.parse(/<metadata>(.*)<\/metadata>/.exec(markup)[1]))
             .catch((reason) => console.debug('fault-scope: cannot read the texts of the lesson:', reason));
         }
-        picture.layout = layout;
+        picture.layout = kind === 'title' ? '' : kind;
         this.#updateCard();
       }, { once: true });
     }

@@ -174,13 +174,14 @@ fn card_has_the_first_frame_of_its_own_run_only() {
     let html = "<body style='width:700px'><fault-scope id=lesson lab=raft lesson=first-election></fault-scope>
         <fault-scope id=link run='https://example.org/?lesson=first-election#raft' lang=zh theme=dark></fault-scope>
         <fault-scope id=opening lab=raft></fault-scope>
+        <fault-scope id=clip lab=raft lesson=first-election clip=2-4></fault-scope>
         <fault-scope run='raft:basic;r1;s7'></fault-scope><fault-scope run=raft:basic></fault-scope>
         <fault-scope lab=raft start=2s></fault-scope><fault-scope lab=raft end=2s></fault-scope>
         <fault-scope lab=raft lesson-src=own.lesson></fault-scope><fault-scope run=practice:raft></fault-scope>";
     let mut page = fixture.open_html(html, View::DESKTOP);
     page.wait_for("['#lesson', '#link', '#opening'].every(it => cardOf(it).dataset.picture)");
     let pictures = page.eval(
-        "[...document.querySelectorAll('fault-scope')].flatMap(it => it.shadowRoot.querySelector('img')?.src.split('/raft/')[1] ?? [])",
+        "[...document.querySelectorAll('fault-scope')].flatMap(it => it.shadowRoot.querySelector('img:not([hidden])')?.src.split('/raft/')[1] ?? [])",
     );
     let expected = [
         "lessons/first-election.narrow.en.svg",
@@ -196,6 +197,8 @@ fn card_has_the_first_frame_of_its_own_run_only() {
         assert!(text.as_str().unwrap().contains(part), "{part}: {text}");
     }
     assert_eq!(page.eval("cardOf('#link').querySelector('b').textContent"), source.title.get(Lang::Zh));
+    let title = json!(source.title.get(Lang::En));
+    page.wait_for(&format!("cardOf('#clip').querySelector('b').textContent === {title}"));
     let sentence = page.eval("cardOf('#lesson').querySelector('.sentence').textContent");
     assert_ne!(sentence, "");
     click_card(&mut page, "#lesson");
