@@ -328,6 +328,35 @@ fn move_that_would_do_nothing_is_refused_with_the_reason() {
 }
 
 #[test]
+fn repeated_command_is_refused_with_the_labs_reason() {
+    for (run, command, reason) in [
+        ("balance:retry-storm;r1;s1;clients=1;requests=0", "c1.rate.7", "That is the load already."),
+        ("byzantine:three-generals;r1;s1;automatic=off", "n3.tell.n2.retreat", "already uses this tactic."),
+        ("byzantine:pbft;r1;s1;automatic=off", "n1.tell.n4.c2", "already uses this tactic."),
+        ("byzantine:pbft;r1;s1;automatic=off", "n1.votes.withhold", "already uses this tactic."),
+        ("detector:send-only;r1;s1", "n1.unplug", "is already unplugged."),
+        ("failover:sync;r1;s1;operations=0", "n1.activate", "is the active site already."),
+        ("lock:ttl;r1;s1;increments=0;replicas=1", "n3.promote", "is already the primary."),
+        ("paxos:single;r1;s2;clients=0", "n1.propose.1.7", "so it would start no ballot."),
+        ("ring:ring;r1;s1;nodes=3;join_after_us=0;leave_after_us=0", "n3.join", "has already joined."),
+    ] {
+        // A site may be activated again for as long as it has a standby.
+        let setup = if run.starts_with("failover") { "\n  until time >= 50ms\n  do crash.n2" } else { "" };
+        let text = format!(
+            "run {run}\nstep{setup}\n  until time >= 100ms\n  do do.{command}\n  until time >= 900ms\n  \
+             pace instant\n  text: Go\n  goal\n    reach n1.status = down\n    allow crash 1\n    \
+             allow do 1\n    offer do.{command}\n      text: Again\n    solve do crash.n1"
+        );
+        let mut page = Page::open(&lesson_link::join(run, &text));
+        page.settle();
+        let action = Action::parse(&format!("do.{command}")).unwrap();
+        let rules = page.controller.exercise_rules().unwrap();
+        let refusal = rules.0.refusal(&action, &page.session(), Lang::En);
+        assert!(refusal.as_ref().is_some_and(|it| it.ends_with(reason)), "{run}, {command}: {refusal:?}");
+    }
+}
+
+#[test]
 fn button_that_cannot_be_used_says_why() {
     let mut page = user_exercise(
         "reach n1.commit >= 1 and n2.status = down; allow do 1; allow crash 2; solve do crash.n2; \

@@ -9,7 +9,7 @@ mod triangle;
 mod verdict;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::byzantine::{General, Message};
+use faultscope_protocol::byzantine::{Command, General, Message};
 
 use self::history::Attempts;
 use self::situation::Situation;
@@ -28,6 +28,12 @@ impl LabView for GeneralsModel {
 
     fn summary(&self, _: World<'_>, attempts: &Attempts, _: &Settings) -> Map<String, Value> {
         merge_fields([json!({ "messages": attempts.messages })])
+    }
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let general = node.machine()?;
+        let Command::Tell(to, tactic) = *command else { return None };
+        (!general.is_random && general.tactic(to) == tactic).then_some(strings::SAME_TACTIC)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {

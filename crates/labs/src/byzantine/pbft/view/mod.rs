@@ -12,7 +12,7 @@ mod text;
 mod tree;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::byzantine::pbft::{Message, Params, PbftNode, Stage, VoteTactic};
+use faultscope_protocol::byzantine::pbft::{Command, Message, Params, PbftNode, Stage, VoteTactic};
 
 use self::configurations::{Path, is_explored, received_prepares};
 use self::history::{Arrow, Column, Rounds, is_awaited};
@@ -21,7 +21,7 @@ use self::text::buyer_name;
 use super::model::PbftModel;
 use super::strings::{self, command_name, setting};
 use super::{Node, Step, World, query};
-use crate::byzantine::strings::{CONTROL_FOUR, CONTROL_THREE, timer_name};
+use crate::byzantine::strings::{CONTROL_FOUR, CONTROL_THREE, SAME_TACTIC, timer_name};
 
 /// The past that either picture shows.
 #[derive(Clone, Default)]
@@ -69,6 +69,18 @@ impl LabView for PbftModel {
             "first_prepares": received_prepares(world),
             "committed": round.count(Stage::Committed),
         })])
+    }
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        let traitor = node.machine()?.traitor()?;
+        let is_same = match *command {
+            Command::Tell(peer, tactic) => traitor.tactic(peer) == tactic,
+            Command::Votes(tactic) => traitor.votes == tactic,
+            Command::Replies(tactic) => traitor.replies == tactic,
+            Command::Proofs(tactic) => traitor.proofs == tactic,
+            _ => false,
+        };
+        (is_same && !traitor.is_random).then_some(SAME_TACTIC)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
