@@ -48,7 +48,7 @@ fn labels_match_node_state() {
 fn stale_holder_and_its_rejected_write_are_marked() {
     let spec = "lock:ttl-fenced;r1;s1;clients=2;increments=0;work_us=100000;\
         @10000do.c1.increment;@60000pause.c1;@400000do.c2.increment;@600000resume.c1";
-    assert_shows(&session_at(spec, 450_000), NodeId::client(1), "has lost the lock");
+    assert_shows(&session_at(spec, 450_000), NodeId::client(1), "lock lost, unaware");
     assert_shows(&session_at(spec, 620_000), NodeId::server(1), "rejected: 33 < 34");
 }
 
