@@ -73,6 +73,15 @@ impl Control {
         Self::button(label, node.map(|node| Action::command(node, command)))
     }
 
+    /// Like [`Control::command`], for the first client that has no command in progress, so that the user watches their own
+    /// request. While there is none, a press waits. A fault may keep every client busy, so `fallback` then gets it.
+    pub fn request(label: LocalizedText, world: &World, fallback: Option<NodeId>, command: &str) -> Self {
+        let is_idle = |id: &NodeId| world.live_commands().all(|pending| pending.node != *id);
+        let idle = world.clients().filter(|node| node.status == Status::Up).map(|node| node.id).find(is_idle);
+        let client = idle.or_else(|| fallback.filter(|_| !world.active_faults().is_empty()));
+        Self::command(label, world, client, command)
+    }
+
     /// Creates a button that crashes `node`. It is disabled if there is none or it is already down.
     pub fn crash(label: LocalizedText, world: &World, node: Option<NodeId>) -> Self {
         let node = node.filter(|&id| world.node(id).is_some_and(|node| node.status != Status::Down));

@@ -191,7 +191,7 @@ impl LabView for LockModel {
             _ => (strings::FREEZE_HOLDER, strings::CRASH_HOLDER),
         };
         vec![
-            Control::command(strings::INCREMENT, &world, least_busy, "increment"),
+            Control::request(strings::INCREMENT, &world, least_busy, "increment"),
             Control::button(freeze, holder.map(Action::Pause)),
             Control::crash(crash, &world, holder),
             Control::heal(&world),

@@ -165,8 +165,7 @@ impl LabView for RecoveryModel {
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
-        let is_free = |node: &Node<'_>| matches!(node.machine(), Some(RecoveryNode::Client(client)) if client.queue.is_empty());
-        let client = world.clients().find(is_free).or_else(|| world.clients().next()).map(|node| node.id);
+        let client = world.clients().next().map(|node| node.id);
         let balance = |node: &Node<'_>| query::branch(*node).map_or(0, |branch| branch.account.balance);
         let from =
             world.servers().min_by_key(|node| u32::MAX - balance(node)).map_or(1, |node| node.id.number());
@@ -180,7 +179,7 @@ impl LabView for RecoveryModel {
             Some(Action::Fire { node: node.id, index: u32::try_from(index).ok()? })
         });
         vec![
-            Control::command(strings::CONTROL_TRANSFER, &world, client, &transfer),
+            Control::request(strings::CONTROL_TRANSFER, &world, client, &transfer),
             Control::button(strings::CONTROL_CHECKPOINT, checkpoint),
             Control::crash(strings::CONTROL_CRASH, &world, running.map(|node| node.id)),
             Control::heal(&world),

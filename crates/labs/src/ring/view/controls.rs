@@ -37,7 +37,9 @@ pub(super) fn remove_server(world: World<'_>, view: &View) -> Option<Action> {
         Some(crashed) => (status(coordinator) == Some(Status::Up))
             .then(|| Action::command(coordinator, &format!("{}.{crashed}", command_name::REMOVE))),
         None => {
-            let newest = *others.last().filter(|_| view.change().is_none())?;
+            // A request to leave may be on its way before any view shows the change.
+            let is_settled = view.change().is_none() && world.live_commands().all(|it| it.node.is_client());
+            let newest = *others.last().filter(|_| is_settled)?;
             (status(newest) == Some(Status::Up)).then(|| Action::command(newest, command_name::LEAVE))
         }
     }
