@@ -13,7 +13,7 @@ use super::lessons::CurrentLesson;
 use super::player::AfterLoading;
 use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
-use crate::intent::BranchIntent;
+use crate::intent::{BranchIntent, Overlay};
 use crate::notice::Notice;
 use crate::program::spec_with_program;
 use crate::reopen::ReopenedRun;
@@ -37,6 +37,10 @@ impl Controller {
                 self.notice =
                     self.mirror_actions(actions).or_else(|| self.take_notifications()).map(Notice::from);
                 self.on_exercise_action();
+                // On a phone, the sheet of actions covers the narrator.
+                if self.environment.is_phone && self.shows_play_panel() {
+                    self.layout.overlay.take_if(|overlay| *overlay == Overlay::Actions);
+                }
             }
             Err(error) => self.report_rejection(&error),
         }
