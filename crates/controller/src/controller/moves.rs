@@ -15,6 +15,12 @@ use crate::strings;
 
 /// The real time in which playback skips ahead to the step at which a queued press acts, in seconds.
 const QUEUE_WAIT_S: u64 = 2;
+/// The real time after a move from which playback hurries towards its outcome, in microseconds.
+const PATIENCE_US: u64 = 10_000_000;
+/// The factor by which it then plays faster.
+const HURRY_FACTOR: u64 = 5;
+/// The number of steps before an outcome that are never hurried.
+const FINAL_STEPS: u64 = 24;
 
 /// What the user has done to the displayed run.
 #[derive(Default)]
@@ -26,6 +32,8 @@ pub(super) struct UserMoves {
     queued: Option<QueuedPress>,
     /// What remains of the times for reading about the latest move.
     timing: Option<OutcomeTiming>,
+    /// The real time that has been played since the latest move, in microseconds.
+    waited_us: u64,
 }
 
 /// A press that waits for its button to have actions.
@@ -61,6 +69,7 @@ impl UserMoves {
     /// Accounts for a frame that took `real_us`, and before which the cursor is at `step`.
     pub(super) const fn tick(&mut self, real_us: u64, step: u64) {
         let Some(timing) = &mut self.timing else { return };
+        self.waited_us = self.waited_us.saturating_add(real_us);
         if timing.interim_us > 0 {
             timing.interim_us = timing.interim_us.saturating_sub(real_us);
         } else if step >= timing.step {
@@ -68,9 +77,15 @@ impl UserMoves {
         }
     }
 
-    /// Returns the speed at which playback skips ahead for a queued press, in virtual microseconds per real second.
+    /// Returns whether the outcome of the latest move has yet to be shown and read.
+    fn is_outcome_pending(&self) -> bool {
+        self.timing.is_some_and(|timing| timing.hold_us > 0)
+    }
+
+    /// Returns the speed at which playback skips ahead for a queued press, in virtual microseconds per real second. It
+    /// does not skip the effects of the move before.
     pub(super) fn skip_rate(&self) -> Option<u64> {
-        self.queued.map(|press| press.rate)
+        self.queued.filter(|_| !self.is_outcome_pending()).map(|press| press.rate)
     }
 }
 
@@ -92,24 +107,37 @@ impl Controller {
         self.moves.queued.map(|press| press.index)
     }
 
+    /// Returns the timing of the outcome to which playback adapts, if any. A user who has chosen a speed gets exactly that.
+    fn paced_outcome(&self) -> Option<OutcomeTiming> {
+        let is_automatic = self.player.is_continuous() && self.player.is_paced();
+        self.moves.timing.filter(|_| is_automatic && self.moves.is_outcome_pending())
+    }
+
     /// Returns whether the picture stands still at the outcome of a move, so that it still shows what the narrator says.
-    /// A user who has chosen a speed gets exactly that.
     pub(super) fn holds_outcome(&self) -> bool {
-        let is_unread = |timing: OutcomeTiming| timing.hold_us > 0 && self.run.read().step() >= timing.step;
-        let is_automatic =
-            self.player.is_continuous() && self.player.is_paced() && self.moves.queued.is_none();
-        is_automatic && self.moves.timing.is_some_and(is_unread)
+        self.paced_outcome().is_some_and(|timing| self.run.read().step() >= timing.step)
+    }
+
+    /// Returns the factor by which playback hurries towards an outcome that is slow to come, or else 1.
+    pub(super) fn hurry_factor(&self) -> u64 {
+        let is_far = |timing: OutcomeTiming| self.run.read().step() + FINAL_STEPS < timing.step;
+        let hurries = self.moves.waited_us > PATIENCE_US && self.paced_outcome().is_some_and(is_far);
+        if hurries { HURRY_FACTOR } else { 1 }
     }
 
     /// Returns the passage that is playing faster than messages can be followed, if any.
     pub fn fast_forward(&self) -> Option<FastForward> {
+        let is_skipping = self.player.is_continuous() && self.moves.skip_rate().is_some();
+        if is_skipping || self.hurry_factor() > 1 {
+            return Some(FastForward::Idle);
+        }
         self.player.playback.fast_forward(&self.run.read()).filter(|_| !self.holds_outcome())
     }
 
     /// Notes an edit of the run, with the move that made it, if any. A queued press then waits in the edited run.
     pub(super) fn record_move(&mut self, kind: Option<MoveKind>) {
         let mut log = MoveLog::clone(&self.moves.log);
-        self.moves.timing = None;
+        (self.moves.timing, self.moves.waited_us) = (None, 0);
         log.record(kind, &self.run.read());
         self.moves.log = Rc::new(log);
         self.moves.queued = self.moves.queued.and_then(|press| self.plan_press(press.index, press.label));
@@ -133,7 +161,10 @@ impl Controller {
             Some(press) if press.ready_step == press.from_step => self.apply_press(press),
             Some(press) => {
                 self.moves.queued = None;
-                self.record_move(Some(MoveKind::Queued(label)));
+                // The narrator first finishes with the move before.
+                if !self.moves.is_outcome_pending() {
+                    self.record_move(Some(MoveKind::Queued(label)));
+                }
                 self.moves.queued = Some(press);
                 self.play();
             }
@@ -174,6 +205,9 @@ impl Controller {
         else {
             return false;
         };
+        if self.holds_outcome() {
+            return false;
+        }
         let has_passed = is_frame && self.player.is_continuous() && step > press.ready_step;
         if step != press.ready_step && !has_passed {
             self.cancel_press();

@@ -179,8 +179,11 @@ impl Controller {
             self.plan_attempt(real_us);
             return Cause::Frame { is_refresh_due: !self.is_planning() };
         }
-        let outcome =
-            if self.holds_outcome() { TickOutcome::Advanced } else { self.advance_playback(real_us) };
+        let outcome = if self.holds_outcome() {
+            TickOutcome::Advanced
+        } else {
+            self.advance_playback(real_us * self.hurry_factor())
+        };
         let is_refresh_due = match outcome {
             TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
             // The steps that a search simulates may be discarded, so do not show them.

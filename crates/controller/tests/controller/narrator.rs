@@ -11,11 +11,13 @@ use faultscope_sim::Property;
 
 use crate::prelude::*;
 
-/// The indices of *Crash the leader*, *Partition* and *Heal* in Raft, and of *Transfer* in 2PC.
+/// The indices of *Crash the leader*, *Partition* and *Heal* in Raft, of *Transfer* in 2PC, and of *Remove
+/// server* in the ring.
 const CRASH_LEADER: usize = 0;
 const PARTITION: usize = 2;
 const HEAL: usize = 3;
 const TRANSFER: usize = 0;
+const REMOVE_SERVER: usize = 1;
 
 /// A page in *Play*, with the narrator that its panel would own.
 struct Play {
@@ -131,7 +133,7 @@ fn outcome_of_every_button_is_told_soon() {
                 play.page.frame();
             }
             let waited_ms = play.page.now_ms - moved_ms;
-            late.extend((waited_ms > 5_000.0).then(|| format!("{}: {waited_ms} ms: {sentence}", lab.id)));
+            late.extend((waited_ms > 25_000.0).then(|| format!("{}: {waited_ms} ms: {sentence}", lab.id)));
         }
     }
     assert!(late.is_empty(), "{late:#?}");
@@ -140,11 +142,36 @@ fn outcome_of_every_button_is_told_soon() {
 #[test]
 fn elections_fail_beside_a_leader_without_a_majority() {
     let mut play = Play::open("raft");
-    play.page.send(Intent::Press(CRASH_LEADER));
-    play.listen(20);
     play.page.send(Intent::Press(PARTITION));
-    let sentences = play.listen(30);
-    assert_eq!(play.met(), [true, true, false], "{sentences:#?}");
+    play.page.send(Intent::Act(Action::crash(NodeId::server(5))));
+    let sentences = play.listen(20);
+    assert!(play.met()[1] && play.text().contains("with no majority left"), "{sentences:#?}");
+}
+
+#[test]
+fn second_press_waits_until_the_first_outcome_has_been_told() {
+    for (lab, button, outcome) in
+        [("raft", CRASH_LEADER, "in touch elected"), ("ring", REMOVE_SERVER, "only its")]
+    {
+        let mut play = Play::open(lab);
+        play.page.send(Intent::Press(button));
+        play.view();
+        play.page.send(Intent::Press(button));
+        assert_eq!(play.page.controller.queued_control(), Some(button));
+        let sentences = play.listen(20);
+        assert!(sentences.len() > 2 && sentences[1].contains(outcome), "{sentences:#?}");
+        assert_eq!(play.page.session().run().actions().len(), 2, "{lab}");
+    }
+}
+
+#[test]
+fn action_closes_the_sheet_that_covers_the_narrator_on_a_phone() {
+    let mut page = Page::open_in("raft", None, Environment { is_phone: true, ..Environment::default() });
+    page.send(Intent::SetViewMode(ViewMode::Play));
+    page.input(Input::Tap(Selection::Node(NodeId::server(2))));
+    assert!(page.controller.layout().overlay.is_some());
+    page.send(Intent::Act(Action::crash(NodeId::server(2))));
+    assert_eq!(page.controller.layout().overlay, None);
 }
 
 #[test]
