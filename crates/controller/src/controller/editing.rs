@@ -37,9 +37,10 @@ impl Controller {
                 self.notice =
                     self.mirror_actions(actions).or_else(|| self.take_notifications()).map(Notice::from);
                 self.on_exercise_action();
-                // On a phone, the sheet of actions covers the narrator.
-                if self.environment.is_phone && self.shows_play_panel() {
-                    self.layout.overlay.take_if(|overlay| *overlay == Overlay::Actions);
+                // The popover would cover the effects, and a phone's sheet the narrator.
+                if self.shows_play_panel() {
+                    self.selection.shows_popover = false;
+                    self.layout.overlay.take_if(|it| self.environment.is_phone && *it == Overlay::Actions);
                 }
             }
             Err(error) => self.report_rejection(&error),

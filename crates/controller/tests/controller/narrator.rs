@@ -165,13 +165,14 @@ fn second_press_waits_until_the_first_outcome_has_been_told() {
 }
 
 #[test]
-fn action_closes_the_sheet_that_covers_the_narrator_on_a_phone() {
+fn action_closes_the_menu_that_would_cover_its_effects() {
     let mut page = Page::open_in("raft", None, Environment { is_phone: true, ..Environment::default() });
     page.send(Intent::SetViewMode(ViewMode::Play));
     page.input(Input::Tap(Selection::Node(NodeId::server(2))));
     assert!(page.controller.layout().overlay.is_some());
     page.send(Intent::Act(Action::crash(NodeId::server(2))));
     assert_eq!(page.controller.layout().overlay, None);
+    assert!(!page.controller.selection().shows_popover);
 }
 
 #[test]
