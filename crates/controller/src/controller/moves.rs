@@ -168,7 +168,10 @@ impl Controller {
                 self.moves.queued = Some(press);
                 self.play();
             }
-            None if self.shows_play_panel() => self.record_move(Some(MoveKind::Unavailable(label))),
+            // A second click must not cost the user the outcome of the first.
+            None if self.shows_play_panel() && !self.moves.is_outcome_pending() => {
+                self.record_move(Some(MoveKind::Unavailable(label)));
+            }
             None => {
                 let lang = self.environment.lang;
                 self.notice = Some(fill!(strings::BUTTON_UNAVAILABLE, lang, label = label.get(lang)).into());

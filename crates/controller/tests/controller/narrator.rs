@@ -261,6 +261,16 @@ fn pointless_press_is_explained() {
 }
 
 #[test]
+fn pointless_press_leaves_a_pending_outcome_to_the_narrator() {
+    let mut play = Play::open("raft");
+    play.page.send(Intent::Press(PARTITION));
+    let interim = play.text();
+    play.page.send(Intent::Press(PARTITION));
+    assert_eq!(play.text(), interim);
+    assert_eq!(play.page.controller.notice().unwrap().message(), "“Partition” is not possible now.");
+}
+
+#[test]
 fn settings_are_narrated() {
     let mut play = Play::open("ring");
     play.page.send(Intent::AdjustSetting("look_up", "owl".to_owned()));
