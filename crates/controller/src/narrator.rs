@@ -45,7 +45,7 @@ impl PartialEq for PlayState {
 pub struct NarratorView {
     /// What the user did, what came of it, and what to try next.
     pub sentence: Sentence,
-    /// The timing of the sentences, which the panel passes on with [`Intent::TimeOutcome`](crate::intent::Intent).
+    /// The timing of the sentences, which the panel passes on with [`Intent::SetOutcomeTiming`](crate::intent::Intent).
     pub timing: Option<OutcomeTiming>,
     /// The index of the lab's control that the sentence suggests, if any.
     pub suggested_control: Option<usize>,

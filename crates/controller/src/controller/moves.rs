@@ -15,11 +15,11 @@ use crate::strings;
 
 /// The real time in which playback skips ahead to the step at which a queued press acts, in seconds.
 const QUEUE_WAIT_S: u64 = 2;
-/// The real time after a move from which playback hurries towards its outcome, in microseconds.
-const PATIENCE_US: u64 = 10_000_000;
+/// The real time after a move from which playback speeds up towards its outcome, in microseconds.
+const SPEEDUP_DELAY_US: u64 = 10_000_000;
 /// The factor by which it then plays faster.
-const HURRY_FACTOR: u64 = 5;
-/// The number of steps before an outcome that are never hurried.
+const SPEEDUP_FACTOR: u64 = 5;
+/// The number of steps before an outcome that always play at the normal speed.
 const FINAL_STEPS: u64 = 24;
 
 /// What the user has done to the displayed run.
@@ -118,17 +118,17 @@ impl Controller {
         self.paced_outcome().is_some_and(|timing| self.run.read().step() >= timing.step)
     }
 
-    /// Returns the factor by which playback hurries towards an outcome that is slow to come, or else 1.
-    pub(super) fn hurry_factor(&self) -> u64 {
+    /// Returns the factor by which playback speeds up towards an outcome that is slow to come, or else 1.
+    pub(super) fn speedup_factor(&self) -> u64 {
         let is_far = |timing: OutcomeTiming| self.run.read().step() + FINAL_STEPS < timing.step;
-        let hurries = self.moves.waited_us > PATIENCE_US && self.paced_outcome().is_some_and(is_far);
-        if hurries { HURRY_FACTOR } else { 1 }
+        let is_slow = self.moves.waited_us > SPEEDUP_DELAY_US && self.paced_outcome().is_some_and(is_far);
+        if is_slow { SPEEDUP_FACTOR } else { 1 }
     }
 
     /// Returns the passage that is playing faster than messages can be followed, if any.
     pub fn fast_forward(&self) -> Option<FastForward> {
         let is_skipping = self.player.is_continuous() && self.moves.skip_rate().is_some();
-        if is_skipping || self.hurry_factor() > 1 {
+        if is_skipping || self.speedup_factor() > 1 {
             return Some(FastForward::Idle);
         }
         self.player.playback.fast_forward(&self.run.read()).filter(|_| !self.holds_outcome())

@@ -182,7 +182,7 @@ impl Controller {
         let outcome = if self.holds_outcome() {
             TickOutcome::Advanced
         } else {
-            self.advance_playback(real_us * self.hurry_factor())
+            self.advance_playback(real_us * self.speedup_factor())
         };
         let is_refresh_due = match outcome {
             TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,

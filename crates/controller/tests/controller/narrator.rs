@@ -39,7 +39,7 @@ impl Play {
     fn view(&mut self) -> NarratorView {
         let view = self.narrator.view(&self.page.session(), &self.page.controller.play_state(), Lang::En);
         if let Some(timing) = view.timing {
-            self.page.send(Intent::TimeOutcome(timing));
+            self.page.send(Intent::SetOutcomeTiming(timing));
         }
         view
     }
