@@ -204,11 +204,15 @@ impl Controller {
         }
     }
 
-    /// Gives a reopened run the displayed run's branches and comparison, and reports errors and omissions.
+    /// Gives a reopened run the displayed run's branches, undo history and comparison, and reports errors and omissions.
     fn adopt_reopened(&mut self, reopened: Result<ReopenedRun, OpenError>) -> Option<Session> {
         let ReopenedRun { mut session, mut omitted } =
             reopened.inspect_err(|error| self.report_rejection(error)).ok()?;
         omitted.extend(session.restore_branches(self.run.read().saved_branches()));
+        // A reopened comparison has no undo history, and would fall out of step.
+        if self.comparison.is_none() {
+            session.inherit_undo(&self.run.read());
+        }
         // Keep the comparison unless the run would be compared with itself.
         let versus = self.run.read().comparison().cloned();
         let own = ComparisonSpec::Variant(session.variant().info().id.to_owned());

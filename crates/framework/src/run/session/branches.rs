@@ -141,6 +141,8 @@ enum Edit {
     MovedNodes(Vec<NodePosition>),
     /// An action that extended a branch, with the version to restore.
     Extended { branch: BranchId, other: BranchVersion },
+    /// An action from before the run was reopened, with the actions and the time in microseconds to return to.
+    Inherited { branch: BranchId, actions: Vec<ScheduledAction>, now_us: u64 },
     /// An action that forked. Holds the new branch while the action is undone.
     Forked { from: BranchId, position: CursorPosition, branch: BranchId, detached: Option<DetachedBranch> },
     /// A deletion. Holds the deleted branch until undone, and every branch's previous parent.
@@ -156,7 +158,9 @@ impl Edit {
     fn affects(&self, id: BranchId) -> bool {
         match self {
             Self::MovedNodes(_) => false,
-            Self::Extended { branch, .. } | Self::Deleted { branch, .. } => *branch == id,
+            Self::Extended { branch, .. } | Self::Inherited { branch, .. } | Self::Deleted { branch, .. } => {
+                *branch == id
+            }
             Self::Forked { from, branch, .. } => *from == id || *branch == id,
         }
     }
@@ -385,6 +389,7 @@ impl Session {
         let redo = match edit {
             Edit::MovedNodes(before) => Edit::MovedNodes(std::mem::replace(&mut self.node_positions, before)),
             Edit::Extended { branch, other } => self.swap_version(branch, other),
+            Edit::Inherited { branch, actions, now_us } => self.revert_inherited(branch, actions, now_us),
             Edit::Forked { from, position, branch, .. } => {
                 self.activate(from);
                 self.active.set_position(position);
@@ -414,6 +419,7 @@ impl Session {
         let undo = match edit {
             Edit::MovedNodes(after) => Edit::MovedNodes(std::mem::replace(&mut self.node_positions, after)),
             Edit::Extended { branch, other } => self.swap_version(branch, other),
+            Edit::Inherited { branch, actions, now_us } => self.revert_inherited(branch, actions, now_us),
             Edit::Forked { from, position, branch, detached } => {
                 detached.into_iter().for_each(|detached| self.reattach(detached));
                 self.activate(branch);
