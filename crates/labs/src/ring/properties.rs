@@ -84,7 +84,6 @@ fn one_owner(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obser
     Observation::violated(evidence::OneOwner {
         view: &view.version(),
         key: &key_name(key),
-        owner: &owner(key).map_or_else(|| "—".to_owned(), |node| node.to_string()),
         missing: &(1 + missing.count()),
     })
 }
