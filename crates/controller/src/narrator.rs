@@ -101,6 +101,7 @@ impl Narrator {
             match commentary.outcome_step().filter(|step| session.step() < *step || state.is_sentence_new) {
                 Some(_) if state.is_playing => Stage::Playing,
                 Some(_) => Stage::Paused,
+                None if state.queued_control.is_some() => Stage::NextMoveQueued,
                 None => Stage::Outcome,
             };
         for id in commentary.met_challenges(session.step()) {

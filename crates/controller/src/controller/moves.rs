@@ -81,12 +81,6 @@ impl UserMoves {
     fn is_outcome_pending(&self) -> bool {
         self.timing.is_some_and(|timing| timing.hold_us > 0)
     }
-
-    /// Returns the speed at which playback skips ahead for a queued press, in virtual microseconds per real second. It
-    /// does not skip the effects of the move before.
-    pub(super) fn skip_rate(&self) -> Option<u64> {
-        self.queued.filter(|_| !self.is_outcome_pending()).map(|press| press.rate)
-    }
 }
 
 impl Controller {
@@ -107,9 +101,16 @@ impl Controller {
         self.moves.queued.map(|press| press.index)
     }
 
+    /// Returns the speed at which playback skips ahead for a queued press, in virtual microseconds per real second. It
+    /// neither skips the effects of the move before nor overrides a speed that the user has chosen.
+    pub(super) fn skip_rate(&self) -> Option<u64> {
+        let skips = self.player.is_paced() && !self.moves.is_outcome_pending();
+        self.moves.queued.filter(|_| skips).map(|press| press.rate)
+    }
+
     /// Returns the timing of the outcome to which playback adapts, if any. A user who has chosen a speed gets exactly that.
     fn paced_outcome(&self) -> Option<OutcomeTiming> {
-        let is_automatic = self.player.is_continuous() && self.player.is_paced();
+        let is_automatic = self.player.is_continuous() && self.player.is_paced() && self.shows_play_panel();
         self.moves.timing.filter(|_| is_automatic && self.moves.is_outcome_pending())
     }
 
@@ -127,7 +128,7 @@ impl Controller {
 
     /// Returns the passage that is playing faster than messages can be followed, if any.
     pub fn fast_forward(&self) -> Option<FastForward> {
-        let is_skipping = self.player.is_continuous() && self.moves.skip_rate().is_some();
+        let is_skipping = self.player.is_continuous() && self.skip_rate().is_some();
         if is_skipping || self.speedup_factor() > 1 {
             return Some(FastForward::Idle);
         }
