@@ -191,6 +191,8 @@ impl Controller {
         self.hide_future();
         self.live_region.reset();
         self.open_comparison();
+        // A waiting press would act at once in the new run, before anything is said about the change.
+        self.cancel_press();
         self.after_edit(Some(change));
     }
 

@@ -222,7 +222,10 @@ impl Controller {
             // A frame ends at an arbitrary time, which must not affect the run.
             self.run.edit(|session| session.seek_step(press.ready_step));
         }
+        // The user may have opened a node's menu while the press was waiting.
+        let menu = (self.selection.shows_popover, self.layout.overlay);
         self.apply_press(press);
+        (self.selection.shows_popover, self.layout.overlay) = menu;
         true
     }
 }

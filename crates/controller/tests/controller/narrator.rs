@@ -190,7 +190,7 @@ fn sentence_follows_time_travel_and_undo() {
     play.page.send(Intent::SeekStep(step));
     assert_eq!(play.text(), opening);
     play.page.send(Intent::Undo);
-    assert!(play.text().starts_with("You took back your last move"), "{}", play.text());
+    assert!(play.text().starts_with("You took back your last fault"), "{}", play.text());
     assert_eq!(play.met(), [false; 3], "the election was never shown");
     play.page.send(Intent::Redo);
     play.page.send(Intent::SeekTime(3_000_000));
@@ -302,6 +302,34 @@ fn slider_keeps_the_undo_history_and_explains_the_replay() {
         play.page.send(intent);
         assert_eq!(play.page.session().run().actions().len(), remaining);
         assert!(play.page.url().contains("virtual_nodes=20"));
+    }
+}
+
+#[test]
+fn queued_press_leaves_an_open_menu_and_yields_to_a_slider() {
+    let mut play = Play::open("ring");
+    (0..2).for_each(|_| play.page.send(Intent::Press(ADD_SERVER)));
+    play.page.input(Input::Tap(Selection::Node(NodeId::server(2))));
+    play.page.wait_until(|page| page.controller.queued_control().is_none());
+    assert!(play.page.controller.selection().shows_popover);
+    play.page.send(Intent::Press(REMOVE_SERVER));
+    play.page.send(Intent::AdjustSetting("virtual_nodes", "10".to_owned()));
+    assert_eq!(play.page.controller.queued_control(), None);
+    assert!(play.text().starts_with("With 10 virtual nodes"), "{}", play.text());
+}
+
+#[test]
+fn transfer_waits_until_the_banks_have_unlocked() {
+    for at_ms in (100..400).step_by(7) {
+        let mut play = Play::open("commit");
+        play.page.send(Intent::SeekTime(at_ms * 1_000));
+        play.page.settle();
+        play.page.send(Intent::Press(TRANSFER));
+        play.page.wait_until(|page| page.controller.queued_control().is_none());
+        let step = play.view().timing.unwrap().step;
+        play.page.send(Intent::Pause);
+        play.page.send(Intent::SeekStep(step));
+        assert!(play.text().contains("it was committed"), "{at_ms} ms: {}", play.text());
     }
 }
 
