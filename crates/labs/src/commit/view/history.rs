@@ -164,7 +164,9 @@ impl TransferHistory {
     /// blocked, or the followed client's latest that did not start during the user's.
     pub(super) fn focus(&self, world: World<'_>) -> Option<&Transfer> {
         let has_coordinator = world.servers().next().is_some_and(|node| node.status == Status::Up);
-        let blocked = || self.oldest_blocked(world).filter(|_| !has_coordinator);
+        // Once every fault has healed, the blocked transfer is about to be resolved, which is worth watching.
+        let blocked =
+            || self.oldest_blocked(world).filter(|_| !has_coordinator || world.active_faults().is_empty());
         if let Some(transfer) = self.violated.and_then(|id| self.transfer(id)).or_else(blocked) {
             return Some(transfer);
         }
