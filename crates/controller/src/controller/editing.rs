@@ -93,8 +93,8 @@ impl Controller {
         if !self.cancel_press() && self.run.edit(Session::undo) {
             self.comparison.iter_mut().for_each(ComparisonRun::undo);
             self.notice = None;
-            let has_changed_actions = before != self.run.read().run().actions();
-            self.after_edit(has_changed_actions.then_some(MoveKind::Undo));
+            let kind = MoveKind::undo(&before, &self.run.read());
+            self.after_edit(kind);
         }
     }
 

@@ -190,7 +190,7 @@ fn sentence_follows_time_travel_and_undo() {
     play.page.send(Intent::SeekStep(step));
     assert_eq!(play.text(), opening);
     play.page.send(Intent::Undo);
-    assert!(play.text().starts_with("You took back your last fault"), "{}", play.text());
+    assert!(play.text().starts_with("You took back the move in which you crashed n"), "{}", play.text());
     assert_eq!(play.met(), [false; 3], "the election was never shown");
     play.page.send(Intent::Redo);
     play.page.send(Intent::SeekTime(3_000_000));
@@ -319,7 +319,8 @@ fn queued_press_leaves_an_open_menu_and_yields_to_a_slider() {
 }
 
 #[test]
-fn transfer_waits_until_the_banks_have_unlocked() {
+fn transfer_commits_unless_the_workload_overtakes_it() {
+    let mut overtaken = 0;
     for at_ms in (100..400).step_by(7) {
         let mut play = Play::open("commit");
         play.page.send(Intent::SeekTime(at_ms * 1_000));
@@ -329,8 +330,11 @@ fn transfer_waits_until_the_banks_have_unlocked() {
         let step = play.view().timing.unwrap().step;
         play.page.send(Intent::Pause);
         play.page.send(Intent::SeekStep(step));
-        assert!(play.text().contains("it was committed"), "{at_ms} ms: {}", play.text());
+        let is_overtaken = play.text().contains("another one had locked");
+        assert!(is_overtaken || play.text().contains("it was committed"), "{at_ms} ms: {}", play.text());
+        overtaken += u32::from(is_overtaken);
     }
+    assert!((1..=8).contains(&overtaken), "{overtaken} of 43");
 }
 
 #[test]
