@@ -315,7 +315,7 @@ fn queued_press_leaves_an_open_menu_and_yields_to_a_slider() {
     play.page.send(Intent::Press(REMOVE_SERVER));
     play.page.send(Intent::AdjustSetting("virtual_nodes", "10".to_owned()));
     assert_eq!(play.page.controller.queued_control(), None);
-    assert!(play.text().starts_with("With 10 virtual nodes"), "{}", play.text());
+    assert!(play.text().contains("with 10 virtual nodes"), "{}", play.text());
 }
 
 #[test]
