@@ -3,6 +3,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, Mutex, Weak};
 
+use crate::clock::ClockReading;
 use crate::effect::{Effect, Failure, FailureKind};
 use crate::limits::{self, MAX_RETAINED_BYTES};
 use crate::program::Program;
@@ -55,6 +56,10 @@ pub(crate) struct Entry {
     pub(crate) children: Mutex<Vec<Weak<Self>>>,
     pub(crate) input: Input,
     pub(crate) hash: u64,
+    pub(crate) clock: ClockReading,
+    /// The largest offset of the clock so far, and at least 0.
+    max_offset_us: i64,
+    /// The monotonic time.
     pub(crate) at_us: u64,
     pub(crate) fuel_before: i64,
     fuel_after: i64,
@@ -66,7 +71,14 @@ pub(crate) struct Entry {
 
 impl Entry {
     /// Creates the entry of an input that has not been handled yet.
-    pub(crate) fn new(start: Arc<Start>, parent: Option<&Arc<Self>>, at_us: u64, input: Input) -> Self {
+    pub(crate) fn new(
+        start: Arc<Start>,
+        parent: Option<&Arc<Self>>,
+        clock: ClockReading,
+        input: Input,
+    ) -> Self {
+        let max_offset_us = parent.map_or(0, |parent| parent.max_offset_us).max(clock.offset_us);
+        let at_us = clock.monotonic_us(max_offset_us).max(parent.map_or(0, |parent| parent.at_us));
         let budget = start.program.budget();
         let available = parent.map_or(budget.max, |parent| {
             let gained = at_us.saturating_sub(parent.at_us).saturating_mul(budget.gain_per_us);
@@ -74,7 +86,7 @@ impl Entry {
         });
         let mut hasher = DefaultHasher::new();
         let origin = (&start.program, &start.id, &start.node_ids, start.seed);
-        (parent.map(|parent| parent.hash).ok_or(origin), at_us, &input).hash(&mut hasher);
+        (parent.map(|parent| parent.hash).ok_or(origin), clock, &input).hash(&mut hasher);
         Self {
             retained_bytes: parent.map_or(start.retained_bytes, |parent| parent.retained_bytes),
             start,
@@ -82,6 +94,8 @@ impl Entry {
             children: Mutex::default(),
             input,
             hash: hasher.finish(),
+            clock,
+            max_offset_us,
             at_us,
             fuel_before: available,
             fuel_after: available,

@@ -66,6 +66,19 @@ fn clock_and_randomness_are_virtual() {
 }
 
 #[test]
+fn only_the_wall_clock_is_set_back() {
+    let mut process = with_handler("node.log(new Date().toISOString(), node.now(), performance.now());");
+    let mut read = |now_us: i64, offset_us: i64| {
+        process = process.handle(crate::ClockReading { wall_us: now_us + offset_us, offset_us }, &MESSAGE);
+        logs(&process)[0].to_string()
+    };
+    assert_eq!(read(2_000, -86_400_000_000), "1969-12-31T00:00:00.002Z -86399998 2");
+    assert_eq!(read(3_000, 0), "1970-01-01T00:00:00.003Z 3 3");
+    assert_eq!(read(4_000, 60_000_000), "1970-01-01T00:01:00.004Z 60004 60004");
+    assert_eq!(read(5_000, 0), "1970-01-01T00:00:00.005Z 5 60005");
+}
+
+#[test]
 fn host_is_unreachable() {
     let names = "['fetch', 'document', 'process', 'std', 'os', 'WebAssembly', 'XMLHttpRequest']";
     let process = with_handler(&format!("node.log({names}.filter((name) => name in globalThis));"));

@@ -4,6 +4,7 @@
 //! `FAULTSCOPE_TIER` sets the number of seeds and samples. A failure prints its run spec, which opens in the
 //! web app and the CLI.
 
+mod clock_faults;
 mod controls;
 mod determinism;
 mod disks;
@@ -57,6 +58,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     harness::run(&[
+        clock_faults::CHECKS,
         controls::CHECKS,
         determinism::CHECKS,
         disks::CHECKS,

@@ -49,6 +49,7 @@ impl BinaryNode {
             Input::Message { src, body } => stdin = self.streams.input_line(src, &entry.start.id, body),
             Input::Timer(_) => self.wake_at_us = None,
         }
+        self.instance.shift_wall_clock(entry.clock.wall_us.saturating_sub_unsigned(entry.at_us));
         let output = self.instance.run(entry.at_us, stdin.as_bytes(), entry.fuel_before as u32);
         let stderr = String::from_utf8_lossy(&output.stderr);
         outcome.input_bytes = stdin.len();

@@ -51,7 +51,9 @@ fn streams_become_effects() {
 #[test]
 fn a_deadline_becomes_a_timer() {
     let start = boot(&load(&modules::go(Behavior::Ticker)), 1, 1);
-    for process in [&start, &start.handle(100_000, &Event::Timer(WAKE_TIMER))] {
+    let set_back = crate::ClockReading { wall_us: 100_000 - 86_400_000_000, offset_us: -86_400_000_000 };
+    let timer = Event::Timer(WAKE_TIMER);
+    for process in [&start, &start.handle(100_000, &timer), &start.handle(set_back, &timer)] {
         assert!(
             matches!(process.effects(), [Effect::Log(_), Effect::SetTimer(_, 100_000..100_010)]),
             "{:?}",

@@ -215,7 +215,7 @@ pub(in crate::playground) fn next_request(
 ) -> Request {
     let servers = u64::from(params.servers);
     let in_turn = (number + u64::from(client.number() - 1) * servers.div_ceil(2)) % servers;
-    let current_key = env.now_us() / KEY_LIFETIME_US;
+    let current_key = env.now_us().unsigned_abs() / KEY_LIFETIME_US;
     let mut draw = |label, count: u32| if count > 1 { u64::from(env.choose(label, count)) } else { 0 };
     let is_update = number < params.update_window && draw("update", 5) < 3;
     let operation = match params.challenge {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Effects, Input, NodeId};
-use faultscope_sandbox::{BootParams, Effect, Event, Failure, FailureKind, Process};
+use faultscope_sandbox::{BootParams, ClockReading, Effect, Event, Failure, FailureKind, Process};
 use serde::{Serialize, Serializer};
 
 use super::setup::{SETUP_CLIENT, SETUP_TIMEOUT_US, Setup, SetupRequest, grid_topology, server_names};
@@ -64,6 +64,10 @@ impl Call {
     }
 }
 
+fn read_clock(fx: &mut Effects<'_, PlaygroundNode>) -> ClockReading {
+    ClockReading { wall_us: fx.now_us(), offset_us: fx.clock_offset_us() }
+}
+
 impl Server {
     pub(in crate::playground) fn boot(
         stored: Option<&str>,
@@ -71,9 +75,9 @@ impl Server {
         fx: &mut Effects<'_, PlaygroundNode>,
     ) -> Self {
         let seed = fx.delay_us("program seed", 0..1 << 32) as u32;
-        let (now_us, params) = (fx.now_us(), fx.params());
+        let (clock, params) = (read_clock(fx), fx.params());
         let (id, node_ids) = (&params.name_of(fx.id()), &server_names(params));
-        let process = params.program.boot(now_us, &BootParams { id, node_ids, stored, seed, retained_bytes });
+        let process = params.program.boot(clock, &BootParams { id, node_ids, stored, seed, retained_bytes });
         let setup = params.program.is_binary().then(|| Setup {
             request: SetupRequest::Init,
             needs_peers: !fx.is_restart(),
@@ -156,7 +160,7 @@ impl Server {
     /// Passes an event to the program, unless it has stopped.
     fn run(&mut self, event: &Event<'_>, call: Call, fx: &mut Effects<'_, PlaygroundNode>) {
         if self.failure().is_none() {
-            (self.process, self.call) = (self.process.handle(fx.now_us(), event), call);
+            (self.process, self.call) = (self.process.handle(read_clock(fx), event), call);
             self.apply_effects(fx);
             self.continue_setup(fx);
         }
