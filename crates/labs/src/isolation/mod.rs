@@ -9,6 +9,7 @@ mod model;
 mod percolator;
 mod properties;
 mod query;
+mod schedule;
 mod strings;
 mod view;
 

@@ -118,16 +118,16 @@ fn no_dirty_reads(active: &mut Vec<TxnId>, _: World<'_>, step: Step<'_>) -> Obse
 }
 
 /// For each row, the last transaction to write it, and the last to commit a write, with its timestamp.
-type LastWrites = [(Option<TxnId>, Option<(TxnId, u64)>); Key::ALL.len()];
+type LastWrites = VecMap<Key, (Option<TxnId>, Option<(TxnId, u64)>)>;
 
 /// Checks after each commit and recovery that no row is older than its last reported commit.
 fn durable(rows: &mut LastWrites, world: World<'_>, step: Step<'_>) -> Observation {
     let mut is_due = false;
     for note in step.notes() {
         match *note {
-            Note::Wrote { txn, version } => rows[version.key as usize].0 = Some(txn),
+            Note::Wrote { txn, version } => rows.entry(version.key).or_default().0 = Some(txn),
             Note::Committed { txn, commit_ts } => {
-                for row in rows.iter_mut().filter(|row| row.0 == Some(txn)) {
+                for row in rows.values_mut().filter(|row| row.0 == Some(txn)) {
                     *row = (None, Some((txn, commit_ts)));
                 }
                 is_due = true;
@@ -139,8 +139,8 @@ fn durable(rows: &mut LastWrites, world: World<'_>, step: Step<'_>) -> Observati
     let Some(engine) = is_due.then(|| query::engine(world)).flatten() else {
         return Observation::NotApplicable;
     };
-    for key in Key::ALL {
-        if let Some((txn, commit_ts)) = rows[key as usize].1
+    for (&key, &(_, committed)) in &*rows {
+        if let Some((txn, commit_ts)) = committed
             && engine.committed(key).commit_ts < Some(commit_ts)
         {
             return Observation::violated(evidence::Durable { txn: &txn, key: &key });
