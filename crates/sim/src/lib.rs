@@ -75,6 +75,7 @@ pub use type_erasure::{
 };
 pub use typed_view::{
     InFlight, ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld,
+    UnfinishedFn,
 };
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};
 

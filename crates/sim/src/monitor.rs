@@ -84,6 +84,11 @@ pub trait Monitor: Send + Sync {
     fn obligation(&self) -> Option<Evidence> {
         None
     }
+    /// Returns when the oldest unfinished work of an *eventually* property arose, in microseconds, if the monitor
+    /// reports [`Observation::Pending`] only once such work is overdue.
+    fn unfinished_since_us(&self, _world: &World) -> Option<u64> {
+        None
+    }
     /// Clones the monitor.
     fn clone_box(&self) -> Box<dyn Monitor>;
     /// Hashes the monitor's state.
@@ -394,6 +399,11 @@ impl Property {
     /// See [`Monitor::obligation`].
     pub fn obligation(&self) -> Option<Evidence> {
         self.monitor.obligation()
+    }
+
+    /// See [`Monitor::unfinished_since_us`].
+    pub fn unfinished_since_us(&self, world: &World) -> Option<u64> {
+        self.monitor.unfinished_since_us(world)
     }
 
     /// Returns whether the monitor exceeded its work limit.

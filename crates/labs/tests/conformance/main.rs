@@ -36,6 +36,7 @@ mod rules;
 mod settling;
 mod sources;
 mod stability;
+mod stale_verdicts;
 mod statistics;
 mod time_travel;
 mod timers;
@@ -86,6 +87,7 @@ fn main() -> ExitCode {
         settling::CHECKS,
         sources::CHECKS,
         stability::CHECKS,
+        stale_verdicts::CHECKS,
         statistics::CHECKS,
         time_travel::CHECKS,
         timers::CHECKS,

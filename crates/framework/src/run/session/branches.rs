@@ -14,7 +14,8 @@
 mod rewrite;
 
 use faultscope_sim::{
-    Action, MAX_POSITIONS, MonitorStatus, NodePosition, PropertyKind, Run, RunSpec, ScheduledAction, StepKind,
+    Action, MAX_POSITIONS, MonitorStatus, NodePosition, Property, PropertyKind, Run, RunSpec,
+    ScheduledAction, StepKind,
 };
 pub use rewrite::SavedBranch;
 
@@ -24,6 +25,8 @@ use super::{
     EventRow, MAX_LINK_CURSOR, MAX_LOOKAHEAD_STEPS, OpenError, Session, SessionEvent, validate_action,
 };
 use crate::lab::i18n::{self, Lang};
+use crate::lab::liveness_timeout_us;
+use crate::lab::obligation::stalled_since_us;
 use crate::lab::units::format_scaled;
 use crate::strings;
 
@@ -582,19 +585,28 @@ impl Session {
         let states = [self.branch_state(self.tree.get(first)?), self.branch_state(self.tree.get(second)?)];
         let divergence = Divergence::between(&states[0].run, &states[1].run);
         let until_us = states[0].end_us().min(states[1].end_us());
+        let timeout_us = liveness_timeout_us(self.variant(), self.settings());
         let side = |branch, run: &Run| {
             let last = run.steps_until(until_us);
             let entries = run.index().range(0..last as usize);
             let count = |kind| entries.iter().filter(|entry| entry.kind == kind).count() as u64;
             let has_diverged = divergence.actions_differ && divergence.step < run.len();
-            let properties = run.state_after(last).properties;
+            let state = run.state_after(last);
+            let status = |property: &Property| match property.status {
+                MonitorStatus::Satisfied { .. }
+                    if stalled_since_us(property, &state.world, until_us, timeout_us).is_some() =>
+                {
+                    MonitorStatus::Undecided
+                }
+                _ => property.status.clone(),
+            };
             ComparedBranch {
                 branch,
                 first_step: has_diverged.then_some(divergence.step + 1),
                 messages: count(StepKind::Deliver),
                 lost: count(StepKind::Lost),
                 replies: count(StepKind::Reply),
-                verdicts: properties.into_iter().map(|it| (it.id, it.kind, it.status)).collect(),
+                verdicts: state.properties.iter().map(|it| (it.id, it.kind, status(it))).collect(),
             }
         };
         Some(BranchComparison {

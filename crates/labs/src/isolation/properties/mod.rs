@@ -21,8 +21,13 @@ pub(super) fn select(checked: &[PropertyId], timeout_us: u64) -> Vec<Property> {
         property::SNAPSHOT_ISOLATION.always(Tracker::default(), snapshot_isolation),
         property::NO_DIRTY_READS.always(Vec::new(), no_dirty_reads),
         property::DURABLE.always(LastWrites::default(), durable),
-        property::TRANSACTIONS_FINISH
-            .eventually_on_request(Deadlines { timeout_us, open: Vec::new() }, transactions_finish),
+        property::TRANSACTIONS_FINISH.eventually_on_request(
+            Deadlines { timeout_us, open: Vec::new() },
+            transactions_finish,
+            |deadlines, _| {
+                deadlines.open.iter().map(|open| open.1.saturating_sub(deadlines.timeout_us)).min()
+            },
+        ),
     ];
     properties.retain(|property| checked.iter().any(|id| id.as_str() == property.id));
     if !checked.contains(&property::SERIALIZABLE) {
