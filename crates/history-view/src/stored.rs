@@ -85,14 +85,16 @@ impl StoredReport {
     }
 
     fn describe(&self, anomaly: &Anomaly, frame: LocalizedText, lang: Lang) -> AnomalyText {
+        let operations = anomaly.operations.iter().map(|index| &self.run.operations()[*index]);
+        let last = operations.clone().next_back();
         let details: Vec<_> = anomaly
             .details
             .iter()
             .map(|(name, value)| (*name, cut(&value.to_string(), 0, QUOTED_CHARS)))
+            .chain(last.map(|operation| ("line", operation.line().to_string())))
             .collect();
         let details: Vec<(&str, &str)> = details.iter().map(|(name, text)| (*name, &**text)).collect();
-        let mut text = template(anomaly.kind).fill(lang, &details);
-        let operations = anomaly.operations.iter().map(|index| &self.run.operations()[*index]);
+        let mut text = template(anomaly.kind, last.map(|operation| operation.outcome)).fill(lang, &details);
         let lines = operations.clone().map(|operation| operation.line().to_string());
         for ((from, to), edge) in
             lines.clone().zip(lines.cycle().skip(1)).zip(&anomaly.cycle).take(MAX_LISTED)
@@ -150,9 +152,11 @@ const fn guarantee(workload: Workload) -> LocalizedText {
     }
 }
 
-const fn template(kind: AnomalyKind) -> LocalizedText {
+/// Returns the sentence for an anomaly, given the outcome of its last operation.
+const fn template(kind: AnomalyKind, outcome: Option<Outcome>) -> LocalizedText {
     match kind {
-        AnomalyKind::Unavailable => strings::UNAVAILABLE,
+        AnomalyKind::Unavailable if matches!(outcome, Some(Outcome::Failed)) => strings::REQUEST_FAILED,
+        AnomalyKind::Unavailable => strings::REQUEST_UNANSWERED,
         AnomalyKind::WrongEcho => strings::WRONG_ECHO,
         AnomalyKind::DuplicateId => strings::DUPLICATE_ID,
         AnomalyKind::LostElement => strings::LOST_ELEMENT,

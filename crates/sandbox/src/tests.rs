@@ -38,6 +38,7 @@ fn api_calls_become_effects_in_order() {
         node.setTimer('t', 1.5); node.clearTimer('t'); node.show({ label: 'up', color: 'green' });
         node.log(node.stored, node.id, node.nodeIds, msg.dest, new Set([1]));";
     let send = |dest: &str, kind: &str, is_reply, body: &str| Effect::Send {
+        src: None,
         dest: dest.to_owned(),
         kind: kind.to_owned(),
         is_reply,
@@ -252,7 +253,7 @@ fn budget_is_refilled_by_virtual_time() {
         let mut process = with_handler("node.send('n2', {});");
         (1..6_000).find(|step| {
             process = process.handle(2_000 + step * interval_us, &MESSAGE);
-            process.failure().is_some_and(|failure| failure.kind == FailureKind::Overloaded)
+            process.failure().is_some_and(|failure| failure.kind == FailureKind::TooManyEvents)
         })
     };
     assert!(count_until_failure(1).is_some());

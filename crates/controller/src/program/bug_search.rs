@@ -20,6 +20,8 @@ pub struct BugSearch {
     has_violation: bool,
     /// The cost of the runs without faults.
     cost: OperationCost,
+    /// The id of each violated rule that goes beyond the challenge, and the description of its first violation.
+    remarks: Vec<(String, String)>,
     state: State,
 }
 
@@ -55,6 +57,7 @@ impl BugSearch {
             passed_runs: 0,
             has_violation: false,
             cost: OperationCost::default(),
+            remarks: Vec::new(),
             state: State::Running,
         }
     }
@@ -102,6 +105,13 @@ impl BugSearch {
     }
 
     fn record_run(&mut self, response: &Value) -> State {
+        for remark in response["remarks"].as_array().into_iter().flatten() {
+            if let (Some(id), Some(text)) = (remark[0].as_str(), remark[1].as_str())
+                && self.remarks.iter().all(|(known, _)| known != id)
+            {
+                self.remarks.push((id.to_owned(), text.to_owned()));
+            }
+        }
         if response["violated"] == true {
             self.has_violation = true;
             return State::Running;
@@ -166,6 +176,11 @@ impl BugSearch {
             State::Undecided => strings::CODE_UNDECIDED.get(lang).to_owned(),
             State::Error(reason) => reason.clone(),
         }
+    }
+
+    /// Describes each violated rule that goes beyond the challenge.
+    pub fn remarks(&self) -> impl Iterator<Item = &str> {
+        self.remarks.iter().map(|(_, text)| text.as_str())
     }
 
     /// Describes the cost without faults, once that level has passed.

@@ -189,7 +189,7 @@ impl Trial {
     }
 
     /// Executes up to `max_steps` steps of a finite workload whose faults are repaired. Returns whether the run is over:
-    /// an invariant is violated, or every liveness property holds, or one has waited too long.
+    /// a claimed invariant is violated, or a claimed liveness property has waited too long, or none is still waiting.
     pub(super) fn play_finite(
         &self,
         execution: &mut RunningTrial,
@@ -200,10 +200,13 @@ impl Trial {
         (0..max_steps).any(|_| {
             let state = execution.run.head();
             let due = state.properties.iter().filter(|property| property.is_due());
-            let since_us =
-                due.filter_map(|property| waiting_since_us(property, &state.world, timeout_us)).min();
             let fault_us = execution.run.actions().last().map_or(0, |last| last.time.at_us);
-            since_us.is_none_or(|since_us| state.world.now_us() >= since_us.max(fault_us) + timeout_us)
+            let mut waits = due.filter_map(|property| {
+                let since_us = waiting_since_us(property, &state.world, timeout_us)?.max(fault_us);
+                Some((property.id, state.world.now_us() >= since_us + timeout_us))
+            });
+            waits.clone().all(|(_, is_overdue)| is_overdue)
+                || waits.any(|(id, is_overdue)| is_overdue && self.variant.claims(id))
                 || execution.has_violation()
                 || !execution.observe(u64::MAX, 1, observer)
         })
@@ -264,7 +267,7 @@ impl Trial {
 
     pub(super) fn result(
         &self,
-        RunningTrial { spec, run, replies, cost, max_steps }: RunningTrial,
+        RunningTrial { spec, run, replies, cost, max_steps, .. }: RunningTrial,
     ) -> TrialResult {
         TrialResult {
             steps: run.len(),
@@ -293,6 +296,7 @@ impl Trial {
 
 /// A trial in progress.
 pub(super) struct RunningTrial {
+    variant: &'static dyn Variant,
     spec: RunSpec,
     pub(super) run: Run,
     /// The step limit.
@@ -307,6 +311,7 @@ impl RunningTrial {
         let spec = trial.spec();
         let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));
         Self {
+            variant: trial.variant,
             run: Run::new(config, spec.actions.clone()),
             spec,
             max_steps: MAX_TRIAL_STEPS,
@@ -321,9 +326,9 @@ impl RunningTrial {
         self.observe(until_us, max_steps, &mut |_| {})
     }
 
-    /// Returns whether an invariant has been violated.
+    /// Returns whether a claimed invariant has been violated.
     pub(super) fn has_violation(&self) -> bool {
-        self.run.head().properties.iter().any(Property::is_violated)
+        self.run.head().properties.iter().any(|it| it.is_violated() && self.variant.claims(it.id))
     }
 
     /// Replaces the actions that have yet to be applied.

@@ -4,12 +4,14 @@ mod adversary;
 mod efficiency;
 mod failure_report;
 mod plan;
+mod remark;
 
 use faultscope_sim::FaultKind;
 
 pub use self::efficiency::{EfficiencyReport, Measurement};
 pub use self::failure_report::FailureReport;
 pub use self::plan::CheckPlan;
+pub use self::remark::Remark;
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
@@ -94,6 +96,7 @@ impl FaultLevel {
         LevelRun {
             cost: result.cost,
             is_undecided,
+            remarks: Remark::all(trial.lab, &result.run, &result.properties),
             violation: violation.map(|property| Violation { trial, result, property }),
         }
     }
@@ -111,6 +114,8 @@ pub struct LevelRun {
     pub cost: OperationCost,
     /// Whether a property could be neither confirmed nor refuted. Such a run has not passed.
     pub is_undecided: bool,
+    /// The violated rules that go beyond the challenge.
+    pub remarks: Vec<Remark>,
     /// The first violation, if any.
     pub violation: Option<Violation>,
 }

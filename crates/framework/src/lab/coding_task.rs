@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use faultscope_core::NodeId;
-use faultscope_sim::{Property, Run, Step, World};
+use faultscope_sim::{Property, PropertyId, Run, Step, World};
 
 use crate::lab::failure_trace::FailureTrace;
 use crate::lab::i18n::{Lang, LocalizedText};
@@ -58,6 +58,8 @@ pub struct MaelstromTest {
     pub has_partitions: bool,
     /// Whether the workload ends. A run is then over as soon as its liveness properties hold.
     pub is_finite: bool,
+    /// The properties that are checked although Maelstrom accepts their violation. The variant does not claim them.
+    pub stricter: &'static [PropertyId],
 }
 
 /// Returns the variant's test under Maelstrom's conventions, if `settings` select them.

@@ -635,8 +635,8 @@ pub trait Variant: Sync {
         let info = self.info();
         info.is_fair && id == request_liveness::STRINGS.id
             || info.claims.iter().any(|claim| claim.as_str() == id)
-            // A program must satisfy every property that its conventions select.
-            || self.coding_task().is_some()
+            // A program must satisfy every property that its conventions select, unless it goes beyond the challenge.
+            || self.coding_task().is_some_and(|task| task.maelstrom.stricter.iter().all(|it| it.as_str() != id))
     }
 
     /// See [`LabView::STATE`].

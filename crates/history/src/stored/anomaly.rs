@@ -97,7 +97,7 @@ impl Anomaly {
 pub enum AnomalyKind {
     /// A request did not succeed.
     Unavailable,
-    /// A reply lacks the `payload` of its request.
+    /// A reply has `value` instead of the `payload` of its request.
     WrongEcho,
     /// An `id` was generated twice.
     DuplicateId,
@@ -111,7 +111,7 @@ pub enum AnomalyKind {
     OutOfBounds,
     /// A final `value` is not the acknowledged `sum` plus some additions of unknown outcome.
     ImpossibleSum,
-    /// Two final reads of a counter differ.
+    /// Two final reads of a counter returned `other_value` and `value`.
     Diverged,
     /// A read of `key` returned a `value` that nobody wrote.
     GarbageRead,
@@ -125,11 +125,11 @@ pub enum AnomalyKind {
     NonmonotonicSend,
     /// A consumer of `key` received an `offset` that is not above its earlier `other_offset`.
     NonmonotonicPoll,
-    /// A consumer of `key` skipped `other_offset` to reach `offset`.
+    /// A consumer of `key` skipped `other_offset`, which holds `other_value`, to reach `offset`.
     PollSkip,
-    /// An acknowledged `offset` of `key` was never polled, although the later `other_offset` was.
+    /// A `value` that was acknowledged at an `offset` of `key` was never polled, although the later `other_offset` was.
     LostWrite,
-    /// No poll reached an acknowledged `offset` of `key`.
+    /// No poll reached a `value` that was acknowledged at an `offset` of `key`.
     Unseen,
     /// A reply does not have the reads and writes of its `request`.
     AlteredTransaction,

@@ -126,7 +126,10 @@ impl Adapter for Counter {
                     .with("sum", integer(self.checker.acknowledged_sum())),
             ),
             Convergence::Diverged(read) => {
-                judgment.warn(Anomaly::new(AnomalyKind::Diverged, &[indices[0], indices[read]]));
+                let anomaly = Anomaly::new(AnomalyKind::Diverged, &[indices[0], indices[read]]);
+                judgment.warn(
+                    anomaly.with("other_value", integer(values[0])).with("value", integer(values[read])),
+                );
             }
             Convergence::Undecided => judgment.obstacle = judgment.obstacle.or(Some(Obstacle::TooLarge)),
         }

@@ -69,6 +69,15 @@ pub struct Access {
     pub value: Option<i64>,
 }
 
+/// Returns the access of a transaction that its `read` contradicts in an [`AnomalyKind::InternalRead`]: a later write of
+/// the value read, or else the previous access to the register.
+pub fn contradicted_access(accesses: &[Access], read: Access) -> Option<Access> {
+    let own: Vec<Access> = accesses.iter().copied().filter(|access| access.key == read.key).collect();
+    let mut later = own.iter().skip_while(|access| **access != read);
+    let previous = || Some(own.windows(2).rfind(|pair| pair[1] == read && pair[0].value != read.value)?[0]);
+    later.find(|access| access.is_write && access.value == read.value).copied().or_else(previous)
+}
+
 /// A transaction as its client saw it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Transaction {

@@ -116,7 +116,7 @@ static VARIANTS: &[&dyn Variant] = &[
         Kafka, KAFKA, "kafka", TASK_KAFKA,
         "send {key, msg} → send_ok {offset}\npoll {offsets: {key: offset}} → poll_ok {msgs: {key: [[offset, msg], …]}}\n\
         commit_offsets {offsets} → commit_offsets_ok\nlist_committed_offsets {keys} → list_committed_offsets_ok {offsets}",
-        claims: [VALID_LOGS, VALID_COMMITS, POLLED, COMMITS_KEPT, MAJORITY_SERVES],
+        claims: [VALID_LOGS, VALID_COMMITS, POLLED, COMMITS_KEPT, MAJORITY_SERVES, MONOTONIC_OFFSETS],
         commands: [SEND, POLL, CONSUME, LIST],
         preset: &[setting::SERVERS.preset(2), setting::CLIENTS.preset(4)],
     ),

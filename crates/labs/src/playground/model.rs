@@ -109,15 +109,14 @@ pub(super) fn handler_call(
 impl ChallengeModel {
     fn params(&self, settings: &Settings) -> Params {
         let servers = settings.read(setting::SERVERS);
-        let source = settings.binary_digest().is_none().then(|| self.task.source(settings));
-        let services = ServiceKind::offered(self.challenge, source.as_deref());
+        let program = settings
+            .binary_digest()
+            .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary);
         Params {
             challenge: self.challenge,
-            program: settings
-                .binary_digest()
-                .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary),
+            services: ServiceKind::offered(self.challenge, &program, is_maelstrom(settings)),
+            program,
             servers,
-            services,
             update_window: settings
                 .read_offered(setting::UPDATE_WINDOW)
                 .filter(|_| self.has_update_window(settings))

@@ -1,6 +1,7 @@
 //! Tests that correct, flawed and broken programs get the right verdicts.
 
 mod conventions;
+mod monotonic;
 mod mutants;
 mod names;
 mod service_replies;

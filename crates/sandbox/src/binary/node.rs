@@ -58,7 +58,7 @@ impl BinaryNode {
             State::Blocked { wake_at_us } => wake_at_us,
             State::OutOfFuel => {
                 // `Entry::record` tells a loop from an overload, by the fuel that this input had.
-                outcome.fuel = 0;
+                outcome.fuel = -1;
                 return Err(Stop::BusyLoop);
             }
             State::Exited(status) => return Err(diagnosis::diagnose(&stderr, Some(status))),

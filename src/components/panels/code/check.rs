@@ -151,6 +151,7 @@ fn search_view(search: &BugSearch, lang: Lang) -> Html {
                 <p class={classes!(search.failure().map(|_| "found"))}>{ search.describe(lang) }</p>
             </div>
             if search.is_shrinking() { <progress aria-label={search.describe(lang)} /> }
+            { for search.remarks().map(|remark| html! { <p class="muted">{ remark }</p> }) }
             <p class="muted">{ search.describe_cost(lang) }</p>
         </>
     }

@@ -26,9 +26,14 @@ pub(super) fn check(run: &str, level: usize, seed: u64, shrinks: bool, lang: Lan
     });
     let OperationCost { operations, successes, messages, total_latency_us, max_latency_us } = run.cost;
     let cost = [operations, successes, messages, total_latency_us, max_latency_us];
-    Ok(
-        json!({"cost": cost, "undecided": run.is_undecided, "violated": run.violation.is_some(), "failure": failure}),
-    )
+    let remarks: Value = run.remarks.iter().map(|it| json!([it.property_id(), it.describe(lang)])).collect();
+    Ok(json!({
+        "cost": cost,
+        "undecided": run.is_undecided,
+        "violated": run.violation.is_some(),
+        "failure": failure,
+        "remarks": remarks,
+    }))
 }
 
 pub(super) fn open_measurement(run: &str) -> Result<Value, String> {

@@ -44,7 +44,7 @@ impl Client {
                 let json = request_body(request.operation, request.operation.message_id(op)).into();
                 fx.send(
                     request.server,
-                    Message { kind: request.operation.kind().into(), is_reply: false, json },
+                    Message { kind: request.operation.kind().into(), is_reply: false, json, origin: None },
                 );
                 fx.set_timer(Timer::Request(op), fx.params().timeout_us);
                 self.pending.insert(op, request);

@@ -153,6 +153,7 @@ impl Server {
     }
 
     fn receive(&mut self, from: NodeId, message: &Message, fx: &mut Effects<'_, PlaygroundNode>) {
+        let from = message.origin.unwrap_or(from);
         let event = Event::Message { src: &fx.params().name_of(from), body: &message.json };
         self.run(&event, Call::OnMessage(from, message.json.clone()), fx);
     }
@@ -200,10 +201,22 @@ impl Server {
         }
     }
 
-    /// Sends a message. Maelstrom stops reading the output of a node that names an unknown recipient.
-    fn send(&mut self, dest: &str, message: Message, fx: &mut Effects<'_, PlaygroundNode>) {
+    /// Sends a message. Maelstrom stops reading the output of a node that names an unknown sender or recipient.
+    fn send(
+        &mut self,
+        src: Option<&str>,
+        dest: &str,
+        mut message: Message,
+        fx: &mut Effects<'_, PlaygroundNode>,
+    ) {
         let (config, params) = (fx.node_config(), fx.params());
-        match params.node_named(dest).filter(|id| !id.is_client() || config.clients.contains(id)) {
+        let node_named =
+            |name: &str| params.node_named(name).filter(|id| !id.is_client() || config.clients.contains(id));
+        message.origin = src.and_then(node_named);
+        if let Some(src) = src.filter(|_| message.origin.is_none() && self.breach.is_none()) {
+            return self.stop(FailureKind::UnknownSource(abbreviate(src, 40)), fx);
+        }
+        match node_named(dest) {
             _ if dest == SETUP_CLIENT || self.breach.is_some() => {}
             Some(to) => {
                 if let Some(setup) = &mut self.setup {
@@ -233,10 +246,12 @@ impl Server {
         }
         for effect in self.process.clone().effects() {
             match effect {
-                Effect::Send { dest, kind, is_reply, body } => {
+                Effect::Send { src, dest, kind, is_reply, body } => {
+                    let (kind, json) = (kind.as_str().into(), body.clone());
                     self.send(
+                        src.as_deref(),
                         dest,
-                        Message { kind: kind.as_str().into(), is_reply: *is_reply, json: body.clone() },
+                        Message { kind, is_reply: *is_reply, json, origin: None },
                         fx,
                     );
                 }
