@@ -265,3 +265,13 @@ fn epoch_label_matches_ballot() {
     }
     assert!(seen.is_superset(&[(1, 1), (1, 5), (2, 1), (41, 3)].into()), "{seen:?}");
 }
+
+/// Replicas learn about twice as fast as their disks write. Every queued write used to stay in memory.
+#[test]
+fn queued_writes_do_not_grow_with_the_log() {
+    let session = play("paxos:multi;r1;s1;@55000000crash.n1;@55100000restart.n1", 60_000_000);
+    let world = &session.run().head().world;
+    let queued: usize = world.nodes().map(|node| node.pending_writes().len()).sum();
+    assert!(queued < 100, "{queued} writes are queued");
+    assert!(violations_of(session.run()).is_empty());
+}

@@ -51,7 +51,9 @@ impl Learner {
     fn learn(&mut self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         self.open.remove(&slot);
         if self.replica.learn(slot, entry) {
-            fx.persist_lazily(Stable { log: self.replica.journal.clone(), ..Stable::default() });
+            if self.replica.is_write_due() {
+                fx.persist_lazily(Stable { log: self.replica.journal.clone(), ..Stable::default() });
+            }
             fx.note(Note::Learned { slot, entry });
         }
         self.observe_chosen_slot(slot, fx);

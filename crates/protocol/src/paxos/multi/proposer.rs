@@ -301,7 +301,9 @@ impl Proposer {
         if !self.replica.learn(slot, entry) {
             return;
         }
-        fx.persist_lazily(self.stable());
+        if self.replica.is_write_due() {
+            fx.persist_lazily(self.stable());
+        }
         fx.note(Note::Learned { slot, entry });
         if self.phase != Phase::Leading {
             return;

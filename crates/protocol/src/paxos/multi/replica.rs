@@ -6,6 +6,11 @@ use faultscope_core::collections::VecMap;
 use super::message::{Command, Entry, Value};
 use super::{BySlot, Journal};
 
+/// The length up to which a log is written after every new entry.
+const SHORT_LOG_ENTRIES: usize = 1_024;
+/// The number of times that a longer log is written while its length doubles.
+const WRITES_PER_DOUBLING: usize = 32;
+
 /// A replica of the log. Entries are applied in slot order, up to the first gap.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LogReplica {
@@ -39,6 +44,15 @@ impl LogReplica {
         self.journal.record(slot, entry, &self.log);
         self.apply();
         true
+    }
+
+    /// Returns whether to write the log, now that it has a new entry.
+    ///
+    /// A replica can learn faster than its disk writes, so writing every entry would queue writes without bound. A
+    /// long log is written in batches of about 3% of its length. Entries that a crash loses are fetched again.
+    pub(super) fn is_write_due(&self) -> bool {
+        let len = self.log.len();
+        len <= SHORT_LOG_ENTRIES || len.is_multiple_of(len.next_power_of_two() / 2 / WRITES_PER_DOUBLING)
     }
 
     /// Returns the highest learned slot, or 0 if the log is empty.
