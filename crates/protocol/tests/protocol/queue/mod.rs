@@ -147,6 +147,31 @@ fn late_record_does_not_open_a_transaction() {
     }
 }
 
+/// KAFKA-17754: without an epoch bump, a delayed copy of a commit or abort request ends the next transaction.
+#[test]
+fn late_end_txn_does_not_end_the_next_transaction() {
+    let abort = Command::Abort { value: 1, count: 1 };
+    for (without, is_ended) in [(DisabledRules(0), false), (disable!(Rule::EpochPerTransaction), true)] {
+        for (first, marker) in [(SEND, RecordKind::Commit), (abort, RecordKind::Abort)] {
+            let params = Params { transactions: true, without, ..Params::default() };
+            let mut cluster = Cluster::for_queue(params, 0);
+            let op = cluster.command(c(1), first);
+            let late = cluster.settle_dropping(|envelope| matches!(envelope.body, Message::EndTxn { .. }));
+            cluster.fire(c(1), Timer::Request);
+            cluster.settle();
+            assert!(cluster.replies.contains_key(&op));
+            cluster.command(c(1), Command::Send { value: 2, count: 1 });
+            cluster.settle_dropping(|envelope| matches!(envelope.body, Message::ProduceResponse { .. }));
+            late.into_iter().for_each(|envelope| cluster.deliver(envelope));
+            cluster.settle();
+            let log = &cluster.broker(2).replicas[0].log;
+            let kinds: Vec<RecordKind> = log.iter_from(2).map(|(_, record)| record.kind).collect();
+            assert_eq!(kinds[0], RecordKind::Transactional);
+            assert_eq!(kinds.get(1), is_ended.then_some(&marker), "{first:?}");
+        }
+    }
+}
+
 /// The coordinator and the producer crash when only one of two topics has its marker.
 #[test]
 fn transaction_stays_atomic_across_coordinator_crash() {
