@@ -114,6 +114,18 @@ fn truncated_replica_leads_only_without_elr() {
 }
 
 #[test]
+fn leader_with_an_empty_disk_is_replaced() {
+    let mut cluster = Cluster::for_queue(Params::default(), 0);
+    cluster.crash(n(2));
+    cluster.nodes.get_mut(&n(2)).expect("n2").disk = Stable::Blank;
+    cluster.restart(n(2));
+    cluster.settle();
+    cluster.fire(n(2), Timer::Heartbeat);
+    cluster.settle();
+    assert_eq!(cluster.partition().leader, Some(n(3)));
+}
+
+#[test]
 fn idempotence_deduplicates_retries() {
     for idempotence in [true, false] {
         let mut cluster = Cluster::for_queue(Params { idempotence, ..Params::default() }, 0);
