@@ -361,7 +361,7 @@ pub(crate) struct HistoryArgs {
     /// Value with which every key starts, e.g. 0 or '"text"' (default: nil).
     #[arg(long, value_name = "VALUE", conflicts_with = "run", allow_negative_numbers = true)]
     pub(crate) initial: Option<String>,
-    /// Model for txn-rw-register (default: the one in jepsen.log, or read-committed).
+    /// Model for transactions (default: the one in jepsen.log, or read-committed).
     #[arg(long, alias = "consistency-models", value_name = "MODEL", conflicts_with = "run", value_parser = model_parser())]
     pub(crate) consistency_model: Option<Model>,
     /// Simulate a run and check the history of its clients.

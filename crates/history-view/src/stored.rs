@@ -45,7 +45,7 @@ impl StoredReport {
 
     /// Returns the consistency model, if the workload has one.
     pub fn model(&self) -> Option<Model> {
-        (self.run.workload == Workload::Transactions).then_some(self.run.model)
+        self.run.workload.has_model().then_some(self.run.model)
     }
 
     /// Formats the number of operations, in total and per outcome.
@@ -64,10 +64,13 @@ impl StoredReport {
     pub fn explanation(&self, lang: Lang) -> Vec<String> {
         let judgment = &self.judgment;
         let assumption = |line: u64| fill!(strings::ASSUMED_FINAL, lang, line);
+        let is_valid = judgment.is_valid() == Some(true);
+        let ignores_time = self.model().is_some_and(|model| model < Model::StrictSerializable);
         let sentences = [
             Some(fill!(strings::WORKLOAD, lang, workload = self.run.workload.id())),
             self.model().map(|model| fill!(strings::MODEL, lang, model = model.id())),
-            (judgment.is_valid() == Some(true)).then(|| guarantee(self.run.workload).get(lang).to_owned()),
+            is_valid.then(|| guarantee(self.run.workload).get(lang).to_owned()),
+            (is_valid && ignores_time).then(|| strings::TIME_UNCHECKED.get(lang).to_owned()),
             judgment.obstacle.map(|obstacle| describe_obstacle(obstacle, lang)),
             judgment.assumed_final_line.map(assumption),
         ];
@@ -110,6 +113,10 @@ impl StoredReport {
             text += if lang == Lang::En { " " } else { "" };
             text += &fill!(sentence, lang, from, to, key);
         }
+        if anomaly.is_inferred {
+            text += if lang == Lang::En { " " } else { "" };
+            text += strings::INFERRED_ORDER.get(lang);
+        }
         let ellipsis = (operations.len() > MAX_LISTED).then(|| "…".to_owned());
         AnomalyText {
             summary: fill!(frame, lang, name = anomaly.kind.id(), text),
@@ -145,10 +152,11 @@ const fn guarantee(workload: Workload) -> LocalizedText {
     match workload {
         Workload::Echo => strings::VALID_ECHO,
         Workload::UniqueIds => strings::VALID_IDS,
-        Workload::Broadcast | Workload::GrowOnlySet => strings::VALID_SET,
+        Workload::Broadcast | Workload::GrowOnlySet | Workload::Set => strings::VALID_SET,
         Workload::GrowOnlyCounter | Workload::PositiveNegativeCounter => strings::VALID_COUNTER,
+        Workload::Counter => strings::VALID_COUNTER_BOUNDS,
         Workload::Kafka => strings::VALID_KAFKA,
-        Workload::Transactions => strings::VALID_TRANSACTIONS,
+        Workload::Transactions | Workload::ListTransactions => strings::VALID_TRANSACTIONS,
     }
 }
 
@@ -178,6 +186,8 @@ const fn template(kind: AnomalyKind, outcome: Option<Outcome>) -> LocalizedText 
         AnomalyKind::IntermediateRead => strings::INTERMEDIATE_READ,
         AnomalyKind::InternalRead => strings::INTERNAL_READ,
         AnomalyKind::LostUpdate => strings::LOST_UPDATE,
+        AnomalyKind::IncompatibleOrder => strings::INCOMPATIBLE_ORDER,
+        AnomalyKind::MisplacedAppend => strings::MISPLACED_APPEND,
         AnomalyKind::Cycle(_) => strings::CYCLE,
     }
 }

@@ -117,7 +117,7 @@ fn isolated(
     };
     // The checker prefers the anomalies that Maelstrom rejects, so another one cannot hide them.
     let is_reported = |found: &Anomaly| {
-        *scope == Scope::All || found.kind.is_checked_by_maelstrom(*model) == (*scope == Scope::Maelstrom)
+        *scope == Scope::All || found.is_checked_by_maelstrom(*model) == (*scope == Scope::Maelstrom)
     };
     let Some(found) = found.filter(is_reported) else { return Observation::Held };
     let involved: Vec<_> = found.transactions.iter().filter_map(|&id| history.describe(id)).collect();
