@@ -191,3 +191,68 @@ const fn template(kind: AnomalyKind, outcome: Option<Outcome>) -> LocalizedText 
         AnomalyKind::Cycle(_) => strings::CYCLE,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use faultscope_history::{Contents, Reader};
+
+    use super::*;
+
+    /// Asserts that the first anomaly of operations such as `0 read nil > ok 3`, separated by semicolons, names a fact.
+    /// The default completion is `ok`, and its default value is that of the invocation.
+    #[track_caller]
+    fn assert_names(operations: &str, fact: &str) {
+        let expand = |operation: &str| {
+            let (call, completion) = operation.split_once(" > ").unwrap_or((operation, "ok"));
+            let (process, call) = call.split_once(' ').unwrap();
+            let (function, argument) = call.split_once(' ').unwrap();
+            let (kind, result) = completion.split_once(' ').unwrap_or((completion, argument));
+            format!(
+                "{process}\t:invoke\t:{function}\t{argument}\n{process}\t:{kind}\t:{function}\t{result}\n"
+            )
+        };
+        let text: String = operations.split("; ").map(expand).collect();
+        let mut reader = Reader::new(&text);
+        let contents = std::iter::repeat_with(|| reader.advance()).find_map(Result::transpose).unwrap();
+        let Ok(Contents::Workload(run)) = contents else { panic!("no workload in {text}") };
+        let report = StoredReport { judgment: run.judge().unwrap(), run };
+        let [english, chinese] = [Lang::En, Lang::Zh].map(|lang| report.anomalies(lang).remove(0).summary);
+        assert!(english.contains(fact) && !chinese.contains('{'), "{english} {chinese}");
+    }
+
+    #[test]
+    fn anomalies_name_the_values_that_conflict() {
+        for (operations, fact) in [
+            ("0 echo 1 > ok {:echo 2}", "echoes 2 instead of 1"),
+            ("0 generate nil > ok 1; 0 generate nil > fail", "line 4 failed"),
+            ("0 generate nil > ok 1; 0 generate nil > info", "line 4 timed out"),
+            (
+                "0 add 2; 1 add 4 > info; 0 read nil > ok 2; 3 read nil > ok 6",
+                "one returned 2, and the other 6",
+            ),
+            (
+                "0 txn [[:w 1 5] [:w 1 6]]; 1 txn [[:r 1 nil]] > ok [[:r 1 5]]",
+                "5, which the writing transaction later replaced with 6",
+            ),
+            ("0 txn [[:w 1 5] [:r 1 nil]]", "nil, which contradicts the value 5"),
+        ] {
+            assert_names(operations, fact);
+        }
+    }
+
+    #[test]
+    fn log_anomalies_name_the_missing_message() {
+        let sends = "0 assign [9]; 1 send [[:send 9 5]] > ok [[:send 9 [0 5]]]; \
+            1 send [[:send 9 6]] > ok [[:send 9 [1 6]]]; 1 send [[:send 9 7]] > ok [[:send 9 [2 7]]]";
+        for (records, fact) in [
+            ("[0 5] [2 7]", "skipped offset 1, which holds message 6"),
+            ("[2 7]", "Message 5 was acknowledged at offset 0"),
+            ("[0 5] [1 6]", "Message 7 was acknowledged at offset 2"),
+        ] {
+            assert_names(
+                &format!("{sends}; 2 assign [9]; 2 poll [[:poll]] > ok [[:poll {{9 [{records}]}}]]"),
+                fact,
+            );
+        }
+    }
+}

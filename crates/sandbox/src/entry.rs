@@ -174,7 +174,8 @@ mod tests {
         let mut parent = None;
         (0..burst * 30_000_000 / interval_us).find_map(|index| {
             let at_us = index / burst * interval_us;
-            let mut entry = Entry::new(start.clone(), parent.as_ref(), at_us, Input::Timer("0".into()));
+            let mut entry =
+                Entry::new(start.clone(), parent.as_ref(), at_us.into(), Input::Timer("0".into()));
             let send = Effect::Send {
                 src: None,
                 dest: String::new(),

@@ -148,9 +148,9 @@ pub enum AnomalyKind {
     Unseen,
     /// A reply does not have the reads and writes of its `request`.
     AlteredTransaction,
-    /// A read of `key` returned a `value` that its writer later replaced.
+    /// A read of `key` returned a `value` that its writer later replaced with `other_value`.
     IntermediateRead,
-    /// A read of `key` returned a `value` that contradicts its own transaction.
+    /// A read of `key` returned a `value` that contradicts the `other_value` in its own transaction.
     InternalRead,
     /// Two transactions read the same `value` of `key` and both overwrote it.
     LostUpdate,

@@ -73,10 +73,18 @@ impl Transactions {
             cycle: found.cycle.iter().map(|edge| Some((edge.kind, self.names.value(edge.key?)))).collect(),
             is_inferred: found.is_inferred && self.model >= Model::SnapshotIsolation,
         };
-        match found.read {
-            Some(read) => self.names.with_access(anomaly, read),
-            None => anomaly,
-        }
+        let Some(read) = found.read else { return anomaly };
+        let first = anomaly.operations.first().map_or(&[][..], |index| &self.transactions[*index].accesses);
+        let other = match kind {
+            AnomalyKind::InternalRead => transactions::contradicted_access(first, read),
+            AnomalyKind::IntermediateRead => {
+                first.iter().copied().rfind(|it| it.is_write && it.key == read.key)
+            }
+            _ => None,
+        };
+        let mut anomaly = self.names.with_access(anomaly, read);
+        anomaly.details.extend(other.map(|other| ("other_value", self.names.accessed(other))));
+        anomaly
     }
 }
 
