@@ -77,6 +77,8 @@ pub trait MonitorState: Clone + Hash + Send + Sync + 'static {}
 impl<S: Clone + Hash + Send + Sync + 'static> MonitorState for S {}
 
 /// Checks one property. Monitors are cloned into snapshots and are part of the search state.
+///
+/// A search caches results, so they must depend only on the hashed state, the world and the step.
 pub trait Monitor: Send + Sync {
     /// Examines the world after a step.
     fn observe(&mut self, world: &World, step: &Step) -> Observation;

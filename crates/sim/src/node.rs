@@ -409,13 +409,6 @@ impl Node {
         self.inbox.remove(first.unwrap_or(0))
     }
 
-    /// Estimates memory use in bytes, ignoring sharing.
-    pub(crate) fn estimated_bytes(&self) -> u32 {
-        let links = self.links.unshared_bytes(None);
-        let timers = self.timers.capacity() * size_of::<ArmedTimer>();
-        (size_of::<Self>() + links + timers) as u32 + self.machine.estimated_bytes()
-    }
-
     /// Returns the number of times the node has crashed.
     pub fn crash_count(&self) -> u32 {
         self.incarnation

@@ -102,7 +102,7 @@ impl<'a, P: Protocol> TypedWorld<'a, P> {
 
     /// Returns the protocol parameters, or `None` if there is no server.
     pub fn params(self) -> Option<&'a P::Params> {
-        self.servers().next()?.params()
+        self.erased.params()
     }
 
     /// Returns the messages in flight.

@@ -2,6 +2,7 @@
 //! compared with Stateright.
 
 mod actors;
+mod caches;
 mod counterexamples;
 mod counts;
 mod models;
