@@ -17,7 +17,7 @@ pub const BOUNDS: [Bound; BOUND_COUNT] = [
     ("timers", strings::SEARCH_TIMERS, "6", |number| number + 1),
     ("commands", strings::SEARCH_COMMANDS, "1", |number| number + 1),
     ("depth", strings::SEARCH_DEPTH, "any", |number| number),
-    ("states", strings::SEARCH_STATES, "1000000", |number| number * 2),
+    ("states", strings::SEARCH_STATES, "10000000", |number| number * 2),
     ("memory_mb", strings::SEARCH_MEMORY, "512", |number| number * 2),
 ];
 
@@ -66,10 +66,10 @@ mod tests {
         assert_eq!(
             bounds.join(" "),
             "disks=pending goal=first crashes=1 drops=0 duplicates=0 pauses=0 timers=6 commands=1 \
-             depth=any states=1000000 memory_mb=512"
+             depth=any states=10000000 memory_mb=512"
         );
         let wider = widened(&inputs);
-        assert_eq!(wider, ["2", "1", "1", "1", "7", "2", "", "2000000", "1024"].map(str::to_owned));
+        assert_eq!(wider, ["2", "1", "1", "1", "7", "2", "", "20000000", "1024"].map(str::to_owned));
     }
 
     #[test]
