@@ -402,6 +402,26 @@ fn explore_finds_reproducible_counterexample() {
 }
 
 #[test]
+fn explore_uses_the_variants_scenario_unless_overridden() {
+    let explore = |extra: &[&str]| -> Value {
+        let output = invoke(&[&["explore", "raft", "--variant", "forget-vote", "--json"], extra].concat());
+        serde_json::from_str(&utf8(&output.stdout)).expect("JSON")
+    };
+    let is_refuted = |report: &Value| {
+        let mut properties = report["properties"].as_array().expect("properties").iter();
+        properties.any(|property| property["verdict"] == "broken")
+    };
+    assert!(is_refuted(&explore(&[])));
+    let without_crashes = explore(&["--crashes", "0"]);
+    assert!(!is_refuted(&without_crashes) && without_crashes["exhausted"] == true);
+    let larger = explore(&["--set", "servers=4"]);
+    assert!(is_refuted(&larger) && as_str(&larger["start"]).contains("servers=4;clients=0"), "{larger}");
+    let own_run = explore(&["--at", "40", "--max-depth", "1"]);
+    assert!(!as_str(&own_run["start"]).contains("clients=0"), "{own_run}");
+    assert_eq!(own_run["bounds"], "--crashes 0 --timers 2 --commands 1 --disks immediate");
+}
+
+#[test]
 fn explore_reports_whether_it_was_exhaustive() {
     let (lab, variant) = find_variant("right");
     let explore = |extra: &[&str]| {

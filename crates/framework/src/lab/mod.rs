@@ -23,6 +23,7 @@ pub mod operation_cost;
 pub mod prelude;
 pub mod request_liveness;
 pub mod schema;
+pub mod search_scenario;
 mod settling;
 pub mod text_setting;
 mod type_erasure;
@@ -44,6 +45,7 @@ use self::experiment::{Experiment, ProductPreset};
 use self::model::{LabAssumptions, LabModel};
 use self::on_call_console::OnCallConsole;
 use self::request_liveness::StallReason;
+use self::search_scenario::SearchScenario;
 pub use self::settling::{MIN_SETTLE_TIME_US, liveness_timeout_us};
 #[cfg(doc)]
 use self::view::LabView;
@@ -581,6 +583,9 @@ pub trait Variant: Sync {
 
     /// See [`LabModel::settings`].
     fn settings(&self) -> Vec<Setting>;
+
+    /// Returns the default start and bounds of a state-space search, if the variant has its own.
+    fn search_scenario(&self) -> Option<&'static SearchScenario>;
 
     /// See [`LabModel::commands`].
     fn commands(&self) -> &'static [CommandSchema];

@@ -6,4 +6,5 @@ mod caches;
 mod counterexamples;
 mod counts;
 mod models;
+mod scenarios;
 mod symmetry;
