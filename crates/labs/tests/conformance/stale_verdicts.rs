@@ -33,7 +33,9 @@ fn work_that_becomes_overdue_is_not_met_before(lab: &'static Lab) {
             let is_met = |property: &&Property| verdict::for_session(&session, property).is_satisfied();
             let met = Vec::from_iter(session.properties().iter().filter(is_met).map(|property| property.id));
             session.advance(7_000_000, u64::MAX);
-            let stalled = session.properties().iter().filter(|it| it.is_due() && it.held_us < 2_000_000);
+            // Work that begins later, such as the ring's scheduled departure, is reported as progress.
+            let is_stalled = |it: &&Property| it.is_due() && it.held_us.max(it.progress_us) < 2_000_000;
+            let stalled = session.properties().iter().filter(is_stalled);
             problems.extend(stalled.filter(|it| met.contains(&it.id)).map(|it| format!("{}: {spec}", it.id)));
         }
     }
