@@ -6,14 +6,15 @@ use super::workloads::{assert_anomaly, open};
 const ALONE: &str = "servers=1;latency_us=100-100";
 
 /// Returns a program that adds the next of `answers`, a JavaScript list of objects, to each reply. It waits for an
-/// answer's `delay`, in milliseconds.
+/// answer's `delay`, in milliseconds, and ignores any further requests. The first request has the `msg_id` 2.
 fn scripted(answers: &str) -> String {
     format!(
         "const answers = [{answers}], replies = [];
         export function onTimer(node, index) {{ node.reply(...replies[index]); }}
         export function onMessage(node, msg) {{
-          if (msg.body.type === 'topology') return;
-          const index = node.stored ?? 0, {{ delay = 0, ...fields }} = answers[index];
+          const index = node.stored ?? 0;
+          if (msg.body.type === 'topology' || index === answers.length) return;
+          const {{ delay = 0, ...fields }} = answers[index];
           replies[index] = [msg, {{ type: msg.body.type + '_ok', ...fields }}];
           node.persist(index + 1);
           node.setTimer(index, delay);
@@ -41,9 +42,9 @@ fn each_ordered_answer_is_checked_and_explained() {
     for (id, answers, actions, expected) in [
         (
             "broadcast",
-            "{}, { messages: [1] }, { messages: [] }",
+            "{}, { messages: [2] }, { messages: [] }",
             "do.c1.broadcast.n1 do.c1.read.n1 do.c2.read.n1",
-            ["Message disappeared", "message 1"],
+            ["Message disappeared", "message 2"],
         ),
         (
             "g-counter",
@@ -71,7 +72,7 @@ fn each_ordered_answer_is_checked_and_explained() {
         ),
         (
             "kafka",
-            "{ offset: 0 }, { offset: 1 }, { msgs: { 0: [[0, 1]] } }, { msgs: { 0: [[1, 2]] } }",
+            "{ offset: 0 }, { offset: 1 }, { msgs: { 0: [[0, 2]] } }, { msgs: { 0: [[1, 3]] } }",
             "do.c1.send.n1.0 do.c1.send.n1.0 do.c1.poll.n1 do.c2.poll.n1",
             ["Log 0 went backwards", "returned offset 0, but a later poll there skipped it"],
         ),
@@ -114,8 +115,8 @@ fn only_a_crash_of_a_server_excuses_a_regression() {
 fn consistency_model_decides_whether_a_read_may_go_backwards() {
     let register = "do.c1.write.n1.0.1 do.c1.write.n1.0.2 do.c1.read.n1.0 do.c2.read.n1.0";
     assert_eq!(violated("lin-kv", "{}, {}, { value: 2 }, { value: 1 }", "", register), ["linearizable"]);
-    let answers = "{ txn: [['r', 0, null], ['w', 0, 11], ['r', 1, null], ['w', 1, 13]] },
-        { txn: [11, 13, null, null].map((value, key) => ['r', key, value]) },
+    let answers = "{ txn: [['r', 0, null], ['w', 0, 21], ['r', 1, null], ['w', 1, 23]] },
+        { txn: [21, 23, null, null].map((value, key) => ['r', key, value]) },
         { txn: [0, 1, 2, 3].map((key) => ['r', key, null]) }";
     for (model, expected) in [("serializable", &[][..]), ("strict-serializable", &["isolated"])] {
         let (settings, actions) =
@@ -136,7 +137,7 @@ fn documented_exceptions_are_accepted() {
         ),
         (
             "kafka",
-            "{ offset: 0 }, { msgs: { 0: [[0, 1]] } }, { msgs: {} }",
+            "{ offset: 0 }, { msgs: { 0: [[0, 2]] } }, { msgs: {} }",
             "",
             "do.c1.send.n1.0 do.c1.poll.n1 do.c1.poll.n1",
         ),

@@ -69,7 +69,7 @@ fn a_binary_gets_the_services_that_it_names() {
 #[test]
 fn a_message_under_another_id_is_delivered_and_remarked_on() {
     let forward = ("c1 → n0", r#""type":"forwarded""#);
-    let reply = ("c1", r#""type":"echo_ok","echo":"Please echo 1","in_reply_to":1"#);
+    let reply = ("c1", r#""type":"echo_ok","echo":"Please echo 2","in_reply_to":2"#);
     let mut session = open("echo", &[INIT_OK, forward, reply], ";clients=1;update_window=1");
     let (violation, remarks) = remarks(&session);
     assert_eq!((violation, remarks.len()), (None, 1));

@@ -49,7 +49,8 @@ fn local_log(old: &str, new: &str) -> String {
 }
 
 pub(super) fn open(id: &str, source: &str, settings: &str) -> Session {
-    faultscope_labs::open(&format!("{};{settings}", spec(id, source))).expect("the run should open")
+    faultscope_labs::catalogue::open_at_start(&format!("{};{settings}", spec(id, source)))
+        .expect("the run should open")
 }
 
 /// Returns the property that a run of this level violates.
@@ -105,7 +106,7 @@ fn log_anomalies_are_named_and_explained() {
         "kafka",
         &descending,
         sends,
-        ["nonmonotonic-send", "previous message, 1, has the higher offset 990"],
+        ["nonmonotonic-send", "previous message, 2, has the higher offset 990"],
     );
 }
 
@@ -125,7 +126,7 @@ fn messages_say_which_way_a_reply_is_wrong() {
     };
     let requests = "servers=1;latency_us=100-100;@1do.c1.broadcast.n1;@1000do.c1.read.n1";
     for (body, expected) in [
-        ("messages: [1, 1]", ["Invalid read", "message 1 twice"]),
+        ("messages: [2, 2]", ["Invalid read", "message 2 twice"]),
         ("messages: [7]", ["Invalid read", "message 7 although nobody"]),
         ("type: 'error', code: 11", ["Failed request", r#""code":11"#]),
     ] {
