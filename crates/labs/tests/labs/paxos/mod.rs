@@ -99,13 +99,13 @@ impl DiskOracle {
     /// Observes a Multi-Paxos step. One promise covers all slots, so it is recorded under instance 0.
     fn observe_multi(&mut self, node: &Node, step: &Step) {
         if let Some(disk) = node.durable::<multi::Stable>() {
-            for (&slot, vote) in &disk.accepted {
+            for (slot, vote) in disk.accepted.iter() {
                 self.record_acceptance(node.id, (slot, 0), vote.ballot, format!("{:?}", vote.entry));
             }
             disk.log
                 .entries()
                 .iter()
-                .for_each(|(&slot, entry)| self.check_learned(slot, format!("{entry:?}")));
+                .for_each(|(slot, entry)| self.check_learned(slot, format!("{entry:?}")));
         }
         for message in sent_messages::<multi::Message>(step) {
             match *message {

@@ -38,7 +38,7 @@ impl Learner {
     }
 
     fn on_accepted(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
-        if self.replica.log.contains_key(&slot) {
+        if self.replica.log.contains(slot) {
             return;
         }
         let acceptors = self.open.entry(slot).or_default().entry(vote).or_default();

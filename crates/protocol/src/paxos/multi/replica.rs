@@ -37,7 +37,7 @@ impl LogReplica {
 
     /// Records a chosen entry and returns whether it is new.
     pub(super) fn learn(&mut self, slot: u64, entry: Entry) -> bool {
-        if self.log.contains_key(&slot) {
+        if self.log.contains(slot) {
             return false;
         }
         self.log.insert(slot, entry);
@@ -57,7 +57,7 @@ impl LogReplica {
 
     /// Returns the highest learned slot, or 0 if the log is empty.
     pub fn last_slot(&self) -> u64 {
-        self.log.iter().next_back().map_or(0, |(&slot, _)| slot)
+        self.log.iter().next_back().map_or(0, |(slot, _)| slot)
     }
 
     /// Returns the result of `op` if it is the client's latest applied command.
@@ -66,7 +66,7 @@ impl LogReplica {
     }
 
     fn apply(&mut self) {
-        while let Some(&entry) = self.log.get(&self.first_unchosen_slot) {
+        while let Some(&entry) = self.log.get(self.first_unchosen_slot) {
             self.first_unchosen_slot += 1;
             if let Entry::Command { client, op, body } = entry {
                 self.apply_command(client, op, body);
