@@ -293,27 +293,31 @@ fn faulty_bounds() -> Bounds {
 /// Each monitor stores something that the step's own node does not determine.
 #[test]
 fn cached_monitors_may_read_anything() {
-    fn store(state: &mut u64, value: u64) -> Observation {
-        // Keep the last few values, so that one monitor state still recurs in different worlds.
-        *state = (*state << 8 | value) & 0xff_ffff;
+    // Skip most steps, or else the last value and the step would determine a counter's next value.
+    fn store(state: &mut u64, step: &Step, value: u64) -> Observation {
+        if step.kind == StepKind::Timer || step.kind == StepKind::Deliver && step.node == Some(N1) {
+            *state = value;
+        }
         Observation::NotApplicable
     }
     fn count(node: Option<&Node>) -> u64 {
         node.and_then(Node::machine::<Toy>).map_or(0, |toy| toy.count)
     }
     let monitors: [fn(&mut u64, &World, &Step) -> Observation; 12] = [
-        |state, world, _| store(state, count(world.node(N3))),
-        |state, world, _| store(state, count(world.servers().find(|node| count(Some(node)) > 0))),
-        |state, world, _| store(state, world.clients().map(|node| node.timers().len() as u64).sum::<u64>()),
-        |state, world, _| store(state, world.active_faults().len() as u64),
-        |state, world, _| store(state, world.live_commands().count() as u64),
-        |state, world, _| store(state, world.messages_in_flight().count() as u64),
-        |state, world, _| store(state, world.messages_sent()),
-        |state, world, _| store(state, world.messages_lost()),
-        |state, world, _| store(state, world.steps()),
-        |state, _, step| store(state, step.number),
-        |state, _, step| store(state, step.message.unwrap_or(0)),
-        |state, _, step| store(state, step.sent.first().map_or(*state, |sent| sent.id)),
+        |state, world, step| store(state, step, count(world.node(N3))),
+        |state, world, step| store(state, step, count(world.servers().find(|node| count(Some(node)) > 0))),
+        |state, world, step| {
+            store(state, step, world.clients().map(|node| node.timers().len() as u64).sum::<u64>())
+        },
+        |state, world, step| store(state, step, world.active_faults().len() as u64),
+        |state, world, step| store(state, step, world.live_commands().count() as u64),
+        |state, world, step| store(state, step, world.messages_in_flight().count() as u64),
+        |state, world, step| store(state, step, world.messages_sent()),
+        |state, world, step| store(state, step, world.messages_lost()),
+        |state, world, step| store(state, step, world.steps()),
+        |state, _, step| store(state, step, step.number),
+        |state, _, step| store(state, step, step.message.unwrap_or(0)),
+        |state, _, step| store(state, step, step.sent.first().map_or(*state, |sent| sent.id)),
     ];
     for (index, observe) in monitors.into_iter().enumerate() {
         println!("monitor {index}");
