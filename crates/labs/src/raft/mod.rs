@@ -63,12 +63,12 @@ static BASIC: VariantRow<RaftModel> = variant::BASIC
 static CHECK_QUORUM: VariantRow<RaftModel> = variant::CHECK_QUORUM
     .correct(ASSUMPTIONS, GUARANTEES)
     .row(RaftModel { base: Params { check_quorum: true, ..Params::PAPER } })
-    .search(&search::CORRECT);
+    .search(&search::ONE_ELECTION);
 
 static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = variant::CHECK_QUORUM_PREVOTE
     .correct(ASSUMPTIONS, GUARANTEES)
     .row(RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } })
-    .search(&search::CORRECT);
+    .search(&search::ONE_ELECTION);
 
 /// The run spec for Figure 8 of the paper. The paper's terms 2, 3, 4 and 5 appear as 1, 2, 3 and 5.
 pub const FIGURE_8: &str = "raft:commit-by-counting;r1;s8;clients=0;election_timeout_us=8000000-9000000;\
@@ -110,7 +110,7 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::PREVOTE
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: PRE_VOTE })
-        .search(&search::CORRECT),
+        .search(&search::ONE_ELECTION),
     &CHECK_QUORUM,
     &CHECK_QUORUM_PREVOTE,
     &variant::SNAPSHOT
@@ -121,7 +121,7 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::READ_INDEX
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } })
-        .search(&search::CORRECT),
+        .search(&search::ONE_ELECTION),
     &variant::LEASE
         .correct(LEASE_ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } })
@@ -129,11 +129,11 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::MEMBERSHIP
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: SINGLE_SERVER_CHANGES })
-        .search(&search::CORRECT),
+        .search(&search::ONE_ELECTION),
     &variant::MEMBERSHIP_JOINT
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } })
-        .search(&search::CORRECT),
+        .search(&search::ONE_ELECTION),
     &variant::COMMIT_BY_COUNTING
         .naive(FIGURE_8, ASSUMPTIONS, &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY])
         .row(RaftModel { base: Params::PAPER })

@@ -9,6 +9,9 @@ use faultscope_framework::lab::prelude::*;
 pub(super) const CORRECT: SearchScenario =
     SearchScenario { timers: 2, commands: 1, ..SearchScenario::new("s1;servers=3;clients=1;commands=1") };
 
+/// One election and one command, for extensions whose further messages make two elections too many.
+pub(super) const ONE_ELECTION: SearchScenario = SearchScenario { timers: 1, ..CORRECT };
+
 /// Two candidates in one term, and a voter that restarts between their requests.
 pub(super) const FORGET_VOTE: SearchScenario =
     SearchScenario { crashes: 1, timers: 2, ..SearchScenario::new("s1;servers=3;clients=0") };

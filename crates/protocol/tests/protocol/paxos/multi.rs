@@ -173,7 +173,7 @@ fn agreement_holds_under_random_faults() {
 
 #[test]
 fn slot_map_matches_an_ordered_map() {
-    let (mut slots, mut expected) = (BySlot::default(), std::collections::BTreeMap::new());
+    let (mut slots, mut expected) = (BySlot::default(), BTreeMap::new());
     for (value, slot) in [9, 1, 7, 8, 7, 100, u64::MAX, 16].into_iter().enumerate() {
         slots.insert(slot, value);
         expected.insert(slot, value);
