@@ -17,6 +17,7 @@ use sha2::{Digest, Sha256};
 
 use crate::entry::LiveNode;
 use crate::limits::SERVICE_IDS;
+use crate::program::Program;
 pub use crate::stop::Stop;
 
 /// The name of a binary's only timer, which expires at the earliest deadline of its runtime.
@@ -71,9 +72,16 @@ pub fn is_loaded(digest: &str) -> bool {
     factory(digest).is_some()
 }
 
-pub(crate) fn names_service(digest: &str, name: &str) -> bool {
-    let registry = REGISTRY.lock().unwrap_or_else(PoisonError::into_inner);
-    registry.0.iter().any(|loaded| loaded.digest == digest && loaded.services.contains(&name))
+impl Program {
+    /// Returns whether the program contains the name of one of the [`SERVICE_IDS`]: JavaScript as a string literal, and
+    /// a loaded binary anywhere.
+    pub fn names_service(&self, name: &str) -> bool {
+        if !self.is_binary() {
+            return ['\'', '"'].iter().any(|quote| self.text.contains(&format!("{quote}{name}{quote}")));
+        }
+        let registry = REGISTRY.lock().unwrap_or_else(PoisonError::into_inner);
+        registry.0.iter().any(|loaded| loaded.digest == *self.text && loaded.services.contains(&name))
+    }
 }
 
 /// Returns the services whose names a file contains. Every name ends with `v`.
@@ -93,7 +101,7 @@ pub fn digest(bytes: &[u8]) -> String {
     format!("{:x}", Sha256::digest(bytes))
 }
 
-/// Compiles a file for [`Program::binary`](crate::Program::binary), and returns its digest. Natively, the future is
+/// Compiles a file for [`Program::binary`], and returns its digest. Natively, the future is
 /// ready at once.
 ///
 /// # Errors

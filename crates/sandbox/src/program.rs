@@ -80,15 +80,6 @@ impl Program {
         self.is_binary
     }
 
-    /// Returns whether the program contains the name of one of the [`SERVICE_IDS`](crate::SERVICE_IDS): JavaScript as a
-    /// string literal, and a loaded binary anywhere.
-    pub fn names_service(&self, name: &str) -> bool {
-        match self.is_binary {
-            true => crate::binary::names_service(&self.text, name),
-            false => ['\'', '"'].iter().any(|quote| self.text.contains(&format!("{quote}{name}{quote}"))),
-        }
-    }
-
     pub(crate) const fn budget(&self) -> &'static FuelBudget {
         if self.is_binary { &BINARY_FUEL } else { &SCRIPT_FUEL }
     }

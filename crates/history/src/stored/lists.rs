@@ -56,10 +56,10 @@ pub(super) fn longest(
                 |kind, operations: &[usize]| names.with_access(Anomaly::new(kind, operations), append);
             match sources.get(&append) {
                 _ if !seen.insert(append) => {
-                    judgment.reject(anomaly(AnomalyKind::DuplicateElement, &[read.operation]))
+                    judgment.reject(anomaly(AnomalyKind::DuplicateElement, &[read.operation]));
                 }
                 None => {
-                    judgment.add_invalid_read(anomaly(AnomalyKind::GarbageRead, &[read.operation]), model)
+                    judgment.add_invalid_read(anomaly(AnomalyKind::GarbageRead, &[read.operation]), model);
                 }
                 Some(&(writer, _)) if outcome(&append) == Some(Outcome::Failed) => {
                     judgment.reject(anomaly(AnomalyKind::AbortedRead, &[writer, read.operation]));

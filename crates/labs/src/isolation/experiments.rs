@@ -14,8 +14,8 @@ use faultscope_protocol::isolation::{
 };
 
 use super::checker::{Edge, Finding, History, Scope, Status};
+use super::properties::schedule::{Completion, format_order, judge_as_written, record};
 use super::query::{checker_id, dirty_writer, engine, session, txn_id};
-use super::schedule::{Completion, format_order, judge_as_written, record};
 use super::strings::{abort_reason, anomaly, setting};
 use super::{Step, VARIANTS, World};
 

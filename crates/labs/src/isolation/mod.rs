@@ -9,7 +9,6 @@ mod model;
 mod percolator;
 mod properties;
 mod query;
-mod schedule;
 mod strings;
 mod view;
 

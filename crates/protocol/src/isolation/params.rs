@@ -87,7 +87,7 @@ impl Scenario {
             Self::Doctors => 1,
             Self::Counter => 42,
             Self::Transfer => 500,
-            Self::Random | Self::Schedule => 10 * (key.index as i32 + 1),
+            Self::Random | Self::Schedule => key.default_value(),
         }
     }
 }

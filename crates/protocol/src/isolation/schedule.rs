@@ -3,7 +3,6 @@
 use std::fmt;
 use std::str::FromStr;
 
-use super::params::Scenario;
 use super::statement::{Key, Statement};
 
 /// One statement of a schedule.
@@ -224,7 +223,7 @@ impl Parser<'_> {
         let value = if self.eat("=") || self.eat(",") {
             self.value()?
         } else {
-            Scenario::Schedule.initial_value(key) + i32::from(session)
+            key.default_value() + i32::from(session)
         };
         self.require(")")?;
         Ok(Statement::Write(key, value))

@@ -45,6 +45,11 @@ impl Key {
         Some(key)
     }
 
+    /// Returns the row's initial value in a table that gives the rows no meaning: 10, 20 and so on.
+    pub(super) const fn default_value(self) -> i32 {
+        10 * (self.index as i32 + 1)
+    }
+
     /// Returns the key's name in schedules and on the page.
     pub fn name(&self) -> &str {
         std::str::from_utf8(&self.name).unwrap_or_default().trim_end_matches('\0')

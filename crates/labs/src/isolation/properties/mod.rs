@@ -1,5 +1,6 @@
 //! Monitors for the guarantees of the isolation levels, for durability, and for termination.
 
+pub(super) mod schedule;
 mod tracker;
 
 use faultscope_framework::lab::prelude::*;

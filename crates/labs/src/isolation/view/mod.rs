@@ -22,8 +22,9 @@ use self::history::{Numbering, Round};
 use self::story::Story;
 use self::verdict::Verdict;
 use super::model::IsolationModel;
+use super::properties::schedule;
 use super::strings::{self, setting, view as text};
-use super::{Node, World, experiments, query, schedule};
+use super::{Node, World, experiments, query};
 
 const TABLE_TAB: u32 = 1;
 const GRAPH_TAB: u32 = 2;

@@ -5,8 +5,8 @@ use faultscope_protocol::isolation::{Level, Note, Statement, TxnId};
 
 use super::frame::Frame;
 use crate::isolation::checker::{Dependency, Edge, Scope};
+use crate::isolation::properties::schedule::Completion;
 use crate::isolation::query::{self, checker_id, txn_id};
-use crate::isolation::schedule::Completion;
 use crate::isolation::strings::{self, view as text};
 
 pub(super) struct Arrow {

@@ -8,8 +8,8 @@ use faultscope_history::workload::set::SetChecker;
 use faultscope_history::workload::transactions::Model;
 
 use super::kafka::NoLossGoal;
-use super::{Goal, describe_response, eventually, transactions};
-use crate::playground::protocol::client::{expected_reply, request_body};
+use super::{Goal, describe_response, eventually, totally_available, transactions};
+use crate::playground::protocol::client::expected_reply;
 use crate::playground::protocol::maelstrom::QUIET_US;
 use crate::playground::protocol::{Answer, Challenge, Operation, Params, Reply};
 use crate::playground::strings::{evidence, property};
@@ -77,32 +77,6 @@ fn own_source((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
         Some(origin) => Observation::violated(evidence::OwnSource { node: &node, to: &sent.to, origin }),
         None => Observation::Held,
     }))
-}
-
-/// Checks that every request succeeds, until a fault other than a partition between servers.
-pub(super) fn totally_available(is_excused: &mut bool, world: World<'_>, step: Step<'_>) -> Observation {
-    *is_excused |= match &step.action {
-        Some(Action::Partition { from, to, .. }) => {
-            to.is_empty() || !from.iter().chain(to).all(|id| world.config().servers.contains(id))
-        }
-        Some(Action::Heal | Action::HealPartition(_)) => false,
-        _ => super::is_fault(step),
-    };
-    match step.reply().filter(|_| !*is_excused && !world.is_manual()) {
-        Some(reply) if reply.is_ok() => Observation::Held,
-        Some(reply)
-            if reply.answer != Answer::Malformed && !world.active_faults().contains(&ActiveFault::Lossy) =>
-        {
-            let [outcome, outcome_zh] = &describe_response(reply);
-            Observation::violated(evidence::TotalAvailability {
-                outcome,
-                outcome_zh,
-                node: &reply.request.server,
-                request: &request_body(reply.request.operation, reply.msg_id),
-            })
-        }
-        _ => Observation::NotApplicable,
-    }
 }
 
 /// The time of the latest update or fault, in microseconds.

@@ -123,6 +123,32 @@ fn same_entries(
     observation
 }
 
+/// Checks that every request succeeds, until a fault other than a partition between servers.
+fn totally_available(is_excused: &mut bool, world: World<'_>, step: Step<'_>) -> Observation {
+    *is_excused |= match &step.action {
+        Some(Action::Partition { from, to, .. }) => {
+            to.is_empty() || !from.iter().chain(to).all(|id| world.config().servers.contains(id))
+        }
+        Some(Action::Heal | Action::HealPartition(_)) => false,
+        _ => is_fault(step),
+    };
+    match step.reply().filter(|_| !*is_excused && !world.is_manual()) {
+        Some(reply) if reply.is_ok() => Observation::Held,
+        Some(reply)
+            if reply.answer != Answer::Malformed && !world.active_faults().contains(&ActiveFault::Lossy) =>
+        {
+            let [outcome, outcome_zh] = &describe_response(reply);
+            Observation::violated(evidence::TotalAvailability {
+                outcome,
+                outcome_zh,
+                node: &reply.request.server,
+                request: &request_body(reply.request.operation, reply.msg_id),
+            })
+        }
+        _ => Observation::NotApplicable,
+    }
+}
+
 /// Shortens `text`, but keeps the place where it first differs from `other`.
 fn differing_part(text: &str, other: &str) -> String {
     const MAX_CHARS: usize = 80;

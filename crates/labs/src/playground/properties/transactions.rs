@@ -8,7 +8,7 @@ use faultscope_history::workload::transactions::{
     Access, Anomaly, AnomalyKind, MAX_DEPENDENCIES, Model, Transaction, check, contradicted_access,
 };
 
-use super::{Goal, eventually, history_outcome, maelstrom, translations};
+use super::{Goal, eventually, history_outcome, totally_available, translations};
 use crate::playground::protocol::transactions::{Accesses, Plan};
 use crate::playground::protocol::{Answer, Operation, Reply, Request, message_id};
 use crate::playground::strings::{self, evidence, property};
@@ -21,7 +21,7 @@ pub(super) fn all(model: Model) -> Vec<Property> {
     ];
     // No stronger model can be totally available (Bailis et al. 2013).
     if model <= Model::ReadCommitted {
-        properties.push(property::TOTAL_AVAILABILITY.always(false, maelstrom::totally_available));
+        properties.push(property::TOTAL_AVAILABILITY.always(false, totally_available));
     }
     properties
 }

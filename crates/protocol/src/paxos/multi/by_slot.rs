@@ -7,10 +7,12 @@ use faultscope_core::collections::PersistentMap;
 /// The number of consecutive slots that share a tree node, which is larger than a value.
 const CHUNK_SLOTS: u64 = 8;
 
+type Chunk<T> = [Option<T>; CHUNK_SLOTS as usize];
+
 /// A map keyed by 1-based slot, for keys that are mostly consecutive. Clones share structure.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BySlot<T> {
-    chunks: PersistentMap<u64, [Option<T>; CHUNK_SLOTS as usize]>,
+    chunks: PersistentMap<u64, Chunk<T>>,
     len: u64,
 }
 
