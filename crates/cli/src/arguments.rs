@@ -234,7 +234,7 @@ pub(crate) struct CheckArgs {
     #[arg(long, conflicts_with_all = ["faults", "fault_rate", "fault_budget", "no_heal"])]
     pub(crate) swarm: bool,
     /// Minimum virtual time of each run, e.g. 20s, 500ms. Faults start in the first three quarters, and the run
-    /// continues until liveness can be decided (default: 20s, or 6s for fault levels).
+    /// continues until liveness can be decided (default: 20s). Fault levels scale it to each run's workload (default: 6s).
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
     /// Output JSON.

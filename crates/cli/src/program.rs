@@ -47,7 +47,7 @@ impl LevelReport {
         let bar = progress::bar(seeds.end - seeds.start, level.id());
         let batches = seeds.clone().step_by(BATCH_SEEDS as usize).flat_map(|first| {
             let batch = first..first.saturating_add(BATCH_SEEDS).min(seeds.end);
-            batch.into_par_iter().map(|seed| level.check(trial(seed))).collect::<Vec<_>>()
+            batch.into_par_iter().map(|seed| level.check(trial(level, seed))).collect::<Vec<_>>()
         });
         for run in batches {
             bar.inc(1);

@@ -170,22 +170,24 @@ impl Trial {
         mut execution: RunningTrial,
         violated: &[AssumptionViolation],
     ) -> (Self, TrialResult) {
-        let is_pending = |result: &PropertyResult| {
-            is_required(result, violated)
-                && matches!(result.verdict, PropertyVerdict::Inconclusive(_))
-                && result.verdict.is_undecided()
-        };
         execution.play(self.until_us, u64::MAX);
         let max_us = self.until_us.saturating_mul(MAX_EXTENSION_FACTOR);
-        while self.evaluate_properties(&execution.run).iter().any(is_pending)
-            && execution.play(max_us, EXTENSION_STEPS)
-        {
+        while self.is_pending(&execution, violated) && execution.play(max_us, EXTENSION_STEPS) {
             // A trial ends at a time, so it must include every step of its last instant.
             self.until_us = execution.run.head().world.now_us();
             execution.play(self.until_us, u64::MAX);
         }
         let result = self.result(execution);
         (self, result)
+    }
+
+    /// Returns whether a longer run could decide a claim that `violated` does not excuse.
+    pub(super) fn is_pending(&self, execution: &RunningTrial, violated: &[AssumptionViolation]) -> bool {
+        self.evaluate_properties(&execution.run).iter().any(|result| {
+            is_required(result, violated)
+                && matches!(result.verdict, PropertyVerdict::Inconclusive(_))
+                && result.verdict.is_undecided()
+        })
     }
 
     /// Executes up to `max_steps` steps of a finite workload whose faults are repaired. Returns whether the run is over:

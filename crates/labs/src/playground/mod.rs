@@ -14,6 +14,7 @@ mod assumptions;
 mod model;
 mod properties;
 mod protocol;
+mod search;
 mod strings;
 mod view;
 
@@ -22,7 +23,7 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::{VariantInfo, VariantTraits};
 
 use self::assumptions::ASSUMPTIONS;
-use self::model::{ChallengeModel, handler_call, parse, probe};
+use self::model::{ChallengeModel, handler_call, parse};
 use self::properties::gossip_glomers;
 use self::protocol::{Challenge, PlaygroundNode};
 use self::strings::{command, property, setting, variant};
@@ -66,8 +67,8 @@ macro_rules! challenge {
             has_binary: faultscope_sandbox::binary::is_loaded,
             handler_call,
             trace_failure,
-            probe: |server, at_us, kind| probe(Challenge::$challenge, server, at_us, kind),
-            needs_simultaneous_requests: matches!(Challenge::$challenge, Challenge::UniqueIds),
+            probe: |probe| search::probe(Challenge::$challenge, probe),
+            search: search::space(Challenge::$challenge),
             maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
             efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
         };

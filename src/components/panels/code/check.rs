@@ -46,6 +46,11 @@ impl Check {
         let check =
             Rc::new(Self { subject, progress: progress.into(), worker: Some(JobWorker::spawn()).into() });
         if let Some(previous) = LATEST.replace(Some(check.clone())) {
+            if let (Progress::Bugs(search), Progress::Bugs(previous)) =
+                (&mut *check.progress.borrow_mut(), &*previous.progress.borrow())
+            {
+                search.continue_from(previous);
+            }
             previous.stop();
         }
         spawn_local(async move {

@@ -17,7 +17,7 @@ thread_local! {
 pub(super) fn check(run: &str, level: usize, seed: u64, shrinks: bool, lang: Lang) -> Result<Value, String> {
     let session = catalogue::open_at_start(run).map_err(|error| error.message(lang))?;
     let level = FaultLevel::ALL.get(level).ok_or("unknown fault level")?;
-    let run = level.check(trials(&session, DEFAULT_DURATION_US)(seed));
+    let run = level.check(trials(&session, DEFAULT_DURATION_US)(*level, seed));
     let failure = run.violation.as_ref().filter(|_| shrinks).map(|violation| {
         let shrunk = violation.shrink();
         let report = FailureReport::new(session.lab(), violation.property_id(), &shrunk, lang);

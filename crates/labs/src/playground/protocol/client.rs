@@ -16,7 +16,7 @@ const KEY_DOES_NOT_EXIST: u64 = 20;
 const PRECONDITION_FAILED: u64 = 22;
 /// The time for which one key is written, in microseconds. Changing keys limits the writes of unknown outcome that
 /// the linearizability checker must order.
-pub(in crate::playground) const KEY_LIFETIME_US: u64 = 2_000_000;
+const KEY_LIFETIME_US: u64 = 2_000_000;
 /// The largest value that is written. It is small so that a compare-and-set often succeeds.
 pub(in crate::playground) const MAX_VALUE: u32 = 5;
 pub(in crate::playground) const MAX_DELTA: u32 = 9;

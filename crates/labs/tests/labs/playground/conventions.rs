@@ -1,6 +1,5 @@
 //! Tests Maelstrom's conventions: what is valid in the original challenges passes, and real bugs are found.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::program::FaultLevel::{self, Crashes, Loss, Partitions};
 use faultscope_framework::analysis::program::{
     CheckPlan, DEFAULT_DURATION_US, FailureReport, Measurement, Violation, trials,
@@ -43,11 +42,9 @@ fn maelstrom(id: &str, source: &str) -> Session {
 /// Returns the first violation among the first `seeds` seeds. Every other run must be decided.
 pub(super) fn find(session: &Session, level: FaultLevel, seeds: u64) -> Option<Violation> {
     (0..seeds).find_map(|seed| {
-        let (variant, settings) = (session.variant(), session.settings().clone());
-        let (faults, until_us) = (FaultPlan::None, DEFAULT_DURATION_US);
-        let run = level.check(Trial { lab: &LAB, variant, settings, seed, faults, until_us });
+        let run = level.check(trials(session, DEFAULT_DURATION_US)(level, seed));
         let is_decided = run.violation.is_some() || !run.is_undecided && run.cost.successes > 0;
-        assert!(is_decided, "{} at {level:?}, seed {seed}", variant.info().id);
+        assert!(is_decided, "{} at {level:?}, seed {seed}", session.variant().info().id);
         run.violation
     })
 }
@@ -125,7 +122,7 @@ fn replies_are_judged_as_in_maelstrom() {
 
 /// Returns the first violation in a run without faults, and the descriptions of the remarks.
 pub(super) fn remarks(session: &Session) -> (Option<&'static str>, Vec<String>) {
-    let run = FaultLevel::None.check(trials(session, DEFAULT_DURATION_US)(0));
+    let run = FaultLevel::None.check(trials(session, DEFAULT_DURATION_US)(FaultLevel::None, 0));
     assert!(run.violation.is_some() || !run.is_undecided);
     let remarks = run.remarks.iter().map(|it| format!("{}: {}", it.property_id(), it.describe(Lang::En)));
     (run.violation.map(|it| it.property_id()), remarks.collect())
