@@ -51,7 +51,7 @@ pub(in crate::playground) fn trace_failure(
         _ if property.id == property::SAME_ENTRIES.as_str() => tracer.different_entries(),
         _ if property.id == property::VALID_LOGS.as_str() => tracer.invalid_log(),
         _ if is_any(&[property::ISOLATED, property::VALID_READS]) => {
-            tracer.isolation_anomaly(evidence("model"))
+            tracer.isolation_anomaly(evidence("model"));
         }
         _ if is_any(&[property::POLLED, property::NO_LOST_WRITES]) => tracer.unpolled_message(node, message),
         _ if is_any(&[property::VALID_COMMITS, property::COMMITS_KEPT]) => tracer.wrong_commits(node),
