@@ -69,7 +69,7 @@ fn bugs_that_need_several_leaders_or_late_messages_are_found() {
         ("lin-kv", &*unchecked_heartbeat, Crashes, "linearizable|same-entries"),
         ("lin-kv", &old_heartbeat, Partitions, "linearizable"),
         ("lin-kv", KEPT_MATCH_INDEX, Partitions, "linearizable|same-entries"),
-        ("kafka", include_str!("cases/kafka.commit-race.bad.js"), Crashes, "monotonic-offsets"),
+        ("kafka", include_str!("cases/kafka.commit-race.bad.js"), Partitions, "monotonic-offsets"),
     ];
     for &(id, source, level, property) in &cases[..by_tier(1, cases.len())] {
         assert_fails(id, source, level, property);
