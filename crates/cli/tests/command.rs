@@ -350,8 +350,8 @@ fn why_reports_verifiable_causes() {
 #[test]
 fn nemesis_options_change_fault_count() {
     let (lab, variant) = find_variant("right");
+    let args = ["check", &lab, "--variant", &variant, "--seeds", "0..4", "--until", "5s", "--json"];
     let count = |extra: &[&str]| {
-        let args = ["check", &lab, "--variant", &variant, "--seeds", "0..4", "--until", "5s", "--json"];
         let found: Value = serde_json::from_str(&stdout_of(&[&args[..], extra].concat())).expect("JSON");
         found["fault_actions"].as_u64().expect("a count")
     };
@@ -361,7 +361,11 @@ fn nemesis_options_change_fault_count() {
     assert!(few > 0 && few < baseline, "{few} of {baseline}");
     assert!(count(&["--fault-rate", "40"]) > baseline);
     assert!(count(&["--fault-rate", "0.5"]) < baseline);
-    assert!(count(&["--no-heal"]) < baseline);
+    // One run ends with a request that a lasting fault holds up, so the check is inconclusive.
+    let unhealed = invoke(&[&args[..], &["--no-heal"]].concat());
+    let found: Value = serde_json::from_slice(&unhealed.stdout).expect("JSON");
+    assert_eq!(unhealed.status.code(), Some(1));
+    assert!(found["fault_actions"].as_u64().expect("a count") < baseline);
     let rejected = invoke(&["check", &lab, "--fault-rate", "many"]);
     assert_eq!(rejected.status.code(), Some(2));
     assert!(utf8(&rejected.stderr).contains("faults per second"), "{}", utf8(&rejected.stderr));
