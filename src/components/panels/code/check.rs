@@ -16,7 +16,7 @@ use crate::worker::JobWorker;
 
 /// What is checked, and the state of that check.
 pub(super) enum Progress {
-    Bugs(BugSearch),
+    Bugs(Box<BugSearch>),
     Efficiency(EfficiencyCheck),
 }
 
