@@ -26,8 +26,8 @@ fn raft() -> String {
 
 /// Returns the distinct numbers of servers in the runs of a level.
 fn sizes(link: &str, level: FaultLevel) -> Vec<String> {
-    let trial = trials(&faultscope_labs::open(link).unwrap(), DEFAULT_DURATION_US);
-    let size = |seed| trial(level, seed).settings.get("servers").unwrap().to_string();
+    let trial = trials(&faultscope_labs::open(link).expect("a valid link"), DEFAULT_DURATION_US);
+    let size = |seed| trial(level, seed).settings.get("servers").expect("a size").to_string();
     let mut sizes: Vec<String> = (0..DEFAULT_SEEDS).map(size).collect();
     sizes.sort();
     sizes.dedup();
