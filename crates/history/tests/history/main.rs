@@ -4,7 +4,6 @@
 mod checking;
 mod generate;
 mod kafka;
-mod models;
 mod reading;
 mod stored;
 mod transactions;

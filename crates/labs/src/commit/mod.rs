@@ -9,7 +9,6 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
-mod search;
 mod strings;
 mod view;
 
@@ -68,14 +67,8 @@ const MORE_CLIENTS: &[Preset] = &[setting::CLIENTS.preset(3)];
 
 /// All variants, the default first.
 static VARIANTS: &[&dyn Variant] = &[
-    &variant::TWO_PHASE
-        .correct(ASSUMPTIONS, CLAIMS)
-        .row(CommitModel { protocol: Protocol::TwoPhase })
-        .search(&search::CRASH),
-    &variant::COOPERATIVE
-        .correct(ASSUMPTIONS, CLAIMS)
-        .row(CommitModel { protocol: Protocol::Cooperative })
-        .search(&search::CRASH),
+    &variant::TWO_PHASE.correct(ASSUMPTIONS, CLAIMS).row(CommitModel { protocol: Protocol::TwoPhase }),
+    &variant::COOPERATIVE.correct(ASSUMPTIONS, CLAIMS).row(CommitModel { protocol: Protocol::Cooperative }),
     &variant::THREE_PHASE
         .correct(SYNCHRONOUS_ASSUMPTIONS, NONBLOCKING_CLAIMS)
         .row(CommitModel { protocol: Protocol::ThreePhase })
@@ -91,13 +84,11 @@ static VARIANTS: &[&dyn Variant] = &[
             &[property::AC1, property::MONEY_CONSERVED],
         )
         .row(CommitModel { protocol: Protocol::TwoPhase })
-        .preset(&[without![Rule::UncertainAsks]])
-        .search(&search::TIMEOUT),
+        .preset(&[without![Rule::UncertainAsks]]),
     &variant::FORGETFUL_COORDINATOR
         .naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &[property::AC1, property::AC2])
         .row(CommitModel { protocol: Protocol::TwoPhase })
-        .preset(&[without![Rule::ForceCommit]])
-        .search(&search::LOST_WRITE),
+        .preset(&[without![Rule::ForceCommit]]),
     &variant::SILENCE_IS_CONSENT
         .naive(
             "commit:silence-is-consent;r1;s7;@400000crash.n2",
@@ -105,10 +96,8 @@ static VARIANTS: &[&dyn Variant] = &[
             &[property::AC3, property::MONEY_CONSERVED],
         )
         .row(CommitModel { protocol: Protocol::TwoPhase })
-        .preset(&[without![Rule::CommitOnAllYes]])
-        .search(&search::TIMEOUT),
+        .preset(&[without![Rule::CommitOnAllYes]]),
     &variant::ONE_PHASE
         .naive(ONE_PHASE_COUNTEREXAMPLE, ASSUMPTIONS, &[property::AC1, property::MONEY_CONSERVED])
-        .row(CommitModel { protocol: Protocol::OnePhase })
-        .search(&search::CRASH),
+        .row(CommitModel { protocol: Protocol::OnePhase }),
 ];

@@ -32,9 +32,7 @@ pub(super) fn for_guarantee(guarantee: ConsistencyGuarantee, settings: &Settings
         is_pending: false,
     };
     let mut all = vec![
-        property::CONVERGES.eventually_on_request(divergence, converges, |divergence, _| {
-            divergence.since_us.values().min().copied()
-        }),
+        property::CONVERGES.eventually_on_request(divergence, converges),
         property::SIBLINGS_READ.sometimes((), siblings_read),
     ];
     if guarantee != ConsistencyGuarantee::NoLostUpdates {

@@ -5,7 +5,6 @@ mod experiments;
 mod model;
 mod properties;
 pub mod query;
-mod search;
 mod strings;
 mod view;
 
@@ -55,20 +54,16 @@ const GUARANTEES: &[PropertyId] = &[
     property::LINEARIZABLE,
 ];
 
-static BASIC: VariantRow<RaftModel> = variant::BASIC
-    .correct(ASSUMPTIONS, GUARANTEES)
-    .row(RaftModel { base: Params::PAPER })
-    .search(&search::CORRECT);
+static BASIC: VariantRow<RaftModel> =
+    variant::BASIC.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: Params::PAPER });
 
 static CHECK_QUORUM: VariantRow<RaftModel> = variant::CHECK_QUORUM
     .correct(ASSUMPTIONS, GUARANTEES)
-    .row(RaftModel { base: Params { check_quorum: true, ..Params::PAPER } })
-    .search(&search::ONE_ELECTION);
+    .row(RaftModel { base: Params { check_quorum: true, ..Params::PAPER } });
 
 static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = variant::CHECK_QUORUM_PREVOTE
     .correct(ASSUMPTIONS, GUARANTEES)
-    .row(RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } })
-    .search(&search::ONE_ELECTION);
+    .row(RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } });
 
 /// The run spec for Figure 8 of the paper. The paper's terms 2, 3, 4 and 5 appear as 1, 2, 3 and 5.
 pub const FIGURE_8: &str = "raft:commit-by-counting;r1;s8;clients=0;election_timeout_us=8000000-9000000;\
@@ -107,38 +102,27 @@ const DISJOINT_MAJORITIES_RUN: &str = "raft:eager-membership;r1;s1;servers=4;cli
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &BASIC,
-    &variant::PREVOTE
-        .correct(ASSUMPTIONS, GUARANTEES)
-        .row(RaftModel { base: PRE_VOTE })
-        .search(&search::ONE_ELECTION),
+    &variant::PREVOTE.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: PRE_VOTE }),
     &CHECK_QUORUM,
     &CHECK_QUORUM_PREVOTE,
     &variant::SNAPSHOT
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: Params::PAPER })
-        .preset(&[setting::SNAPSHOT_AFTER.preset(8)])
-        .search(&search::CORRECT),
+        .preset(&[setting::SNAPSHOT_AFTER.preset(8)]),
     &variant::READ_INDEX
         .correct(ASSUMPTIONS, GUARANTEES)
-        .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } })
-        .search(&search::ONE_ELECTION),
+        .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } }),
     &variant::LEASE
         .correct(LEASE_ASSUMPTIONS, GUARANTEES)
-        .row(RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } })
-        .search(&search::CORRECT),
-    &variant::MEMBERSHIP
-        .correct(ASSUMPTIONS, GUARANTEES)
-        .row(RaftModel { base: SINGLE_SERVER_CHANGES })
-        .search(&search::ONE_ELECTION),
+        .row(RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } }),
+    &variant::MEMBERSHIP.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: SINGLE_SERVER_CHANGES }),
     &variant::MEMBERSHIP_JOINT
         .correct(ASSUMPTIONS, GUARANTEES)
-        .row(RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } })
-        .search(&search::ONE_ELECTION),
+        .row(RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } }),
     &variant::COMMIT_BY_COUNTING
         .naive(FIGURE_8, ASSUMPTIONS, &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY])
         .row(RaftModel { base: Params::PAPER })
-        .preset(&[without![Rule::Leaders4]])
-        .search(&search::COMMIT_BY_COUNTING),
+        .preset(&[without![Rule::Leaders4]]),
     &variant::FORGET_VOTE
         .naive(
             TWO_LEADERS_RUN,
@@ -151,8 +135,7 @@ static VARIANTS: &[&dyn Variant] = &[
             ],
         )
         .row(RaftModel { base: Params::PAPER })
-        .preset(&[without![Rule::PersistentVote]])
-        .search(&search::FORGET_VOTE),
+        .preset(&[without![Rule::PersistentVote]]),
     &variant::NO_LOG_CHECK
         .naive(
             STALE_CANDIDATE_RUN,
@@ -160,8 +143,7 @@ static VARIANTS: &[&dyn Variant] = &[
             &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY],
         )
         .row(RaftModel { base: Params::PAPER })
-        .preset(&[without![Rule::UpToDate]])
-        .search(&search::NO_LOG_CHECK),
+        .preset(&[without![Rule::UpToDate]]),
     &variant::FIXED_TIMEOUT
         .naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &[property::LEADER_ELECTED])
         .row(RaftModel { base: Params::PAPER })
@@ -173,8 +155,7 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::LOCAL_READ
         .naive(STALE_READ_RUN, ASSUMPTIONS, &[property::LINEARIZABLE])
         .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } })
-        .preset(&[without![Rule::Read]])
-        .search(&search::LOCAL_READ),
+        .preset(&[without![Rule::Read]]),
     &variant::EAGER_MEMBERSHIP
         .naive(
             DISJOINT_MAJORITIES_RUN,
@@ -182,6 +163,5 @@ static VARIANTS: &[&dyn Variant] = &[
             &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY],
         )
         .row(RaftModel { base: SINGLE_SERVER_CHANGES })
-        .preset(&[without![Rule::ConfigOwnTerm]])
-        .search(&search::EAGER_MEMBERSHIP),
+        .preset(&[without![Rule::ConfigOwnTerm]]),
 ];

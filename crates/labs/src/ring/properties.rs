@@ -84,6 +84,7 @@ fn one_owner(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obser
     Observation::violated(evidence::OneOwner {
         view: &view.version(),
         key: &key_name(key),
+        owner: &owner(key).map_or_else(|| "—".to_owned(), |node| node.to_string()),
         missing: &(1 + missing.count()),
     })
 }
@@ -211,8 +212,7 @@ struct PlacementMonitor {
 }
 
 fn fully_placed(monitor: &mut PlacementMonitor, world: World<'_>, step: Step<'_>) -> Observation {
-    let is_wiped = step.changes_disk && matches!(step.action, Some(Action::Wipe(_)));
-    if monitor.latest.update(world, step).is_some() || is_wiped {
+    if monitor.latest.update(world, step).is_some() {
         monitor.scanned_copies = None;
         let is_changing = monitor.latest.view.as_ref().is_some_and(|view| view.change().is_some());
         if std::mem::take(&mut monitor.is_met) || is_changing {

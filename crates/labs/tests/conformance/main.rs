@@ -4,7 +4,6 @@
 //! `FAULTSCOPE_TIER` sets the number of seeds and samples. A failure prints its run spec, which opens in the
 //! web app and the CLI.
 
-mod clock_faults;
 mod controls;
 mod determinism;
 mod disks;
@@ -36,7 +35,6 @@ mod rules;
 mod settling;
 mod sources;
 mod stability;
-mod stale_verdicts;
 mod statistics;
 mod time_travel;
 mod timers;
@@ -59,7 +57,6 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     harness::run(&[
-        clock_faults::CHECKS,
         controls::CHECKS,
         determinism::CHECKS,
         disks::CHECKS,
@@ -87,7 +84,6 @@ fn main() -> ExitCode {
         settling::CHECKS,
         sources::CHECKS,
         stability::CHECKS,
-        stale_verdicts::CHECKS,
         statistics::CHECKS,
         time_travel::CHECKS,
         timers::CHECKS,

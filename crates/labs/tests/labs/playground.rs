@@ -1,10 +1,8 @@
 //! Tests that correct, flawed and broken programs get the right verdicts.
 
 mod conventions;
-mod monotonic;
 mod mutants;
 mod names;
-mod search;
 mod service_replies;
 mod services;
 mod setup;
@@ -36,7 +34,15 @@ fn spec(id: &str, source: &str) -> RunSpec {
 
 fn check(id: &str, source: &str, level: FaultLevel, seed: u64) -> LevelRun {
     let session = Session::at_start(&LAB, &spec(id, source)).expect("the run should open");
-    level.check(program::trials(&session, DEFAULT_DURATION_US)(level, seed))
+    let (variant, settings) = (session.variant(), session.settings().clone());
+    level.check(Trial {
+        lab: &LAB,
+        variant,
+        settings,
+        seed,
+        faults: FaultPlan::None,
+        until_us: DEFAULT_DURATION_US,
+    })
 }
 
 /// Asserts that the default seeds of a level find a violation of `property`, which may list alternatives as

@@ -110,10 +110,8 @@ impl World {
         if self.network != self.config.network {
             faults.push(ActiveFault::Network);
         }
-        // A search never changes the held messages, so this does not count as reading the messages in flight.
         let mut held: Vec<MessageId> = self
-            .messages_in_flight
-            .iter()
+            .messages_in_flight()
             .filter(|in_flight| in_flight.held)
             .map(InFlightMessage::message_id)
             .collect();

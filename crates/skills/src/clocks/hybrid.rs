@@ -82,13 +82,11 @@ fn stamp(
 }
 
 fn clock(run: &Simulation<Process>, node: NodeId) -> Result<Pair, Rejection> {
-    let (time_ms, counter) =
-        run.world().node(node).and_then(|node| node.machine()?.clock.hybrid()).or_reject()?;
-    Ok((u64::try_from(time_ms).ok().or_reject()?, counter))
+    run.world().node(node).and_then(|node| node.machine()?.clock.hybrid()).or_reject()
 }
 
 fn label((time_ms, counter): Pair) -> String {
-    Timestamp::Hybrid { time_ms: time_ms.cast_signed(), counter }.to_string()
+    Timestamp::Hybrid { time_ms, counter }.to_string()
 }
 
 fn figure(wall_ms: u64, own: Pair, sent: Pair) -> Figure {

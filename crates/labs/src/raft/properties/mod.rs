@@ -68,13 +68,7 @@ pub(super) fn all() -> Vec<Property> {
                 json!([hash_json(&state.entries), state.last_applied.to_json(hash_json)])
             }),
         ),
-        Property::new(
-            property::LEADER_ELECTED,
-            PropertyKind::Eventually,
-            TypedMonitor::with_grace_period(LeaderLiveness::default(), leader_elected, |state, _| {
-                state.leaderless_since_us
-            }),
-        ),
+        property::LEADER_ELECTED.eventually(LeaderLiveness::default(), leader_elected),
         linearizability::property(HISTORY_ADAPTER),
         Property::new(
             property::SPLIT_VOTE,

@@ -2,9 +2,7 @@
 //! compared with Stateright.
 
 mod actors;
-mod caches;
 mod counterexamples;
 mod counts;
 mod models;
-mod scenarios;
 mod symmetry;

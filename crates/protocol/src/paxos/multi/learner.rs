@@ -38,7 +38,7 @@ impl Learner {
     }
 
     fn on_accepted(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
-        if self.replica.log.contains(slot) {
+        if self.replica.log.contains_key(&slot) {
             return;
         }
         let acceptors = self.open.entry(slot).or_default().entry(vote).or_default();
@@ -51,9 +51,7 @@ impl Learner {
     fn learn(&mut self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         self.open.remove(&slot);
         if self.replica.learn(slot, entry) {
-            if self.replica.is_write_due() {
-                fx.persist_lazily(Stable { log: self.replica.journal.clone(), ..Stable::default() });
-            }
+            fx.persist_lazily(Stable { log: self.replica.journal.clone(), ..Stable::default() });
             fx.note(Note::Learned { slot, entry });
         }
         self.observe_chosen_slot(slot, fx);
