@@ -5,7 +5,7 @@
 use faultscope_controller::intent::HistoryInput;
 use faultscope_history::stored::{Judge, StoredRun, model_named};
 use faultscope_history::workload::transactions::Model;
-use faultscope_history::{Checker, Contents, DEFAULT_BUDGET, ReadError, Reader, Verdict};
+use faultscope_history::{Checker, Contents, DEFAULT_BUDGET, ReadError, Reader, Verdict, decompress};
 use faultscope_history_view::{Origin, Report, RunHistory, StoredReport, Window, describe_error};
 use faultscope_scene::{SvgOptions, svg};
 use gloo::events::EventListener;
@@ -270,12 +270,19 @@ async fn judge(
 }
 
 async fn read_file(file: &File, initial: &str, is_cancelled: &Cell<bool>) -> Result<Contents, Failure> {
-    if file.size() > f64::from(MAX_FILE_MB << 20) {
-        return Err(Failure::File(strings::HISTORY_ERROR_TOO_LARGE, MAX_FILE_MB as usize));
+    let (max_bytes, too_large) =
+        (MAX_FILE_MB << 20, Failure::File(strings::HISTORY_ERROR_TOO_LARGE, MAX_FILE_MB as usize));
+    if file.size() > f64::from(max_bytes) {
+        return Err(too_large);
     }
     let buffer = JsFuture::from(file.array_buffer()).await;
     let bytes =
         Uint8Array::new(&buffer.map_err(|_| Failure::File(strings::HISTORY_ERROR_UNREADABLE, 0))?).to_vec();
+    let bytes =
+        decompress(bytes, max_bytes.into()).map_err(|_| Failure::File(strings::HISTORY_ERROR_GZIP, 0))?;
+    if bytes.len() > max_bytes as usize {
+        return Err(too_large);
+    }
     let text = std::str::from_utf8(&bytes).map_err(|error| {
         let line = bytes[..error.valid_up_to()].split(|&byte| byte == b'\n').count();
         Failure::File(strings::HISTORY_ERROR_NOT_TEXT, line)

@@ -45,6 +45,15 @@ fn dropped_or_chosen_history_is_checked() {
     );
     page.wait_for("document.querySelector('.history .bad')");
     assert!(text_content(&mut page, ".history .anomaly").contains("line 4: 1 :ok :txn [[:r 1 nil]]"));
+    // This file, compressed with gzip, has a set whose only read lacks its only element.
+    page.eval(&format!(
+        "(dataTransfer => {{
+            const text = atob('H4sIAAAAAAACAzNQsMrMK8vPTlWwSkxJUTDmMlCwys9G4sBki1ITUxTyMnNgCsB85epaLgDwvN49QgAAAA==');
+            dataTransfer.items.add(new File([Uint8Array.from(text, ch => ch.charCodeAt(0))], 'history.txt.gz'));
+            return {drop};
+        }})(new DataTransfer())"
+    ));
+    page.wait_for("document.querySelector('.history .anomaly')?.textContent.includes('lost-element')");
     page.click(".history .close");
     page.wait_for("!document.querySelector('.history')");
     // This history exceeds the size limit for run files.

@@ -1,4 +1,4 @@
-//! Exported quizzes, and a SCORM package in the run-time library `scorm-again`.
+//! Exported quizzes, and a SCORM package in the run-time library `scorm-again` and in a platform that queues writes.
 
 use std::io::Cursor;
 use std::path::Path;
@@ -12,7 +12,11 @@ use super::harness::serve;
 use super::site_fixtures::TempDir;
 use crate::prelude::*;
 
-checks![Once(package_reports_and_resumes_each_student), Once(quizzes_equal_the_native_ones)];
+checks![
+    Once(package_reports_and_resumes_each_student),
+    Once(only_provable_failures_are_reported),
+    Once(quizzes_equal_the_native_ones)
+];
 
 const TITLE: &str = "<环> & \"{link}\"";
 
@@ -114,6 +118,53 @@ fn package_reports_and_resumes_each_student() {
     assert_eq!(
         page.eval("inBar('#exit').click(), summary(records.a)"),
         json!(["100", "completed", "suspend", true])
+    );
+    page.finish();
+}
+
+/// The launch page believes a platform that saves later or returns nothing, but reports every provable failure.
+fn only_provable_failures_are_reported() {
+    let assignment = Assignment::new(1, TITLE, vec![Item::parse("skill.ring.owner.2").unwrap()]).unwrap();
+    let folder = TempDir::new();
+    // The test's page makes the reports, so the app is empty.
+    let package =
+        faultscope_assignment::scorm::package(&assignment, "<!doctype html><link rel=icon href=data:,>")
+            .unwrap();
+    zip::ZipArchive::new(Cursor::new(package)).unwrap().extract(folder.path()).unwrap();
+    fs::write(folder.path().join("platform.html"), include_str!("queuing_platform.html")).unwrap();
+    let server = serve(folder.path().to_owned());
+    let mut page = Page::open_url(&server.origin(), &format!("{}platform.html", server.url()), View::DESKTOP);
+    let saved = |score: u8| format!("Saved to your learning platform. Score: {score}%.");
+    let failed = |reason: &str| {
+        format!("The platform did not save your work ({reason}). Try again, or download your hand-in file.")
+    };
+
+    // Each case gives the message at once, and after the platform has applied its writes.
+    for (quirks, expected) in [
+        ("{}", [saved(50), saved(50)]),
+        ("{ isWriteOnly: true }", [saved(50), saved(50)]),
+        ("{ keepsErrorCode: true }", [saved(50), saved(50)]),
+        ("{ result: 'false', errorCode: 405 }", [failed("405 Error"), failed("405 Error")]),
+        ("{ errorCode: 101 }", [failed("101 Error"), failed("101 Error")]),
+        ("{ maxLength: 4 }", [saved(50), failed("cmi.suspend_data: 4/6")]),
+        ("{ maxLength: 4, isImmediate: true }", [(); 2].map(|()| failed("cmi.suspend_data: 4/6"))),
+    ] {
+        page.eval(&format!("stored = {{}}, launch({quirks})"));
+        assert_eq!(page.eval("[report(':first', 50, false), applyWrites()]"), json!(expected), "{quirks}");
+    }
+
+    // The platform returns neither the score nor the status, and a second browser lacks some of the work.
+    page.eval("stored = {}, launch({})");
+    page.eval("report(':first', 50, false), applyWrites()");
+    assert_eq!(page.eval("report(':second', 100, true)"), saved(100));
+    page.eval("applyWrites(), launch({})");
+    assert_eq!(page.eval("applyWrites(), stored['cmi.core.lesson_status']"), "completed");
+    assert_eq!(page.eval("report('2:third', 50, false), applyWrites()"), saved(100));
+    assert_eq!(
+        page.eval(
+            "['core.score.raw', 'core.lesson_status', 'suspend_data'].map((key) => stored[`cmi.${key}`])"
+        ),
+        json!(["100", "completed", "2:third"])
     );
     page.finish();
 }

@@ -141,7 +141,7 @@ impl Scorecard {
                 let session = program::open(lab, *variant, source)?;
                 let (trial, failing) = (trials(&session, DEFAULT_DURATION_US), self.mark(index));
                 let failing = failing.and_then(|mark| mark.failing_run);
-                let violation = failing.and_then(|(level, seed)| level.check(trial(seed)).violation);
+                let violation = failing.and_then(|(level, seed)| level.check(trial(level, seed)).violation);
                 Some((violation.map_or_else(|| session.spec_without_cursor(), |it| it.shrink().run), None))
             }
             _ => None,

@@ -77,7 +77,7 @@ pub(crate) fn job(lab: &'static Lab, variant: &dyn Variant, hardest: FaultLevel,
     Box::new(move || {
         let failed =
             move |reason| Mark::zero(Status::Wrong, describe_result(level.title().to_text(), Some(reason)));
-        let (seed, run) = (totals.runs, level.check(trial(totals.runs)));
+        let (seed, run) = (totals.runs, level.check(trial(level, totals.runs)));
         totals.add(&run);
         if let Some(violation) = run.violation {
             let reason = text!(strings::PROGRAM_VIOLATES, property = violation.property_id(), seed);

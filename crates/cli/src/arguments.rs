@@ -234,7 +234,7 @@ pub(crate) struct CheckArgs {
     #[arg(long, conflicts_with_all = ["faults", "fault_rate", "fault_budget", "no_heal"])]
     pub(crate) swarm: bool,
     /// Minimum virtual time of each run, e.g. 20s, 500ms. Faults start in the first three quarters, and the run
-    /// continues until liveness can be decided (default: 20s, or 6s for fault levels).
+    /// continues until liveness can be decided (default: 20s). Fault levels scale it to each run's workload (default: 6s).
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
     /// Output JSON.
@@ -263,15 +263,15 @@ fn parse_level(text: &str) -> Result<FaultLevel, String> {
 pub(crate) struct ExploreArgs {
     #[command(flatten)]
     pub(crate) selection: RunSelection,
-    /// Step to search from (default: the run spec's cursor, or just after boot).
+    /// Step to search from (default: the start of the variant's scenario, the run spec's cursor, or just after boot).
     #[arg(long, value_name = "STEP", value_parser = parse_u64)]
     pub(crate) at: Option<u64>,
-    /// Maximum crashes per path, or 'any'.
-    #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
-    pub(crate) crashes: TransitionBudget,
-    /// Maximum number of nodes down at once.
-    #[arg(long, alias = "down", value_name = "N", default_value_t = 1, value_parser = parse_u32)]
-    pub(crate) max_down: u32,
+    /// Maximum crashes per path, or 'any' (default: the variant's, or 0).
+    #[arg(long, value_name = "N", value_parser = parse_budget)]
+    pub(crate) crashes: Option<TransitionBudget>,
+    /// Maximum number of nodes down at once (default: 1).
+    #[arg(long, alias = "down", value_name = "N", value_parser = parse_u32)]
+    pub(crate) max_down: Option<u32>,
     /// Maximum dropped messages per path, or 'any'.
     #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
     pub(crate) drops: TransitionBudget,
@@ -281,12 +281,12 @@ pub(crate) struct ExploreArgs {
     /// Maximum node pauses per path, or 'any'.
     #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
     pub(crate) pauses: TransitionBudget,
-    /// Maximum timer firings per path, or 'any'.
-    #[arg(long, value_name = "N", default_value = "2", value_parser = parse_budget)]
-    pub(crate) timers: TransitionBudget,
-    /// Maximum client commands per path, or 'any'.
-    #[arg(long, value_name = "N", default_value = "1", value_parser = parse_budget)]
-    pub(crate) commands: TransitionBudget,
+    /// Maximum timer firings per path, or 'any' (default: the variant's, or 2).
+    #[arg(long, value_name = "N", value_parser = parse_budget)]
+    pub(crate) timers: Option<TransitionBudget>,
+    /// Maximum client commands per path, or 'any' (default: the variant's, or 1).
+    #[arg(long, value_name = "N", value_parser = parse_budget)]
+    pub(crate) commands: Option<TransitionBudget>,
     /// Maximum transitions per path.
     #[arg(long, alias = "depth", value_name = "N", value_parser = parse_u32)]
     pub(crate) max_depth: Option<u32>,
@@ -294,14 +294,14 @@ pub(crate) struct ExploreArgs {
     #[arg(long, alias = "messages", value_name = "N", value_parser = parse_u32)]
     pub(crate) max_in_flight: Option<u32>,
     /// Maximum number of unique states.
-    #[arg(long, alias = "states", value_name = "N", default_value_t = 1_000_000, value_parser = parse_u64)]
+    #[arg(long, alias = "states", value_name = "N", default_value_t = 10_000_000, value_parser = parse_u64)]
     pub(crate) max_states: u64,
-    /// Approximate memory limit in MB.
+    /// Memory limit in MB.
     #[arg(long, alias = "memory", value_name = "MB", default_value_t = 1024, value_parser = parse_u64)]
     pub(crate) max_memory: u64,
-    /// Durability model for disk writes.
-    #[arg(long, value_enum, default_value_t = DisksArg::Immediate)]
-    pub(crate) disks: DisksArg,
+    /// Durability model for disk writes (default: the variant's, or immediate).
+    #[arg(long, value_enum)]
+    pub(crate) disks: Option<DisksArg>,
     /// Check only this property, which shrinks the state space (may be repeated).
     #[arg(long, value_name = "ID")]
     pub(crate) property: Vec<String>,
@@ -361,7 +361,7 @@ pub(crate) struct HistoryArgs {
     /// Value with which every key starts, e.g. 0 or '"text"' (default: nil).
     #[arg(long, value_name = "VALUE", conflicts_with = "run", allow_negative_numbers = true)]
     pub(crate) initial: Option<String>,
-    /// Model for txn-rw-register (default: the one in jepsen.log, or read-committed).
+    /// Model for transactions (default: the one in jepsen.log, or read-committed).
     #[arg(long, alias = "consistency-models", value_name = "MODEL", conflicts_with = "run", value_parser = model_parser())]
     pub(crate) consistency_model: Option<Model>,
     /// Simulate a run and check the history of its clients.

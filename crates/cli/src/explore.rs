@@ -1,8 +1,11 @@
 //! `faultscope explore`: runs a bounded breadth-first search for a shortest counterexample.
 
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, limit_text};
+use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, limit_text, seek_scenario_start};
+use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::i18n::unknown_name_message;
+use faultscope_framework::lab::open_error::OpenError;
+use faultscope_framework::lab::search_scenario::SearchScenario;
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_sim::{
     Bounds, DiskModel, IncompleteReason, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
@@ -20,20 +23,31 @@ const BATCH_SIZE: u64 = 20_000;
 /// Runs the search and prints the results.
 pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let mut spec = run::resolve_spec(&args.selection)?;
+    let scenario = find_scenario(args, &spec);
+    if let Some(scenario) = scenario {
+        spec = with_scenario(spec, scenario)?;
+    }
     if args.at.is_some() {
         (spec.cursor, spec.fingerprint) = (args.at, None);
     }
     let mut session = faultscope_labs::open_spec(&spec)?;
     run::print_warnings(&mut session);
+    if scenario.is_some() {
+        seek_scenario_start(&mut session);
+    }
     if let Some(step) = args.at.filter(|&step| step != session.step()) {
         return Err(CliError::Input(format!("--at {step}: the run ends at step {}", session.step())));
     }
-    let mut explorer = Explorer::new(&session, build_bounds(args, &session)?);
+    let defaults = scenario.map_or_else(Bounds::default, SearchScenario::bounds);
+    let mut explorer = Explorer::new(&session, build_bounds(args, &defaults, &session)?);
     let per_second = search(&mut explorer);
     let results = explorer.results();
     if args.json {
         writeln!(out, "{}", report_json(&session, &explorer, &results, per_second))?;
     } else {
+        if scenario.is_some() {
+            writeln!(out, "scenario: '{}' {}", start_link(&session), bound_options(explorer.bounds()))?;
+        }
         write_report(&session, &explorer, &results, per_second, out)?;
     }
     // An inconclusive, vacuous or truncated search is not a pass.
@@ -49,26 +63,47 @@ pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutc
     Ok(if has_failed || is_truncated { CliOutcome::Failed } else { CliOutcome::Passed })
 }
 
-fn build_bounds(args: &ExploreArgs, session: &Session) -> Result<Bounds, CliError> {
+/// Returns the variant's scenario, unless the arguments describe a run of their own. Settings alone do so only for a
+/// correct variant: a naive one still needs the rest of its scenario to show its flaw.
+fn find_scenario(args: &ExploreArgs, spec: &RunSpec) -> Option<&'static SearchScenario> {
+    let variant = faultscope_labs::lab(&args.selection.lab)?.variant(&spec.variant)?;
+    let is_naive = variant.info().correctness != Correctness::Correct;
+    variant.search_scenario().filter(|_| args.at.is_none() && (is_naive || spec.settings.is_empty()))
+}
+
+/// Returns the run of `scenario`, overridden by the settings of `given`.
+fn with_scenario(given: RunSpec, scenario: &SearchScenario) -> Result<RunSpec, CliError> {
+    let mut spec = scenario.spec(&given.lab, &given.variant).map_err(OpenError::Syntax)?;
+    spec.settings.retain(|(key, _)| given.settings.iter().all(|(other, _)| other != key));
+    spec.settings.extend(given.settings);
+    Ok(spec)
+}
+
+fn build_bounds(args: &ExploreArgs, defaults: &Bounds, session: &Session) -> Result<Bounds, CliError> {
     let budget = |budget: TransitionBudget| match budget {
         TransitionBudget::Unlimited => None,
         TransitionBudget::AtMost(max) => Some(max),
     };
+    let crashes = args.crashes.map_or(defaults.crashes, budget);
+    if args.max_down.is_some() && crashes == Some(0) {
+        return Err(CliError::Input("--max-down has no effect without crashes; add --crashes 1".to_owned()));
+    }
     Ok(Bounds {
-        crashes: budget(args.crashes),
-        max_down: args.max_down,
+        crashes,
+        max_down: args.max_down.unwrap_or(defaults.max_down),
         drops: budget(args.drops),
         duplicates: budget(args.duplicates),
         pauses: budget(args.pauses),
-        timers: budget(args.timers),
-        commands: budget(args.commands),
+        timers: args.timers.map_or(defaults.timers, budget),
+        commands: args.commands.map_or(defaults.commands, budget),
         depth: args.max_depth,
         messages: args.max_in_flight,
         states: args.max_states,
         bytes: args.max_memory.saturating_mul(1 << 20),
         disks: match args.disks {
-            DisksArg::Immediate => DiskModel::Immediate,
-            DisksArg::Pending => DiskModel::Pending,
+            None => defaults.disks,
+            Some(DisksArg::Immediate) => DiskModel::Immediate,
+            Some(DisksArg::Pending) => DiskModel::Pending,
         },
         stop_condition: if args.all { StopCondition::AllTriggered } else { StopCondition::FirstViolation },
         properties: resolve_properties(args, session)?,
@@ -100,6 +135,19 @@ fn search(explorer: &mut Explorer) -> u64 {
     let seconds = bar.elapsed().as_secs_f64();
     bar.finish_and_clear();
     (explorer.progress().generated as f64 / seconds.max(1e-6)) as u64
+}
+
+/// Returns the link to the state from which the search started.
+fn start_link(session: &Session) -> String {
+    format!("#{}", RunSpec { cursor: Some(session.step()), ..session.spec_without_cursor() })
+}
+
+/// Returns the options that select the bounds for which a variant can have its own defaults.
+fn bound_options(bounds: &Bounds) -> String {
+    let [crashes, timers, commands] = [bounds.crashes, bounds.timers, bounds.commands]
+        .map(|budget| budget.map_or_else(|| "any".to_owned(), |max| max.to_string()));
+    let disks = if bounds.disks == DiskModel::Pending { "pending" } else { "immediate" };
+    format!("--crashes {crashes} --timers {timers} --commands {commands} --disks {disks}")
 }
 
 fn write_report(
@@ -168,6 +216,8 @@ fn report_json(
     json!({
         "lab": spec.lab,
         "variant": spec.variant,
+        "start": start_link(session),
+        "bounds": bound_options(explorer.bounds()),
         "from_step": session.step(),
         "states": generated,
         "unique": unique,

@@ -106,17 +106,21 @@ fn input_error(args: &HistoryArgs, file: &str, error: &ReadError) -> CliError {
 
 /// Returns `name`, or the history in it if it is a directory.
 fn find_file(name: &str) -> Result<String, CliError> {
-    let directory = Path::new(name);
-    if name == "-" || !directory.is_dir() {
+    if name == "-" || !Path::new(name).is_dir() {
         return Ok(name.to_owned());
     }
-    let file = HISTORY_FILES.iter().map(|file| directory.join(file)).find(|file| file.is_file());
-    file.map(|file| file.display().to_string()).ok_or_else(|| {
+    HISTORY_FILES.iter().find_map(|file| file_in_directory(name, file)).ok_or_else(|| {
         CliError::Input(format!(
             "{name}: the directory has none of {}; name the directory of one test, such as store/latest",
             HISTORY_FILES.join(", ")
         ))
     })
+}
+
+/// Returns the path of the file `name`, or of its compressed form, if `directory` has it.
+fn file_in_directory(directory: &str, name: &str) -> Option<String> {
+    let paths = [name.to_owned(), format!("{name}.gz")].map(|name| Path::new(directory).join(name));
+    paths.iter().find(|path| path.is_file()).map(|path| path.display().to_string())
 }
 
 /// Simulates the run and returns the history that its linearizability property checks.
@@ -204,7 +208,7 @@ fn value_json(value: &Value) -> Json {
         Value::Nil => Json::Null,
         Value::Integer(number) => json!(number),
         Value::Text(text) | Value::Other(text) => json!(text),
-        Value::Map(_) => json!(value.to_string()),
+        Value::Map(_) | Value::Set(_) => json!(value.to_string()),
         Value::List(items) => items.iter().map(value_json).collect(),
     }
 }

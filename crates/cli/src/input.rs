@@ -13,10 +13,13 @@ use crate::suggestions::{format_invocation, invocation_for};
 /// The maximum size of a list, script or lesson file.
 const MAX_FILE_BYTES: u64 = 256 << 20;
 
-/// Reads a UTF-8 file, or stdin for `-`.
+/// Reads a UTF-8 file, or stdin for `-`. It may be compressed with gzip.
 pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
     let file_error = |reason: &dyn Display| CliError::Input(format!("{name}: {reason}"));
     let bytes = read_bytes(name, MAX_FILE_BYTES).map_err(|error| file_error(&error))?;
+    let bytes = faultscope_history::decompress(bytes, MAX_FILE_BYTES).map_err(|error| {
+        file_error(&format_args!("damaged gzip data ({error}); copy or compress the file again"))
+    })?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(file_error(&format_args!("the file exceeds the limit of {} MB", MAX_FILE_BYTES >> 20)));
     }

@@ -14,7 +14,7 @@ pub(crate) enum Invocation {
     /// Help or version text to print.
     Print(String),
     /// A subcommand to execute.
-    Execute(Command),
+    Execute(Box<Command>),
 }
 
 /// Parses the process's arguments.
@@ -34,7 +34,7 @@ pub(crate) fn parse() -> Result<Invocation, CliError> {
         Ok((command, matches)) => {
             let unused =
                 matches.subcommand().and_then(|(_, sub_matches)| unused_options::find(&command, sub_matches));
-            unused.map_or(Ok(Invocation::Execute(command)), |unused| Err(CliError::Input(unused)))
+            unused.map_or(Ok(Invocation::Execute(Box::new(command))), |unused| Err(CliError::Input(unused)))
         }
         Err(error) if !error.use_stderr() => Ok(Invocation::Print(error.render().to_string())),
         Err(error) => Err(CliError::Input(suggestions::explain(&error, &program, &args))),

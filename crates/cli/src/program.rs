@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use faultscope_assignment::program::{LevelTotals, describe_result};
 use faultscope_framework::analysis::program::{
-    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, trials,
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Remark, trials,
 };
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::lab::operation_cost::OperationCost;
@@ -35,21 +35,28 @@ struct LevelReport {
     totals: LevelTotals,
     /// The property that the lowest failing seed violates, and the shrunk run.
     failure: Option<(&'static str, ShrunkRun)>,
+    /// The first violation of each rule that goes beyond the challenge.
+    remarks: Vec<Remark>,
 }
 
 impl LevelReport {
     /// Runs the seeds until one violates a property.
     fn new(session: &Session, level: FaultLevel, seeds: Range<u64>, until_us: u64) -> Self {
         let trial = trials(session, until_us);
-        let mut report = Self { level, totals: LevelTotals::default(), failure: None };
+        let mut report = Self { level, totals: LevelTotals::default(), failure: None, remarks: Vec::new() };
         let bar = progress::bar(seeds.end - seeds.start, level.id());
         let batches = seeds.clone().step_by(BATCH_SEEDS as usize).flat_map(|first| {
             let batch = first..first.saturating_add(BATCH_SEEDS).min(seeds.end);
-            batch.into_par_iter().map(|seed| level.check(trial(seed))).collect::<Vec<_>>()
+            batch.into_par_iter().map(|seed| level.check(trial(level, seed))).collect::<Vec<_>>()
         });
         for run in batches {
             bar.inc(1);
             report.totals.add(&run);
+            for remark in run.remarks {
+                if report.remarks.iter().all(|known| known.property_id() != remark.property_id()) {
+                    report.remarks.push(remark);
+                }
+            }
             if let Some(violation) = run.violation {
                 report.failure = Some((violation.property_id(), violation.shrink()));
                 break;
@@ -85,6 +92,10 @@ impl LevelReport {
                 "link": format!("#{}", link::encode_link(&shrunk.run)),
             })
         });
+        let remarks = self.remarks.iter().map(|remark| {
+            let link = format!("#{}", link::encode_link(&remark.run));
+            json!({"property": remark.property_id(), "message": remark.describe(Lang::En), "link": link})
+        });
         json!({
             "level": self.level.id(),
             "required": plan(session).is_required(self.level),
@@ -97,6 +108,7 @@ impl LevelReport {
             "mean_latency_us": self.totals.cost.mean_latency_us(),
             "max_latency_us": max_latency_us,
             "failure": failure,
+            "beyond_challenge": remarks.collect::<Value>(),
         })
     }
 
@@ -126,6 +138,19 @@ impl LevelReport {
         }
         writeln!(out, "  #{}", link::encode_link(run))
     }
+}
+
+/// Prints the first violation of each rule that goes beyond the challenge.
+fn write_remarks(reports: &[LevelReport], out: &mut dyn Write) -> std::io::Result<()> {
+    let mut printed = Vec::new();
+    for remark in reports.iter().flat_map(|report| &report.remarks) {
+        let (id, link) = (remark.property_id(), link::encode_link(&remark.run));
+        if !printed.contains(&id) {
+            writeln!(out, "note: {id}\n  {}\n  #{link}", remark.describe(Lang::En))?;
+            printed.push(id);
+        }
+    }
+    Ok(())
 }
 
 fn plan(session: &Session) -> CheckPlan {
@@ -186,6 +211,7 @@ pub(crate) fn check(
             json!({"lab": lab, "variant": variant, "seeds": seeds, "passed": has_passed, "levels": levels, "coverage": coverage})
         )?;
     } else {
+        write_remarks(&reports, out)?;
         writeln!(out, "{lab}:{variant}: passed {} of {} levels", passed.len(), reports.len())?;
         let is_solved = plan.levels_through(plan.last_required).iter().all(|level| passed.contains(level));
         let verdict = plan.describe_pass(Lang::En).filter(|_| is_solved);

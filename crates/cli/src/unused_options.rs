@@ -4,8 +4,8 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, ValueEnum};
 
 use crate::arguments::{
-    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, ExploreArgs, FaultsArg, GradeArgs,
-    GradeFormat, LessonFormat, QuizFormat, RunArgs, RunFormat, TransitionBudget,
+    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, FaultsArg, GradeArgs, GradeFormat,
+    LessonFormat, QuizFormat, RunArgs, RunFormat,
 };
 
 /// Option names, whether they take effect in this invocation, and the explanation if they do not.
@@ -18,7 +18,6 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
     let rules = match command {
         Command::Run(args) => run_rules(args),
         Command::Check(args) => check_rules(args),
-        Command::Explore(args) => explore_rules(args),
         Command::Grade(args) => grade_rules(args),
         Command::Bench(args) => bench_rules(args),
         Command::Experiment(args) => experiment_rules(args),
@@ -43,7 +42,8 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
                 "without --format text; --format key has a worksheet's answers".to_owned(),
             ),
         ],
-        Command::FirstFrames { .. }
+        Command::Explore(_)
+        | Command::FirstFrames { .. }
         | Command::Interpreter { .. }
         | Command::Labs(_)
         | Command::Search(_)
@@ -92,14 +92,6 @@ fn run_rules(args: &RunArgs) -> Vec<Rule> {
 
 fn check_rules(args: &CheckArgs) -> Vec<Rule> {
     vec![(NEMESIS_OPTIONS, args.faults == FaultsArg::Random, "with --faults none".to_owned())]
-}
-
-fn explore_rules(args: &ExploreArgs) -> Vec<Rule> {
-    vec![(
-        &["max_down"],
-        args.crashes != TransitionBudget::AtMost(0),
-        "without crashes; add --crashes 1".to_owned(),
-    )]
 }
 
 fn grade_rules(args: &GradeArgs) -> Vec<Rule> {

@@ -350,8 +350,8 @@ fn why_reports_verifiable_causes() {
 #[test]
 fn nemesis_options_change_fault_count() {
     let (lab, variant) = find_variant("right");
+    let args = ["check", &lab, "--variant", &variant, "--seeds", "0..4", "--until", "5s", "--json"];
     let count = |extra: &[&str]| {
-        let args = ["check", &lab, "--variant", &variant, "--seeds", "0..4", "--until", "5s", "--json"];
         let found: Value = serde_json::from_str(&stdout_of(&[&args[..], extra].concat())).expect("JSON");
         found["fault_actions"].as_u64().expect("a count")
     };
@@ -361,7 +361,11 @@ fn nemesis_options_change_fault_count() {
     assert!(few > 0 && few < baseline, "{few} of {baseline}");
     assert!(count(&["--fault-rate", "40"]) > baseline);
     assert!(count(&["--fault-rate", "0.5"]) < baseline);
-    assert!(count(&["--no-heal"]) < baseline);
+    // One run ends with a request that a lasting fault holds up, so the check is inconclusive.
+    let unhealed = invoke(&[&args[..], &["--no-heal"]].concat());
+    let found: Value = serde_json::from_slice(&unhealed.stdout).expect("JSON");
+    assert_eq!(unhealed.status.code(), Some(1));
+    assert!(found["fault_actions"].as_u64().expect("a count") < baseline);
     let rejected = invoke(&["check", &lab, "--fault-rate", "many"]);
     assert_eq!(rejected.status.code(), Some(2));
     assert!(utf8(&rejected.stderr).contains("faults per second"), "{}", utf8(&rejected.stderr));
@@ -399,6 +403,26 @@ fn explore_finds_reproducible_counterexample() {
     let verdicts = summary["properties"].as_array().expect("verdicts");
     let verdict = verdicts.iter().find(|verdict| verdict["property"] == violated["property"]);
     assert_eq!(verdict.expect("a verdict")["verdict"], "broken", "{link}");
+}
+
+#[test]
+fn explore_uses_the_variants_scenario_unless_overridden() {
+    let explore = |extra: &[&str]| -> Value {
+        let output = invoke(&[&["explore", "raft", "--variant", "forget-vote", "--json"], extra].concat());
+        serde_json::from_str(&utf8(&output.stdout)).expect("JSON")
+    };
+    let is_refuted = |report: &Value| {
+        let mut properties = report["properties"].as_array().expect("properties").iter();
+        properties.any(|property| property["verdict"] == "broken")
+    };
+    assert!(is_refuted(&explore(&[])));
+    let without_crashes = explore(&["--crashes", "0"]);
+    assert!(!is_refuted(&without_crashes) && without_crashes["exhausted"] == true);
+    let larger = explore(&["--set", "servers=4"]);
+    assert!(is_refuted(&larger) && as_str(&larger["start"]).contains("servers=4;clients=0"), "{larger}");
+    let own_run = explore(&["--at", "40", "--max-depth", "1"]);
+    assert!(!as_str(&own_run["start"]).contains("clients=0"), "{own_run}");
+    assert_eq!(own_run["bounds"], "--crashes 0 --timers 2 --commands 1 --disks immediate");
 }
 
 #[test]

@@ -50,6 +50,7 @@ fn exit_codes_tell_the_outcomes_apart() {
     for (input, message) in [
         (valid.replace("0 :invoke :write 2\n", ""), "line 3: the process completes"),
         (valid.replace(":write 3", ":add 3"), "line 5: “add” operations are not supported"),
+        (format!("\n{{:value {}1}}", "#a ".repeat(127)), "line 2: this entry has more than 127 levels"),
         (String::new(), "no client operations"),
     ] {
         let (code, output, error) = invoke(&["history", "-"], &input);
@@ -95,6 +96,36 @@ fn directory_of_a_test_is_opened() {
     std::fs::write(directory.join("history.txt"), STALE_READ).unwrap();
     assert_eq!(report(&[directory.to_str().unwrap()], "").0, Some(1));
     std::fs::remove_dir_all(directory).unwrap();
+}
+
+#[test]
+fn compressed_history_is_read() {
+    // A set's only read, on line 4, lacks its only element.
+    let file = data_encoding::BASE64
+        .decode(b"H4sIAAAAAAACAzNQsMrMK8vPTlWwSkxJUTDmMlCwys9G4sBki1ITUxTyMnNgCsB85epaLgDwvN49QgAAAA==")
+        .unwrap();
+    let directory = std::env::temp_dir().join(format!("faultscope-gzip-{}", std::process::id()));
+    std::fs::create_dir_all(&directory).unwrap();
+    for (length, expected, message) in [(file.len(), 1, "line 4"), (file.len() - 1, 2, "damaged gzip data")] {
+        std::fs::write(directory.join("history.txt.gz"), &file[..length]).unwrap();
+        let (code, output, error) = invoke(&["history", directory.to_str().unwrap()], "");
+        assert!(code == Some(expected) && format!("{output}{error}").contains(message), "{output}{error}");
+    }
+    std::fs::remove_dir_all(directory).unwrap();
+}
+
+#[test]
+fn stale_transaction_is_invalid_only_in_real_time() {
+    let stale =
+        "0 :invoke :txn [[:w 1 1]]\n0 :ok :txn [[:w 1 1]]\n0 :invoke :txn [[:w 1 2]]\n0 :ok :txn [[:w 1 2]]
+1 :invoke :txn [[:r 1 nil]]\n1 :ok :txn [[:r 1 1]]\n";
+    for (model, expected, sentence) in [
+        ("serializable", 0, "Real-time order was not checked"),
+        ("strict-serializable", 1, "Line 6 read a value of key 1 that line 4 overwrote."),
+    ] {
+        let (code, output, _) = invoke(&["history", "-", "--consistency-model", model], stale);
+        assert!(code == Some(expected) && output.contains(sentence), "{output}");
+    }
 }
 
 #[test]

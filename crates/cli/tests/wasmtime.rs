@@ -54,7 +54,8 @@ fn work_limit_is_reached_at_the_same_point() {
     for (name, body, error) in [
         ("loop", "for (let i = 0; ; i++) if (i % 50000 === 0) node.log(i);", "did not finish"),
         ("built-in", "const a = new Uint8Array(1e6); for (;;) a.reverse();", "did not finish"),
-        ("storm", "for (let i = 0; i < 1000; i++); node.setTimer('t', 0.01);", "too much work"),
+        ("storm", "for (let i = 0; i < 1000; i++); node.setTimer('t', 0.01);", "too many messages"),
+        ("work", "for (let i = 0; i < 20000; i++); node.setTimer('t', 0.01);", "too much work"),
     ] {
         assert!(compare_program(name, body).contains(error), "{name}");
     }

@@ -81,7 +81,7 @@ pub enum Intent {
     /// Presses the button with this index among the lab's controls. If it cannot act yet, playback skips ahead until it can.
     Press(usize),
     /// Tells playback how long the narrator's sentences about the latest move take to read.
-    TimeOutcome(OutcomeTiming),
+    SetOutcomeTiming(OutcomeTiming),
     /// Uses a hotspot of the diagram or a switch.
     Interact {
         /// The effect.

@@ -45,7 +45,7 @@ impl PartialEq for PlayState {
 pub struct NarratorView {
     /// What the user did, what came of it, and what to try next.
     pub sentence: Sentence,
-    /// The timing of the sentences, which the panel passes on with [`Intent::TimeOutcome`](crate::intent::Intent).
+    /// The timing of the sentences, which the panel passes on with [`Intent::SetOutcomeTiming`](crate::intent::Intent).
     pub timing: Option<OutcomeTiming>,
     /// The index of the lab's control that the sentence suggests, if any.
     pub suggested_control: Option<usize>,
@@ -101,6 +101,7 @@ impl Narrator {
             match commentary.outcome_step().filter(|step| session.step() < *step || state.is_sentence_new) {
                 Some(_) if state.is_playing => Stage::Playing,
                 Some(_) => Stage::Paused,
+                None if state.queued_control.is_some() => Stage::NextMoveQueued,
                 None => Stage::Outcome,
             };
         for id in commentary.met_challenges(session.step()) {

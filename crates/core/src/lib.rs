@@ -12,6 +12,7 @@ mod id;
 mod params;
 mod protocol;
 mod rules;
+mod time;
 
 pub use faultscope_derive::{Command, Message, Note, Reply, SerializeDisplay, Timer};
 pub use id::{NodeId, ParseNodeIdError};
@@ -20,3 +21,4 @@ pub use protocol::{
     Reply, Timer, Uninhabited,
 };
 pub use rules::{CitedRules, DisabledRules, concat_rule_ids};
+pub use time::{MAX_READING_US, elapsed_us, signed_us};

@@ -282,8 +282,13 @@ impl<S> NodeConfig<S> {
 
 /// Supplies a node's clock and randomness. Implemented by the simulator, the state-space search and the tests.
 pub trait Environment {
-    /// Returns the node's wall-clock time in microseconds. The clock may be offset, drift or jump.
-    fn now_us(&mut self) -> u64;
+    /// Returns the node's wall-clock time in microseconds. The clock may be offset, drift or jump, also to
+    /// before the start of the run, where it is negative. The magnitude is at most [`crate::MAX_READING_US`].
+    fn now_us(&mut self) -> i64;
+    /// Returns the part of [`Self::now_us`] that comes from setting the clock, in microseconds.
+    fn clock_offset_us(&self) -> i64 {
+        0
+    }
     /// Samples a timer delay from the half-open `range_us`. A state-space search does not branch on the result.
     fn delay_us(&mut self, label: &'static str, range_us: Range<u64>) -> u64;
     /// Returns a value in `0..count`. A simulation picks one at random, and a state-space search tries each.
@@ -336,10 +341,16 @@ impl<'a, P: Protocol> Effects<'a, P> {
         self.node_config.id
     }
 
-    /// Returns the node's wall-clock time in microseconds. Storing this value makes a state machine
-    /// unsuitable for state-space search.
-    pub fn now_us(&mut self) -> u64 {
+    /// Returns the node's wall-clock time in microseconds, which is negative if the clock was set back to before the
+    /// start of the run. Storing this value makes a state machine unsuitable for state-space search.
+    pub fn now_us(&mut self) -> i64 {
         self.env.now_us()
+    }
+
+    /// Returns the part of [`Self::now_us`] that comes from setting the clock, in microseconds. Only for emulating an
+    /// operating system's monotonic clock: no real node knows how wrong its clock is.
+    pub fn clock_offset_us(&self) -> i64 {
+        self.env.clock_offset_us()
     }
 
     /// Returns whether the node is restarting after a crash. Only for use in [`Protocol::boot`].

@@ -264,6 +264,8 @@ pub fn describe_error(error: &ReadError, lang: Lang) -> String {
         ReadErrorKind::NotARegister(text) => (strings::ERROR_NOT_A_REGISTER, text.clone()),
         ReadErrorKind::Inexact(text) => (strings::ERROR_INEXACT, text.clone()),
         ReadErrorKind::Syntax(text) => (strings::ERROR_SYNTAX, text.clone()),
+        ReadErrorKind::TooDeep => (strings::ERROR_TOO_DEEP, String::new()),
+        ReadErrorKind::IndependentKeys => (strings::ERROR_INDEPENDENT_KEYS, String::new()),
         ReadErrorKind::Unclosed => (strings::ERROR_UNCLOSED, String::new()),
         ReadErrorKind::NotAnOperation(text) => (strings::ERROR_NOT_AN_OPERATION, text.clone()),
         ReadErrorKind::Field(name) => (strings::ERROR_FIELD, (*name).to_owned()),

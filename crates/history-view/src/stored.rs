@@ -45,7 +45,7 @@ impl StoredReport {
 
     /// Returns the consistency model, if the workload has one.
     pub fn model(&self) -> Option<Model> {
-        (self.run.workload == Workload::Transactions).then_some(self.run.model)
+        self.run.workload.has_model().then_some(self.run.model)
     }
 
     /// Formats the number of operations, in total and per outcome.
@@ -64,10 +64,13 @@ impl StoredReport {
     pub fn explanation(&self, lang: Lang) -> Vec<String> {
         let judgment = &self.judgment;
         let assumption = |line: u64| fill!(strings::ASSUMED_FINAL, lang, line);
+        let is_valid = judgment.is_valid() == Some(true);
+        let ignores_time = self.model().is_some_and(|model| model < Model::StrictSerializable);
         let sentences = [
             Some(fill!(strings::WORKLOAD, lang, workload = self.run.workload.id())),
             self.model().map(|model| fill!(strings::MODEL, lang, model = model.id())),
-            (judgment.is_valid() == Some(true)).then(|| guarantee(self.run.workload).get(lang).to_owned()),
+            is_valid.then(|| guarantee(self.run.workload).get(lang).to_owned()),
+            (is_valid && ignores_time).then(|| strings::TIME_UNCHECKED.get(lang).to_owned()),
             judgment.obstacle.map(|obstacle| describe_obstacle(obstacle, lang)),
             judgment.assumed_final_line.map(assumption),
         ];
@@ -85,14 +88,16 @@ impl StoredReport {
     }
 
     fn describe(&self, anomaly: &Anomaly, frame: LocalizedText, lang: Lang) -> AnomalyText {
+        let operations = anomaly.operations.iter().map(|index| &self.run.operations()[*index]);
+        let last = operations.clone().next_back();
         let details: Vec<_> = anomaly
             .details
             .iter()
             .map(|(name, value)| (*name, cut(&value.to_string(), 0, QUOTED_CHARS)))
+            .chain(last.map(|operation| ("line", operation.line().to_string())))
             .collect();
         let details: Vec<(&str, &str)> = details.iter().map(|(name, text)| (*name, &**text)).collect();
-        let mut text = template(anomaly.kind).fill(lang, &details);
-        let operations = anomaly.operations.iter().map(|index| &self.run.operations()[*index]);
+        let mut text = template(anomaly.kind, last.map(|operation| operation.outcome)).fill(lang, &details);
         let lines = operations.clone().map(|operation| operation.line().to_string());
         for ((from, to), edge) in
             lines.clone().zip(lines.cycle().skip(1)).zip(&anomaly.cycle).take(MAX_LISTED)
@@ -107,6 +112,10 @@ impl StoredReport {
                 edge.as_ref().map(|(_, key)| cut(&key.to_string(), 0, QUOTED_CHARS)).unwrap_or_default();
             text += if lang == Lang::En { " " } else { "" };
             text += &fill!(sentence, lang, from, to, key);
+        }
+        if anomaly.is_inferred {
+            text += if lang == Lang::En { " " } else { "" };
+            text += strings::INFERRED_ORDER.get(lang);
         }
         let ellipsis = (operations.len() > MAX_LISTED).then(|| "…".to_owned());
         AnomalyText {
@@ -143,16 +152,19 @@ const fn guarantee(workload: Workload) -> LocalizedText {
     match workload {
         Workload::Echo => strings::VALID_ECHO,
         Workload::UniqueIds => strings::VALID_IDS,
-        Workload::Broadcast | Workload::GrowOnlySet => strings::VALID_SET,
+        Workload::Broadcast | Workload::GrowOnlySet | Workload::Set => strings::VALID_SET,
         Workload::GrowOnlyCounter | Workload::PositiveNegativeCounter => strings::VALID_COUNTER,
+        Workload::Counter => strings::VALID_COUNTER_BOUNDS,
         Workload::Kafka => strings::VALID_KAFKA,
-        Workload::Transactions => strings::VALID_TRANSACTIONS,
+        Workload::Transactions | Workload::ListTransactions => strings::VALID_TRANSACTIONS,
     }
 }
 
-const fn template(kind: AnomalyKind) -> LocalizedText {
+/// Returns the sentence for an anomaly, given the outcome of its last operation.
+const fn template(kind: AnomalyKind, outcome: Option<Outcome>) -> LocalizedText {
     match kind {
-        AnomalyKind::Unavailable => strings::UNAVAILABLE,
+        AnomalyKind::Unavailable if matches!(outcome, Some(Outcome::Failed)) => strings::REQUEST_FAILED,
+        AnomalyKind::Unavailable => strings::REQUEST_UNANSWERED,
         AnomalyKind::WrongEcho => strings::WRONG_ECHO,
         AnomalyKind::DuplicateId => strings::DUPLICATE_ID,
         AnomalyKind::LostElement => strings::LOST_ELEMENT,
@@ -174,6 +186,73 @@ const fn template(kind: AnomalyKind) -> LocalizedText {
         AnomalyKind::IntermediateRead => strings::INTERMEDIATE_READ,
         AnomalyKind::InternalRead => strings::INTERNAL_READ,
         AnomalyKind::LostUpdate => strings::LOST_UPDATE,
+        AnomalyKind::IncompatibleOrder => strings::INCOMPATIBLE_ORDER,
+        AnomalyKind::MisplacedAppend => strings::MISPLACED_APPEND,
         AnomalyKind::Cycle(_) => strings::CYCLE,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_history::{Contents, Reader};
+
+    use super::*;
+
+    /// Asserts that the first anomaly of operations such as `0 read nil > ok 3`, separated by semicolons, names a fact.
+    /// The default completion is `ok`, and its default value is that of the invocation.
+    #[track_caller]
+    fn assert_names(operations: &str, fact: &str) {
+        let expand = |operation: &str| {
+            let (call, completion) = operation.split_once(" > ").unwrap_or((operation, "ok"));
+            let (process, call) = call.split_once(' ').unwrap();
+            let (function, argument) = call.split_once(' ').unwrap();
+            let (kind, result) = completion.split_once(' ').unwrap_or((completion, argument));
+            format!(
+                "{process}\t:invoke\t:{function}\t{argument}\n{process}\t:{kind}\t:{function}\t{result}\n"
+            )
+        };
+        let text: String = operations.split("; ").map(expand).collect();
+        let mut reader = Reader::new(&text);
+        let contents = std::iter::repeat_with(|| reader.advance()).find_map(Result::transpose).unwrap();
+        let Ok(Contents::Workload(run)) = contents else { panic!("no workload in {text}") };
+        let report = StoredReport { judgment: run.judge().unwrap(), run };
+        let [english, chinese] = [Lang::En, Lang::Zh].map(|lang| report.anomalies(lang).remove(0).summary);
+        assert!(english.contains(fact) && !chinese.contains('{'), "{english} {chinese}");
+    }
+
+    #[test]
+    fn anomalies_name_the_values_that_conflict() {
+        for (operations, fact) in [
+            ("0 echo 1 > ok {:echo 2}", "echoes 2 instead of 1"),
+            ("0 generate nil > ok 1; 0 generate nil > fail", "line 4 failed"),
+            ("0 generate nil > ok 1; 0 generate nil > info", "line 4 timed out"),
+            (
+                "0 add 2; 1 add 4 > info; 0 read nil > ok 2; 3 read nil > ok 6",
+                "one returned 2, and the other 6",
+            ),
+            (
+                "0 txn [[:w 1 5] [:w 1 6]]; 1 txn [[:r 1 nil]] > ok [[:r 1 5]]",
+                "5, which the writing transaction later replaced with 6",
+            ),
+            ("0 txn [[:w 1 5] [:r 1 nil]]", "nil, which contradicts the value 5"),
+        ] {
+            assert_names(operations, fact);
+        }
+    }
+
+    #[test]
+    fn log_anomalies_name_the_missing_message() {
+        let sends = "0 assign [9]; 1 send [[:send 9 5]] > ok [[:send 9 [0 5]]]; \
+            1 send [[:send 9 6]] > ok [[:send 9 [1 6]]]; 1 send [[:send 9 7]] > ok [[:send 9 [2 7]]]";
+        for (records, fact) in [
+            ("[0 5] [2 7]", "skipped offset 1, which holds message 6"),
+            ("[2 7]", "Message 5 was acknowledged at offset 0"),
+            ("[0 5] [1 6]", "Message 7 was acknowledged at offset 2"),
+        ] {
+            assert_names(
+                &format!("{sends}; 2 assign [9]; 2 poll [[:poll]] > ok [[:poll {{9 [{records}]}}]]"),
+                fact,
+            );
+        }
     }
 }

@@ -27,6 +27,9 @@ pub enum ReadErrorKind {
     /// The entry or list that starts on this line is never closed.
     #[error("unclosed entry or list")]
     Unclosed,
+    /// The entry that starts on this line has more than 127 levels of nesting.
+    #[error("nested too deeply")]
+    TooDeep,
     /// The entry or line is not an operation.
     #[error("not an operation: {0}")]
     NotAnOperation(String),
@@ -42,9 +45,12 @@ pub enum ReadErrorKind {
     /// The text is a checker's report, such as Jepsen's `results.edn`.
     #[error("a checker's results, not a history")]
     Results,
-    /// The operation is a transaction, but not one of `txn-rw-register`.
+    /// The operation is a transaction, but not one of `txn-rw-register` or `txn-list-append`.
     #[error("a transaction")]
     Transaction,
+    /// The operation has a key, but its workload is checked only as a whole.
+    #[error("independent keys")]
+    IndependentKeys,
     /// Reads return collections such as this one, although none is ever written.
     #[error("not a register: a read returns {0}")]
     NotARegister(String),
@@ -60,7 +66,7 @@ pub enum ReadErrorKind {
     /// This value has the wrong shape for its function or for the rest of the history.
     #[error("unexpected value {0}")]
     Value(String),
-    /// This value cannot occur in the detected Maelstrom workload.
+    /// This value cannot occur in the detected workload.
     #[error("unexpected value {0} for the workload")]
     WorkloadValue(String),
     /// A process completes an operation that it has not invoked.
@@ -75,6 +81,10 @@ pub enum ReadErrorKind {
 }
 
 impl ReadErrorKind {
+    pub(crate) fn value(value: &Value) -> Self {
+        Self::Value(excerpt(&value.to_string()))
+    }
+
     pub(crate) fn workload_value(value: &Value) -> Self {
         Self::WorkloadValue(excerpt(&value.to_string()))
     }

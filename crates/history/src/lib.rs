@@ -3,7 +3,8 @@
 //!
 //! [`read()`] accepts Jepsen's EDN, JSON and text logs, and Faultscope's JSON Lines. [`check()`] decides a
 //! complete history and explains a violation. [`Reader`] and [`Checker`] do the same work incrementally.
-//! A [`Reader`] also accepts the runs of Maelstrom's other workloads, which [`stored`] judges.
+//! A [`Reader`] also accepts the runs of Maelstrom's other workloads, and Jepsen's sets and counters,
+//! which [`stored`] judges.
 //!
 //! Because the history is complete, the checker searches depth-first and stops at the first order that works. The labs'
 //! monitors use another checker, in `faultscope_sim`, which judges each response as it arrives. To explain a monitor's
@@ -27,6 +28,7 @@
 mod assumption;
 mod check;
 mod error;
+mod gzip;
 pub mod isolation;
 mod model;
 mod read;
@@ -36,5 +38,6 @@ pub mod workload;
 pub use assumption::Assumption;
 pub use check::{Checker, DEFAULT_BUDGET, Verdict, Violation, check};
 pub use error::{ReadError, ReadErrorKind};
+pub use gzip::decompress;
 pub use model::{Call, Event, History, Operation, Outcome, Value};
 pub use read::{Contents, Reader, read};

@@ -14,10 +14,12 @@ pub enum Value {
     Text(String),
     /// A vector or list.
     List(Vec<Self>),
-    /// Anything else, such as a keyword or a set, in a printed form that is the same for equal values.
+    /// Anything else, such as a keyword or a tagged value, in a printed form that is the same for equal values.
     Other(String),
     /// A map or object, sorted by key.
     Map(Vec<(Self, Self)>),
+    /// A set, in ascending order.
+    Set(Vec<Self>),
 }
 
 impl Value {
@@ -46,18 +48,28 @@ impl Value {
             _ => None,
         }
     }
+
+    /// Returns the elements of a set, which may be written as a list.
+    pub(crate) fn elements(&self) -> Option<&[Self]> {
+        if let Self::Set(elements) = self { Some(elements) } else { self.items() }
+    }
+
+    /// Returns the items of a list of two.
+    pub(crate) fn pair(&self) -> Option<(&Self, &Self)> {
+        if let [first, second] = self.items()? { Some((first, second)) } else { None }
+    }
 }
 
 impl fmt::Display for Value {
     /// Formats the value in EDN notation.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let join = |items: &[Self]| items.iter().map(Self::to_string).collect::<Vec<_>>().join(" ");
         match self {
             Self::Nil => f.write_str("nil"),
             Self::Integer(number) => write!(f, "{number}"),
             Self::Text(text) => write!(f, "{text:?}"),
-            Self::List(items) => {
-                write!(f, "[{}]", items.iter().map(Self::to_string).collect::<Vec<_>>().join(" "))
-            }
+            Self::List(items) => write!(f, "[{}]", join(items)),
+            Self::Set(elements) => write!(f, "#{{{}}}", join(elements)),
             Self::Other(printed) => f.write_str(printed),
             Self::Map(entries) => {
                 let entries: Vec<_> = entries.iter().map(|(key, value)| format!("{key} {value}")).collect();

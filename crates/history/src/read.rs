@@ -7,8 +7,8 @@
 mod edn;
 mod json;
 mod log;
-mod maelstrom;
 mod pairing;
+mod workload;
 
 use self::pairing::Function;
 use crate::error::{ReadError, ReadErrorKind, excerpt};
@@ -28,7 +28,7 @@ const RESULT_SYNONYMS: [&str; 4] = ["result", "output", "ret", "val"];
 pub enum Contents {
     /// Operations on registers or on a key-value store.
     Registers(History),
-    /// A run of another Maelstrom workload.
+    /// A run of another workload.
     Workload(StoredRun),
 }
 
@@ -62,8 +62,10 @@ impl Entry {
             other => Some(other.and_then(outcome).ok_or(invalid("type"))?),
         };
         let (function, value) = (field("f"), field("value"));
-        let function = function.as_ref().and_then(Value::name);
-        if function != Some("txn") && value.as_ref().is_some_and(is_transaction) {
+        let is_transaction = value.as_ref().is_some_and(is_transaction);
+        // Elle ignores the function, so its examples may have none.
+        let function = function.as_ref().and_then(Value::name).or(is_transaction.then_some("txn"));
+        if function != Some("txn") && is_transaction {
             return Err(ReadErrorKind::Transaction.at(line));
         }
         let function = function.ok_or(invalid("f"))?.to_owned();
@@ -76,6 +78,11 @@ impl Entry {
         let has_result = || RESULT_SYNONYMS.into_iter().filter_map(field).any(|result| result != Value::Nil);
         if needs_value && value.as_ref().is_none_or(|value| *value == Value::Nil && has_result()) {
             return Err(invalid("value"));
+        }
+        // The argument of a read can only be its key, and ignoring it would merge all keys.
+        let is_read = supported == Some(Function::Read) && outcome.is_none();
+        if let Some(record) = value.as_ref().filter(|value| is_read && is_record(value)) {
+            return Err(ReadErrorKind::value(record).at(line));
         }
         let key = field("key");
         if key.is_none() && supported.is_some() && outcome.is_none() {
@@ -101,6 +108,11 @@ fn reject_key_synonyms(has_field: &dyn Fn(&str) -> bool) -> Result<(), ReadError
         .into_iter()
         .find(|name| has_field(name))
         .map_or(Ok(()), |name| Err(ReadErrorKind::KeyName(name)))
+}
+
+/// Returns whether a value is a map or is tagged.
+fn is_record(value: &Value) -> bool {
+    matches!(value, Value::Map(_)) || matches!(value, Value::Other(printed) if printed.starts_with('#'))
 }
 
 /// Returns whether a value is a list of micro-operations, such as `[[:append 7 1] [:r 8 nil]]`.
@@ -230,10 +242,10 @@ impl<'a> Reader<'a> {
         if self.read_batch()? {
             return Ok(None);
         }
-        let Some(workload) = maelstrom::detect(&self.entries) else {
+        let Some(workload) = workload::detect(&self.entries) else {
             return Ok(Some(Contents::Registers(self.take_registers()?)));
         };
-        let mut run = maelstrom::pair(std::mem::take(&mut self.entries), workload)?;
+        let mut run = workload::pair(std::mem::take(&mut self.entries), workload)?;
         if let Format::Log(log) = &self.format {
             log.annotate(&mut run);
         }

@@ -1,11 +1,13 @@
-//! Judges a stored Maelstrom run with the checkers of [`crate::workload`].
+//! Judges a stored Maelstrom or Jepsen run with the checkers of [`crate::workload`].
 //!
 //! An anomaly that Maelstrom does not look for is a warning, and leaves the run valid. A run that lacks the evidence
 //! for a pass is unknown.
 
 mod anomaly;
 mod final_reads;
+mod jepsen;
 mod kafka;
+mod lists;
 mod replicas;
 mod replies;
 mod transactions;
@@ -13,13 +15,13 @@ mod transactions;
 use std::collections::BTreeMap;
 
 pub use self::anomaly::{Anomaly, AnomalyKind, Judgment, Obstacle};
-use crate::workload::transactions::Model;
+use crate::workload::transactions::{Access, Model};
 use crate::{Event, Outcome, ReadError, ReadErrorKind, Value};
 
 /// The consistency model if neither the user nor the log names one: that of the last Gossip Glomers challenge.
 pub const DEFAULT_MODEL: Model = Model::ReadCommitted;
 
-/// A Maelstrom workload other than `lin-kv`, which is a [`crate::History`].
+/// A workload other than `lin-kv`, which is a [`crate::History`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Workload {
     /// Servers return a payload.
@@ -38,10 +40,16 @@ pub enum Workload {
     Kafka,
     /// Transactions on registers.
     Transactions,
+    /// Transactions on lists.
+    ListTransactions,
+    /// Jepsen's sets, one for each key.
+    Set,
+    /// Jepsen's counters, one for each key.
+    Counter,
 }
 
 impl Workload {
-    /// Returns the name in Maelstrom's `--workload`.
+    /// Returns the name in Maelstrom's `--workload`, or that of Jepsen's checker.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Echo => "echo",
@@ -52,7 +60,15 @@ impl Workload {
             Self::PositiveNegativeCounter => "pn-counter",
             Self::Kafka => "kafka",
             Self::Transactions => "txn-rw-register",
+            Self::ListTransactions => "txn-list-append",
+            Self::Set => "set",
+            Self::Counter => "counter",
         }
+    }
+
+    /// Returns whether the workload is judged against a consistency model.
+    pub const fn has_model(self) -> bool {
+        matches!(self, Self::Transactions | Self::ListTransactions)
     }
 
     /// Returns the functions of which a valid run has a success each.
@@ -61,9 +77,13 @@ impl Workload {
             Self::Echo => &["echo"],
             Self::UniqueIds => &["generate"],
             Self::Broadcast => &["broadcast", "read"],
-            Self::GrowOnlySet | Self::GrowOnlyCounter | Self::PositiveNegativeCounter => &["add", "read"],
+            Self::GrowOnlySet
+            | Self::GrowOnlyCounter
+            | Self::PositiveNegativeCounter
+            | Self::Set
+            | Self::Counter => &["add", "read"],
             Self::Kafka => &["send", "poll", "assign"],
-            Self::Transactions => &["txn"],
+            Self::Transactions | Self::ListTransactions => &["txn"],
         }
     }
 }
@@ -75,6 +95,8 @@ pub struct StoredOperation {
     pub process: Value,
     /// The function, such as `read`.
     pub function: String,
+    /// The key, if the run has independent objects. It is not part of `argument` and `result`.
+    pub key: Option<Value>,
     /// The value of the invocation.
     pub argument: Value,
     /// The value of the completion, which is meaningful only if the outcome is [`Outcome::Ok`].
@@ -97,9 +119,13 @@ impl StoredOperation {
         self.completed.unwrap_or(self.invoked).location
     }
 
-    /// Returns the result of a successful operation, and otherwise the argument.
-    pub fn value(&self) -> &Value {
-        if self.outcome == Outcome::Ok { &self.result } else { &self.argument }
+    /// Returns the result of a successful operation, and otherwise the argument. With a key, returns `[key value]`.
+    pub fn value(&self) -> Value {
+        let value = if self.outcome == Outcome::Ok { self.result.clone() } else { self.argument.clone() };
+        match &self.key {
+            Some(key) => Value::List(vec![key.clone(), value]),
+            None => value,
+        }
     }
 
     fn is_successful(&self, function: &str) -> bool {
@@ -115,7 +141,7 @@ impl StoredOperation {
     }
 }
 
-/// The history of a Maelstrom run.
+/// The history of a Maelstrom or Jepsen run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredRun {
     /// The workload, as detected from the operations.
@@ -151,6 +177,19 @@ impl StoredRun {
                 return Ok(judgment);
             }
         }
+    }
+
+    /// Returns whether several additions are followed by the only successful read, as in Jepsen. Maelstrom reads
+    /// throughout a run, and finally from every client.
+    pub(crate) fn has_single_final_read(&self) -> bool {
+        let additions = self.operations.iter().take_while(|operation| operation.function == "add").count();
+        let rest = &self.operations[additions..];
+        let mut as_maelstrom = Judgment::default();
+        final_reads::find(&self.operations, &mut as_maelstrom);
+        additions > 1
+            && rest.iter().all(|operation| operation.function == "read" && operation.is_final != Some(true))
+            && rest.iter().filter(|read| read.outcome == Outcome::Ok).count() == 1
+            && as_maelstrom.obstacle == Some(Obstacle::NoFinalReads)
     }
 
     /// Returns a reason, common to all workloads, why the run cannot pass.
@@ -222,7 +261,9 @@ impl<'a> Judge<'a> {
                 Box::new(replicas::Counter::new(final_reads::find(&run.operations, &mut judgment)))
             }
             Workload::Kafka => Box::<kafka::Kafka>::default(),
-            Workload::Transactions => Box::new(transactions::Transactions::new(run.model)),
+            Workload::Transactions => Box::new(transactions::Transactions::new(run.model, false)),
+            Workload::ListTransactions => Box::new(transactions::Transactions::new(run.model, true)),
+            Workload::Set | Workload::Counter => Box::new(jepsen::Objects::new(run, &mut judgment)),
         };
         Self { run, events: run.events.iter(), adapter, judgment }
     }
@@ -261,5 +302,15 @@ impl Interner {
 
     fn value(&self, number: u64) -> Value {
         self.values[number as usize].clone()
+    }
+
+    /// Returns the value that an access read or wrote.
+    fn accessed(&self, access: Access) -> Value {
+        access.value.map_or(Value::Nil, |value| self.value(value as u64))
+    }
+
+    /// Adds the `key` and `value` of an access to an anomaly.
+    fn with_access(&self, anomaly: Anomaly, access: Access) -> Anomaly {
+        anomaly.with("key", self.value(access.key)).with("value", self.accessed(access))
     }
 }

@@ -1,11 +1,11 @@
-//! Compares the estimate behind the snapshot budget with the bytes that the allocator counts.
+//! Compares the figures behind the snapshot budget and a search's memory limit with the bytes that the allocator counts.
 //!
 //! The count covers the whole process, so this file must contain only one test.
 
 use faultscope_framework::lab::Correctness;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::OMITTED_LABS;
-use faultscope_sim::IndexEntry;
+use faultscope_sim::{Bounds, IndexEntry, Search, StopCondition};
 use faultscope_testing::by_tier;
 
 #[global_allocator]
@@ -27,7 +27,35 @@ const LARGE_RUNS: [&str; 7] = [
 ];
 
 #[test]
-fn snapshot_estimate_matches_allocation() {
+fn estimates_match_allocation() {
+    assert_snapshot_estimates();
+    assert_search_sizes();
+}
+
+fn assert_search_sizes() {
+    const STATES: u64 = 40_000;
+    for id in ["raft", "paxos", "commit"].into_iter().filter(|id| !OMITTED_LABS.contains(id)) {
+        let lab = LABS.iter().find(|lab| lab.id == id).expect("the lab should exist");
+        let spec = format!("{id}:{};r1;s1", lab.variants[0].info().id);
+        let session = faultscope_labs::catalogue::open_at_start(&spec).expect("the run spec should open");
+        let bounds =
+            Bounds { timers: Some(4), stop_condition: StopCondition::AllTriggered, ..Bounds::default() };
+        let before = ALLOCATOR.allocated();
+        let mut search = Search::new(session.run(), 0, bounds);
+        while search.step(1_000).unique < STATES {
+            assert!(!search.progress().is_done, "{spec}");
+        }
+        let (allocated, progress) = ((ALLOCATOR.allocated() - before) as u64, search.progress());
+        assert!(
+            (90..=110).contains(&(allocated * 100 / progress.bytes)),
+            "{spec}: {allocated}, {progress:?}"
+        );
+        // A frontier of complete states would take about 3,000 bytes per state.
+        assert!(allocated < 250 * progress.unique, "{spec}: {allocated}, {progress:?}");
+    }
+}
+
+fn assert_snapshot_estimates() {
     let mut specs: Vec<String> = LARGE_RUNS.map(str::to_owned).into();
     specs.retain(|spec| !OMITTED_LABS.iter().any(|id| spec.starts_with(&format!("{id}:"))));
     for lab in LABS {

@@ -16,6 +16,8 @@ pub use faultscope_wasi::{MAX_MEMORY_BYTES, MAX_MODULE_BYTES, ModuleError};
 use sha2::{Digest, Sha256};
 
 use crate::entry::LiveNode;
+use crate::limits::SERVICE_IDS;
+use crate::program::Program;
 pub use crate::stop::Stop;
 
 /// The name of a binary's only timer, which expires at the earliest deadline of its runtime.
@@ -31,6 +33,8 @@ type Factory = Arc<dyn Fn() -> Option<Box<dyn LiveNode>> + Send + Sync>;
 struct Loaded {
     digest: String,
     file_bytes: usize,
+    /// The services whose names the file contains.
+    services: Vec<&'static str>,
     factory: Factory,
 }
 
@@ -68,6 +72,26 @@ pub fn is_loaded(digest: &str) -> bool {
     factory(digest).is_some()
 }
 
+impl Program {
+    /// Returns whether the program contains the name of one of the [`SERVICE_IDS`]: JavaScript as a string literal, and
+    /// a loaded binary anywhere.
+    pub fn names_service(&self, name: &str) -> bool {
+        if !self.is_binary() {
+            return ['\'', '"'].iter().any(|quote| self.text.contains(&format!("{quote}{name}{quote}")));
+        }
+        let registry = REGISTRY.lock().unwrap_or_else(PoisonError::into_inner);
+        registry.0.iter().any(|loaded| loaded.digest == *self.text && loaded.services.contains(&name))
+    }
+}
+
+/// Returns the services whose names a file contains. Every name ends with `v`.
+fn named_services(bytes: &[u8]) -> Vec<&'static str> {
+    let pieces = bytes.split_inclusive(|&byte| byte == b'v');
+    let names = pieces.filter_map(|piece| SERVICE_IDS.into_iter().find(|id| piece.ends_with(id.as_bytes())));
+    let found: Vec<_> = names.collect();
+    SERVICE_IDS.into_iter().filter(|id| found.contains(id)).collect()
+}
+
 pub(crate) fn instantiate(digest: &str) -> Option<Box<dyn LiveNode>> {
     factory(digest)?()
 }
@@ -77,7 +101,7 @@ pub fn digest(bytes: &[u8]) -> String {
     format!("{:x}", Sha256::digest(bytes))
 }
 
-/// Compiles a file for [`Program::binary`](crate::Program::binary), and returns its digest. Natively, the future is
+/// Compiles a file for [`Program::binary`], and returns its digest. Natively, the future is
 /// ready at once.
 ///
 /// # Errors
@@ -87,7 +111,12 @@ pub async fn load(bytes: &[u8]) -> Result<String, ModuleError> {
     if !is_loaded(&digest) {
         let module = Module::load(bytes).await?;
         let factory = Arc::new(move || node::instantiate(&module));
-        let loaded = Loaded { digest: digest.clone(), file_bytes: bytes.len(), factory };
+        let loaded = Loaded {
+            digest: digest.clone(),
+            file_bytes: bytes.len(),
+            services: named_services(bytes),
+            factory,
+        };
         REGISTRY.lock().unwrap_or_else(PoisonError::into_inner).insert(loaded);
     }
     Ok(digest)

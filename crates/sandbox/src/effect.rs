@@ -9,6 +9,8 @@ use crate::stop::Stop;
 pub enum Effect {
     /// Sends a message.
     Send {
+        /// The sender that a binary's message names, unless that is the node itself.
+        src: Option<String>,
         /// The recipient's id, such as `n2` or `c1`.
         dest: String,
         /// The body's `type`, or an empty string if it has none.
@@ -38,6 +40,7 @@ impl Effect {
         let text = |json: &str| serde_json::from_str::<String>(json).ok();
         Some(match line.split('\t').collect::<Vec<_>>()[..] {
             ["send", dest, kind, is_reply, body] => Self::Send {
+                src: None,
                 dest: dest.to_owned(),
                 kind: text(kind)?,
                 is_reply: is_reply == "true",
@@ -70,12 +73,15 @@ pub enum FailureKind {
     /// A syntax error, uncaught exception or unhandled rejection, such as `TypeError: x is not a function`.
     #[error("{0}")]
     Exception(String),
-    /// One handler used most of the node's processing budget.
+    /// One handler reached the limit on computation for an input.
     #[error("LimitError: the handler did not finish; look for an infinite loop")]
     TooSlow,
-    /// Many handlers together used up the node's processing budget.
-    #[error("LimitError: too much work per second; look for a loop of messages or timers")]
-    Overloaded,
+    /// The node's inputs and effects were too frequent.
+    #[error("LimitError: too many messages and timers per second")]
+    TooManyEvents,
+    /// Several handlers together computed too much.
+    #[error("LimitError: too much work per second")]
+    TooMuchWork,
     /// The heap is full.
     #[error("LimitError: out of memory; a node may use 16 MiB")]
     OutOfMemory,
@@ -93,6 +99,9 @@ pub enum FailureKind {
     /// The network has no recipient with this id. The caller detects this and the other protocol errors.
     #[error("ProtocolError: unknown destination “{0}”")]
     UnknownDestination(String),
+    /// A message names this sender, which the network does not have.
+    #[error("ProtocolError: unknown source “{0}”")]
+    UnknownSource(String),
     /// The request of this type, `init` or `topology`, got no reply in time.
     #[error("ProtocolError: no reply to {0}")]
     SetupTimeout(&'static str),

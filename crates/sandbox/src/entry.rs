@@ -3,9 +3,10 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, Mutex, Weak};
 
+use crate::clock::ClockReading;
 use crate::effect::{Effect, Failure, FailureKind};
 use crate::limits::{self, MAX_RETAINED_BYTES};
-use crate::program::Program;
+use crate::program::{Program, SMALL_INPUT_FUEL};
 use crate::stop::Stop;
 
 /// What stays the same from a node's boot to its crash. See [`crate::BootParams`].
@@ -31,7 +32,7 @@ pub(crate) struct Outcome {
     pub(crate) effects: Vec<Effect>,
     pub(crate) input_bytes: usize,
     pub(crate) output_bytes: usize,
-    /// The fuel left, which is at most 0 if it ran out.
+    /// The fuel left, which is negative if it ran out.
     pub(crate) fuel: i64,
     pub(crate) failure: Option<Failure>,
 }
@@ -55,9 +56,16 @@ pub(crate) struct Entry {
     pub(crate) children: Mutex<Vec<Weak<Self>>>,
     pub(crate) input: Input,
     pub(crate) hash: u64,
+    pub(crate) clock: ClockReading,
+    /// The largest offset of the clock so far, and at least 0.
+    max_offset_us: i64,
+    /// The monotonic time.
     pub(crate) at_us: u64,
+    /// The fuel that the program gets for this input.
     pub(crate) fuel_before: i64,
-    fuel_after: i64,
+    /// The levels of the budget's two buckets, from which [`Entry::record`] takes the input's charges.
+    work_fuel: i64,
+    event_fuel: i64,
     pub(crate) effects: Vec<Effect>,
     pub(crate) failure: Option<Failure>,
     /// The memory that is charged for this entry, its ancestors and the node's earlier starts.
@@ -66,15 +74,25 @@ pub(crate) struct Entry {
 
 impl Entry {
     /// Creates the entry of an input that has not been handled yet.
-    pub(crate) fn new(start: Arc<Start>, parent: Option<&Arc<Self>>, at_us: u64, input: Input) -> Self {
+    pub(crate) fn new(
+        start: Arc<Start>,
+        parent: Option<&Arc<Self>>,
+        clock: ClockReading,
+        input: Input,
+    ) -> Self {
+        let max_offset_us = parent.map_or(0, |parent| parent.max_offset_us).max(clock.offset_us);
+        let at_us = clock.monotonic_us(max_offset_us).max(parent.map_or(0, |parent| parent.at_us));
         let budget = start.program.budget();
-        let available = parent.map_or(budget.max, |parent| {
-            let gained = at_us.saturating_sub(parent.at_us).saturating_mul(budget.gain_per_us);
-            parent.fuel_after.saturating_add_unsigned(gained).min(budget.max)
+        let (work_fuel, event_fuel) = parent.map_or((budget.work.max, budget.events.max), |parent| {
+            let elapsed_us = at_us.saturating_sub(parent.at_us);
+            (
+                budget.work.refill(parent.work_fuel, elapsed_us),
+                budget.events.refill(parent.event_fuel, elapsed_us),
+            )
         });
         let mut hasher = DefaultHasher::new();
         let origin = (&start.program, &start.id, &start.node_ids, start.seed);
-        (parent.map(|parent| parent.hash).ok_or(origin), at_us, &input).hash(&mut hasher);
+        (parent.map(|parent| parent.hash).ok_or(origin), clock, &input).hash(&mut hasher);
         Self {
             retained_bytes: parent.map_or(start.retained_bytes, |parent| parent.retained_bytes),
             start,
@@ -82,9 +100,12 @@ impl Entry {
             children: Mutex::default(),
             input,
             hash: hasher.finish(),
+            clock,
+            max_offset_us,
             at_us,
-            fuel_before: available,
-            fuel_after: available,
+            fuel_before: work_fuel.min(budget.max_per_input),
+            work_fuel,
+            event_fuel,
             effects: Vec::new(),
             failure: None,
         }
@@ -98,24 +119,26 @@ impl Entry {
             failure.get_or_insert(FailureKind::TooMuchRetained.into());
         }
         let budget = self.start.program.budget();
-        let remaining = fuel
-            - budget.per_input
-            - effects.len() as i64 * budget.per_effect
-            - output_bytes as i64 * budget.per_output_byte;
-        if remaining < 0 {
-            let line = failure.and_then(|failure| failure.line);
-            failure =
-                Some(match (self.fuel_before - fuel > budget.max / 4, self.start.program.is_binary()) {
-                    (true, true) => FailureKind::Binary(Stop::BusyLoop).into(),
-                    (true, false) => Failure { kind: FailureKind::TooSlow, line },
-                    (false, _) => FailureKind::Overloaded.into(),
-                });
+        let used = self.fuel_before - fuel;
+        self.work_fuel -= used + output_bytes as i64 * budget.per_output_byte;
+        self.event_fuel -=
+            used.min(SMALL_INPUT_FUEL) + budget.per_input + effects.len() as i64 * budget.per_effect;
+        // Only a program that had the whole allowance for this input is suspected of a loop.
+        if fuel < 0 && self.fuel_before == budget.max_per_input {
+            failure = Some(match self.start.program.is_binary() {
+                true => FailureKind::Binary(Stop::BusyLoop).into(),
+                false => Failure { kind: FailureKind::TooSlow, line: failure.and_then(|it| it.line) },
+            });
+        } else if self.work_fuel < 0 {
+            failure = Some(FailureKind::TooMuchWork.into());
+        } else if self.event_fuel < 0 {
+            failure = Some(FailureKind::TooManyEvents.into());
         }
         if failure.is_some() {
             effects.retain(|effect| matches!(effect, Effect::Log(_)));
         }
         effects.shrink_to_fit();
-        (self.effects, self.fuel_after, self.failure) = (effects, remaining.max(0), failure);
+        (self.effects, self.failure) = (effects, failure);
     }
 
     /// Returns this entry and its ancestors, ending with the boot.
@@ -130,6 +153,64 @@ impl Drop for Entry {
         let mut parent = self.parent.take();
         while let Some(mut entry) = parent.and_then(Arc::into_inner) {
             parent = entry.parent.take();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Simulates bursts of inputs that each need `fuel` and send one message, for up to 30 s. Returns the first failure
+    /// and the number of inputs before it.
+    fn first_failure(
+        program: &Program,
+        burst: u64,
+        interval_us: u64,
+        fuel: i64,
+    ) -> Option<(FailureKind, u64)> {
+        let (id, node_ids, program) = (String::new(), Vec::new(), program.clone());
+        let start = Arc::new(Start { seed: 0, id, node_ids, program, retained_bytes: 0 });
+        let mut parent = None;
+        (0..burst * 30_000_000 / interval_us).find_map(|index| {
+            let at_us = index / burst * interval_us;
+            let mut entry =
+                Entry::new(start.clone(), parent.as_ref(), at_us.into(), Input::Timer("0".into()));
+            let send = Effect::Send {
+                src: None,
+                dest: String::new(),
+                kind: String::new(),
+                is_reply: false,
+                body: "".into(),
+            };
+            let fuel = (entry.fuel_before - fuel).max(-1);
+            entry.record(Outcome {
+                effects: vec![send],
+                input_bytes: 0,
+                output_bytes: 0,
+                fuel,
+                failure: None,
+            });
+            let failure = entry.failure.clone();
+            parent = Some(Arc::new(entry));
+            Some((failure?.kind, index))
+        })
+    }
+
+    #[test]
+    fn large_messages_are_allowed_and_loops_are_stopped_soon() {
+        for (program, endless) in [
+            (Program::new(""), FailureKind::TooSlow),
+            (Program::binary(""), FailureKind::Binary(Stop::BusyLoop)),
+        ] {
+            // A hub gets a set of 1,000 numbers from 24 peers, ten times a second, and parses each several times.
+            assert_eq!(first_failure(&program, 24, 100_000, 1_000_000), None);
+            assert_eq!(first_failure(&program, 1, 1_000, i64::MAX), Some((endless, 0)));
+            let small_loop = first_failure(&program, 10, 1_000, SMALL_INPUT_FUEL);
+            assert!(matches!(small_loop, Some((FailureKind::TooManyEvents, ..1_500))), "{small_loop:?}");
+            // Each of these handlers would end, so none is called a loop.
+            let overload = first_failure(&program, 1, 1_000, 15_000_000);
+            assert!(matches!(overload, Some((FailureKind::TooMuchWork, ..10))), "{overload:?}");
         }
     }
 }

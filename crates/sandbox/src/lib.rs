@@ -28,6 +28,7 @@
 //! ```
 
 pub mod binary;
+mod clock;
 mod effect;
 mod entry;
 mod instance;
@@ -42,6 +43,7 @@ mod stop;
 mod tests;
 
 pub use binary::WAKE_TIMER;
+pub use clock::ClockReading;
 pub use effect::{Effect, Failure, FailureKind};
 pub use instance::{LoadError, load};
 pub use limits::SERVICE_IDS;

@@ -42,7 +42,7 @@ impl Pool {
     pub(crate) fn find_root(&self, boot: &Entry) -> Option<Arc<Entry>> {
         let known = self.live.iter().map(|(entry, _)| entry).chain(&self.retired);
         let similar = known.filter(|entry| entry.start.program.is_binary() && entry.start == boot.start);
-        similar.filter_map(|entry| entry.ancestors().last()).find(|root| root.at_us == boot.at_us).cloned()
+        similar.filter_map(|entry| entry.ancestors().last()).find(|root| root.clock == boot.clock).cloned()
     }
 
     /// Removes a live node and replays inputs until it reaches `target`. Without a target, its state is arbitrary.

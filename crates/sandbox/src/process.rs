@@ -6,6 +6,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, PoisonError, Weak};
 
+use crate::clock::ClockReading;
 use crate::effect::{Effect, Failure, FailureKind};
 use crate::entry::{Entry, Input, Start};
 use crate::limits::{MAX_RETAINED_BYTES, MAX_STATE_BYTES};
@@ -63,9 +64,10 @@ thread_local! {
 }
 
 impl Program {
-    /// Starts a process at `now_us` on the node's clock. JavaScript is evaluated and its `init` is called. A binary runs
+    /// Starts a process when the node's clock reads `clock`. JavaScript is evaluated and its `init` is called. A binary runs
     /// until it first waits, and is sent nothing.
-    pub fn boot(&self, now_us: u64, boot: &BootParams<'_>) -> Process {
+    pub fn boot(&self, clock: impl Into<ClockReading>, boot: &BootParams<'_>) -> Process {
+        let clock = clock.into();
         let start = Arc::new(Start {
             program: self.clone(),
             id: boot.id.to_owned(),
@@ -75,30 +77,31 @@ impl Program {
         });
         // Even a start that fails would keep its input and its log.
         if boot.retained_bytes > MAX_RETAINED_BYTES {
-            let mut entry = Entry::new(start, None, now_us, Input::Boot { stored: None });
+            let mut entry = Entry::new(start, None, clock, Input::Boot { stored: None });
             entry.failure = Some(FailureKind::TooMuchRetained.into());
             return Process(Arc::new(entry));
         }
-        let entry = Entry::new(start, None, now_us, Input::Boot { stored: boot.stored.map(Box::from) });
+        let entry = Entry::new(start, None, clock, Input::Boot { stored: boot.stored.map(Box::from) });
         EXECUTORS.with_borrow(|pool| pool.find_root(&entry)).map_or_else(|| Process::run(entry), Process)
     }
 }
 
 impl Process {
-    /// Handles an event at `now_us` on the node's clock. A process that has failed must not be given any.
+    /// Handles an event when the node's clock reads `clock`. A process that has failed must not be given any.
     #[must_use]
-    pub fn handle(&self, now_us: u64, event: &Event<'_>) -> Self {
+    pub fn handle(&self, clock: impl Into<ClockReading>, event: &Event<'_>) -> Self {
+        let clock = clock.into();
         let input = match *event {
             Event::Message { src, body } => Input::Message { src: src.into(), body: body.into() },
             Event::Timer(name) => Input::Timer(name.into()),
         };
         let mut children = self.0.children.lock().unwrap_or_else(PoisonError::into_inner);
         children.retain(|child| child.strong_count() > 0);
-        let is_same = |child: &Arc<Entry>| child.at_us == now_us && child.input == input;
+        let is_same = |child: &Arc<Entry>| child.clock == clock && child.input == input;
         if let Some(child) = children.iter().filter_map(Weak::upgrade).find(is_same) {
             return Self(child);
         }
-        let child = Self::run(Entry::new(self.0.start.clone(), Some(&self.0), now_us, input));
+        let child = Self::run(Entry::new(self.0.start.clone(), Some(&self.0), clock, input));
         children.push(Arc::downgrade(&child.0));
         child
     }

@@ -16,6 +16,7 @@
   let handlers;
   let nodeIds;
   let nowMs = 0;
+  let monotonicMs = 0;
   let randomState = 0;
   let storedJson = 'null';
   let output = '';
@@ -38,6 +39,11 @@
     return ((bits ^ (bits >>> 14)) >>> 0) / 2 ** 32;
   };
   const now = () => nowMs;
+  // Takes microseconds: one number, or one for each clock if they differ.
+  const setTime = (time) => {
+    nowMs = (time.wall ?? time) / 1000;
+    monotonicMs = (time.monotonic ?? time) / 1000;
+  };
 
   // Converts any value to JSON data for display, without running its getters.
   const toData = (value, ancestors = []) => {
@@ -139,7 +145,7 @@
   });
   RealDate.now = () => Math.floor(nowMs);
   RealDate.prototype.constructor = Date;
-  globalThis.performance = { now };
+  globalThis.performance = { now: () => monotonicMs };
   globalThis.console = { log, info: log, warn: log, error: log, debug: log };
   globalThis.structuredClone ??= (value) => (value === undefined ? value : parse(stringify(value)));
   const unavailable = (advice) => () => {
@@ -158,8 +164,9 @@
 
   return {
     configure(json) {
-      const [nowUs, id, ids, stored, seed] = parse(json);
-      [nowMs, randomState, storedJson, nodeIds] = [nowUs / 1000, seed, stored, new Set(ids)];
+      const [time, id, ids, stored, seed] = parse(json);
+      setTime(time);
+      [randomState, storedJson, nodeIds] = [seed, stored, new Set(ids)];
       Object.defineProperties(node, { id: { value: id, enumerable: true }, nodeIds: { value: ids, enumerable: true } });
     },
     start(module) {
@@ -172,7 +179,7 @@
     },
     dispatch(json) {
       const event = parse(json);
-      nowMs = event[0] / 1000;
+      setTime(event[0]);
       if (event.length === 3) {
         handlers.onMessage(node, { src: event[1], dest: node.id, body: event[2] });
       } else {

@@ -22,17 +22,21 @@ pub(crate) fn instantiate() -> Option<Box<dyn LiveNode>> {
 
 impl LiveNode for ScriptNode {
     fn execute(&mut self, entry: &Entry) -> Outcome {
-        let (start, now_us, fuel) = (&entry.start, entry.at_us, entry.fuel_before as i32);
+        let (start, fuel) = (&entry.start, entry.fuel_before as i32);
+        let time = match entry.clock.wall_us {
+            wall_us if u64::try_from(wall_us) == Ok(entry.at_us) => json!(wall_us),
+            wall_us => json!({ "wall": wall_us, "monotonic": entry.at_us }),
+        };
         let input = match &entry.input {
             Input::Boot { stored } => {
                 self.timers = Timers::default();
-                json!([now_us, start.id, start.node_ids, stored.as_deref().unwrap_or("null"), start.seed])
+                json!([time, start.id, start.node_ids, stored.as_deref().unwrap_or("null"), start.seed])
                     .to_string()
             }
-            Input::Message { src, body } => format!("[{now_us},\"{src}\",{body}]"),
+            Input::Message { src, body } => format!("[{time},\"{src}\",{body}]"),
             Input::Timer(name) => {
                 self.timers.remove(name);
-                format!("[{now_us},{name}]")
+                format!("[{time},{name}]")
             }
         };
         let Execution { output, fuel, mut failure } = match entry.input {

@@ -24,10 +24,7 @@ pub enum Stop {
     /// This line of standard output lacks a valid `src`, `dest` or `body`.
     #[error("output is not a message")]
     NotMessage(String),
-    /// The `src` of this line is not the node's id.
-    #[error("wrong src")]
-    WrongSource(String),
-    /// The program used most of its processing budget without waiting.
+    /// The program reached the limit on computation for an input without waiting.
     #[error("busy loop")]
     BusyLoop,
     /// Go's runtime kept yielding instead of waiting.

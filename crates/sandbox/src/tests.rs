@@ -38,6 +38,7 @@ fn api_calls_become_effects_in_order() {
         node.setTimer('t', 1.5); node.clearTimer('t'); node.show({ label: 'up', color: 'green' });
         node.log(node.stored, node.id, node.nodeIds, msg.dest, new Set([1]));";
     let send = |dest: &str, kind: &str, is_reply, body: &str| Effect::Send {
+        src: None,
         dest: dest.to_owned(),
         kind: kind.to_owned(),
         is_reply,
@@ -63,6 +64,19 @@ fn clock_and_randomness_are_virtual() {
     assert_eq!(logs(&run(1))[0], "1 42 42.25 42.25 [5]");
     assert_eq!(logs(&run(1)), logs(&run(1)));
     assert_ne!(logs(&run(1)), logs(&run(2)));
+}
+
+#[test]
+fn only_the_wall_clock_is_set_back() {
+    let mut process = with_handler("node.log(new Date().toISOString(), node.now(), performance.now());");
+    let mut read = |now_us: i64, offset_us: i64| {
+        process = process.handle(crate::ClockReading { wall_us: now_us + offset_us, offset_us }, &MESSAGE);
+        logs(&process)[0].to_string()
+    };
+    assert_eq!(read(2_000, -86_400_000_000), "1969-12-31T00:00:00.002Z -86399998 2");
+    assert_eq!(read(3_000, 0), "1970-01-01T00:00:00.003Z 3 3");
+    assert_eq!(read(4_000, 60_000_000), "1970-01-01T00:01:00.004Z 60004 60004");
+    assert_eq!(read(5_000, 0), "1970-01-01T00:00:00.005Z 5 60005");
 }
 
 #[test]
@@ -239,7 +253,7 @@ fn budget_is_refilled_by_virtual_time() {
         let mut process = with_handler("node.send('n2', {});");
         (1..6_000).find(|step| {
             process = process.handle(2_000 + step * interval_us, &MESSAGE);
-            process.failure().is_some_and(|failure| failure.kind == FailureKind::Overloaded)
+            process.failure().is_some_and(|failure| failure.kind == FailureKind::TooManyEvents)
         })
     };
     assert!(count_until_failure(1).is_some());

@@ -17,6 +17,7 @@
 //!   therefore select an order. Random faults pick one, and the search tries both.
 //! - A crash clears the node's inbox, outbox and timers. The action states how many of the earliest pending writes
 //!   survive. If the config sets `has_durable_notes`, the crash step emits the notes of those writes.
+//! - A wall clock may be set back to before the start of the run. Its readings are then negative. Timers ignore jumps.
 //! - Random faults are ordinary actions, and are chosen without knowledge of a variant's flaw.
 //! - Node ids are never reused.
 
@@ -74,6 +75,7 @@ pub use type_erasure::{
 };
 pub use typed_view::{
     InFlight, ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld,
+    UnfinishedFn,
 };
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};
 

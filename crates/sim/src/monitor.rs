@@ -77,11 +77,18 @@ pub trait MonitorState: Clone + Hash + Send + Sync + 'static {}
 impl<S: Clone + Hash + Send + Sync + 'static> MonitorState for S {}
 
 /// Checks one property. Monitors are cloned into snapshots and are part of the search state.
+///
+/// A search caches results, so they must depend only on the hashed state, the world and the step.
 pub trait Monitor: Send + Sync {
     /// Examines the world after a step.
     fn observe(&mut self, world: &World, step: &Step) -> Observation;
     /// Describes the outstanding obligation of an *eventually* property, if the monitor tracks it.
     fn obligation(&self) -> Option<Evidence> {
+        None
+    }
+    /// Returns when the oldest unfinished work of an *eventually* property arose, in microseconds, if the monitor
+    /// reports [`Observation::Pending`] only once such work is overdue.
+    fn unfinished_since_us(&self, _world: &World) -> Option<u64> {
         None
     }
     /// Clones the monitor.
@@ -394,6 +401,11 @@ impl Property {
     /// See [`Monitor::obligation`].
     pub fn obligation(&self) -> Option<Evidence> {
         self.monitor.obligation()
+    }
+
+    /// See [`Monitor::unfinished_since_us`].
+    pub fn unfinished_since_us(&self, world: &World) -> Option<u64> {
+        self.monitor.unfinished_since_us(world)
     }
 
     /// Returns whether the monitor exceeded its work limit.

@@ -4,7 +4,7 @@ use std::any::Any;
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use faultscope_core::{Environment, NodeId};
+use faultscope_core::{Environment, MAX_READING_US, NodeId, signed_us};
 use serde_json::Value;
 
 use crate::action::InboxOrder;
@@ -37,12 +37,14 @@ pub struct ClockSkew {
 }
 
 impl ClockSkew {
-    /// Returns the wall clock reading at virtual time `now_us`, in microseconds.
-    pub fn wall_us(self, now_us: u64) -> u64 {
+    /// Returns the wall clock reading at virtual time `now_us`, in microseconds. It is negative if the clock was set
+    /// back to before the start of the run.
+    pub fn wall_us(self, now_us: u64) -> i64 {
         if !self.is_skewed() {
-            return now_us;
+            return signed_us(now_us);
         }
-        (i128::from(now_us) + self.ahead_us(now_us)).max(0) as u64
+        let limit_us = i128::from(MAX_READING_US);
+        (i128::from(now_us) + self.ahead_us(now_us)).clamp(-limit_us, limit_us) as i64
     }
 
     /// Returns how far the clock is ahead of virtual time, in microseconds.
@@ -54,7 +56,7 @@ impl ClockSkew {
     /// Returns the skew after the clock jumps by `by_us`.
     pub(crate) fn stepped(self, now_us: u64, by_us: i64) -> Self {
         let ahead_us = self.ahead_us(now_us) + i128::from(by_us);
-        let limit = i128::from(i64::MAX);
+        let limit = i128::from(MAX_READING_US);
         Self { offset_us: ahead_us.clamp(-limit, limit) as i64, since_us: now_us, ..self }
     }
 
@@ -407,13 +409,6 @@ impl Node {
         self.inbox.remove(first.unwrap_or(0))
     }
 
-    /// Estimates memory use in bytes, ignoring sharing.
-    pub(crate) fn estimated_bytes(&self) -> u32 {
-        let links = self.links.unshared_bytes(None);
-        let timers = self.timers.capacity() * size_of::<ArmedTimer>();
-        (size_of::<Self>() + links + timers) as u32 + self.machine.estimated_bytes()
-    }
-
     /// Returns the number of times the node has crashed.
     pub fn crash_count(&self) -> u32 {
         self.incarnation
@@ -463,6 +458,7 @@ impl Node {
             seed,
             stream_id: u64::from(self.id.code()),
             wall_us: self.clock.wall_us(now_us),
+            clock_offset_us: self.clock.offset_us,
             is_restart: self.incarnation > 0,
             streams: &mut self.streams,
             forced_choices: &mut self.forced_choices,
@@ -488,6 +484,7 @@ impl Node {
             seed,
             stream_id: u64::from(self.id.code()),
             wall_us: self.clock.wall_us(now_us),
+            clock_offset_us: self.clock.offset_us,
             is_restart: self.incarnation > 0,
             streams: &mut self.streams,
             forced_choices: &mut VecDeque::new(),
@@ -506,7 +503,8 @@ impl Node {
 struct NodeEnvironment<'a> {
     seed: u64,
     stream_id: u64,
-    wall_us: u64,
+    wall_us: i64,
+    clock_offset_us: i64,
     is_restart: bool,
     streams: &'a mut Vec<LabeledStream>,
     forced_choices: &'a mut VecDeque<u32>,
@@ -533,9 +531,13 @@ impl NodeEnvironment<'_> {
 }
 
 impl Environment for NodeEnvironment<'_> {
-    fn now_us(&mut self) -> u64 {
+    fn now_us(&mut self) -> i64 {
         self.choice_log.reads_clock |= self.choice_log.is_recording;
         self.wall_us
+    }
+
+    fn clock_offset_us(&self) -> i64 {
+        self.clock_offset_us
     }
 
     fn delay_us(&mut self, label: &'static str, range_us: Range<u64>) -> u64 {

@@ -296,8 +296,9 @@ pub trait MachineCore: Send + Sync {
     /// Serialises the unordered set of timers for symmetry reduction.
     #[doc(hidden)]
     fn timer_values(&self) -> Vec<Value>;
+    /// Hashes what `hash_state` leaves out: the slot of each timer, and the used quota.
     #[doc(hidden)]
-    fn estimated_bytes(&self) -> u32;
+    fn hash_details(&self, hasher: &mut StableHasher);
     /// Calls [`Protocol::unshared_bytes`].
     #[doc(hidden)]
     fn unshared_bytes(&self, later: Option<&dyn Any>) -> usize;
@@ -446,9 +447,11 @@ impl<P: Protocol> MachineCore for TypedMachine<P> {
         if SYMMETRY_SUPPORTED { self.timers.iter().flatten().map(to_json).collect() } else { Vec::new() }
     }
 
-    fn estimated_bytes(&self) -> u32 {
-        // Heap data is not measured; on average it doubles the size.
-        2 * (size_of::<Self>() + self.timers.capacity() * size_of::<Option<P::Timer>>()) as u32
+    fn hash_details(&self, hasher: &mut StableHasher) {
+        hasher.write_word(u64::from(self.used_quota));
+        for timer in &self.timers {
+            hasher.write_word(timer.as_ref().map_or(0, stable_hash));
+        }
     }
 
     fn unshared_bytes(&self, later: Option<&dyn Any>) -> usize {

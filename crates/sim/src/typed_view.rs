@@ -102,7 +102,7 @@ impl<'a, P: Protocol> TypedWorld<'a, P> {
 
     /// Returns the protocol parameters, or `None` if there is no server.
     pub fn params(self) -> Option<&'a P::Params> {
-        self.servers().next()?.params()
+        self.erased.params()
     }
 
     /// Returns the messages in flight.
@@ -184,18 +184,31 @@ impl<'a, P: Protocol> TypedStep<'a, P> {
 /// A function that updates a monitor's state `S` after a step of the protocol `P`.
 pub type ObserveFn<S, P> = fn(&mut S, TypedWorld<'_, P>, TypedStep<'_, P>) -> Observation;
 
+/// A function that implements [`Monitor::unfinished_since_us`] for a monitor's state `S`.
+pub type UnfinishedFn<S, P> = fn(&S, TypedWorld<'_, P>) -> Option<u64>;
+
 /// A monitor of the protocol `P`, built from a state and an observation function.
 #[derive(Clone)]
 pub struct TypedMonitor<S, P> {
     state: S,
     observe_fn: ObserveFn<S, P>,
     serializer: Option<fn(&S) -> Value>,
+    unfinished_fn: Option<UnfinishedFn<S, P>>,
 }
 
 impl<S: MonitorState, P: Protocol> TypedMonitor<S, P> {
     /// Creates a monitor with the given initial state.
     pub fn boxed(state: S, observe_fn: ObserveFn<S, P>) -> Box<dyn Monitor> {
-        Box::new(Self { state, observe_fn, serializer: None })
+        Box::new(Self { state, observe_fn, serializer: None, unfinished_fn: None })
+    }
+
+    /// Creates a liveness monitor that reports work as pending only once it is overdue.
+    pub fn with_grace_period(
+        state: S,
+        observe_fn: ObserveFn<S, P>,
+        unfinished_fn: UnfinishedFn<S, P>,
+    ) -> Box<dyn Monitor> {
+        Box::new(Self { state, observe_fn, serializer: None, unfinished_fn: Some(unfinished_fn) })
     }
 
     /// Creates a monitor that supports symmetry reduction. The serialiser must emit the entire state, with
@@ -205,7 +218,12 @@ impl<S: MonitorState, P: Protocol> TypedMonitor<S, P> {
         observe_fn: ObserveFn<S, P>,
         serializer: fn(&S) -> Value,
     ) -> Box<dyn Monitor> {
-        Box::new(Self { state, observe_fn, serializer: SYMMETRY_SUPPORTED.then_some(serializer) })
+        Box::new(Self {
+            state,
+            observe_fn,
+            serializer: SYMMETRY_SUPPORTED.then_some(serializer),
+            unfinished_fn: None,
+        })
     }
 }
 
@@ -223,6 +241,10 @@ impl<S: MonitorState + Serialize, P: Protocol> TypedMonitor<S, P> {
 impl<S: MonitorState, P: Protocol> Monitor for TypedMonitor<S, P> {
     fn observe(&mut self, world: &World, step: &Step) -> Observation {
         (self.observe_fn)(&mut self.state, world.into(), step.into())
+    }
+
+    fn unfinished_since_us(&self, world: &World) -> Option<u64> {
+        self.unfinished_fn?(&self.state, world.into())
     }
 
     fn clone_box(&self) -> Box<dyn Monitor> {
@@ -244,18 +266,22 @@ impl PropertyId {
         Property::new(self, PropertyKind::Always, TypedMonitor::boxed(state, observe))
     }
 
-    /// Creates a liveness property whose obligation exists from the start.
+    /// Creates a liveness property whose obligation exists from the start. Its monitor must report
+    /// [`Observation::Pending`] as soon as the property stops holding.
     pub fn eventually<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
         Property::new(self, PropertyKind::Eventually, TypedMonitor::boxed(state, observe))
     }
 
-    /// Creates a liveness property that has no obligation until a request is made.
+    /// Creates a liveness property that has no obligation until a request is made. Its monitor may wait until work is
+    /// overdue before it reports [`Observation::Pending`], so `unfinished` must say when the oldest such work arose.
     pub fn eventually_on_request<S: MonitorState, P: Protocol>(
         self,
         state: S,
         observe: ObserveFn<S, P>,
+        unfinished: UnfinishedFn<S, P>,
     ) -> Property {
-        let mut property = self.eventually(state, observe);
+        let monitor = TypedMonitor::with_grace_period(state, observe, unfinished);
+        let mut property = Property::new(self, PropertyKind::Eventually, monitor);
         property.had_obligation = false;
         property
     }

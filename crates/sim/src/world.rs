@@ -4,17 +4,20 @@
 //! cheap and a step copies only the node that it changes.
 
 mod faults;
+mod read_set;
 mod search_support;
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::{BinaryHeap, VecDeque};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
+use std::sync::atomic::AtomicU32;
 
 pub use faults::ActiveFault;
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-pub(crate) use search_support::MessageDigest;
+pub(crate) use read_set::ReadSet;
+pub(crate) use search_support::MessageKey;
 
 use crate::SimConfig;
 use crate::action::Action;
@@ -238,6 +241,8 @@ pub struct World {
     fingerprint: StableHasher,
     /// The time at which manual scheduling began, if it is in effect.
     manual_since_us: Option<u64>,
+    /// The bits of a [`ReadSet`], during a search.
+    reads: Option<Arc<AtomicU32>>,
 }
 
 /// The priority queue of future events.
@@ -334,6 +339,7 @@ impl World {
             last_reply_us: 0,
             fingerprint: StableHasher::new(config.seed),
             manual_since_us: config.manual.then_some(0),
+            reads: None,
             config,
         };
         for node_spec in &world.config.clone().nodes {
@@ -357,16 +363,19 @@ impl World {
 
     /// Returns the number of steps executed.
     pub fn steps(&self) -> u64 {
+        self.note_read(ReadSet::HISTORY);
         self.steps
     }
 
     /// Returns the number of steps executed at `at_us` if that is the current time, and 0 otherwise.
     pub fn steps_at(&self, at_us: u64) -> u32 {
+        self.note_read(ReadSet::HISTORY);
         if at_us == self.now_us { self.steps_at_now } else { 0 }
     }
 
     /// Returns a platform-independent hash of all steps so far.
     pub fn fingerprint(&self) -> u64 {
+        self.note_read(ReadSet::HISTORY);
         self.fingerprint.finish()
     }
 
@@ -377,17 +386,22 @@ impl World {
 
     /// Returns all nodes: servers, then services, then clients, each sorted by number.
     pub fn nodes(&self) -> impl Iterator<Item = &Node> {
-        self.servers.iter().chain(&self.clients).map(AsRef::as_ref)
+        self.servers.iter().chain(&self.clients).map(|node| self.read_node(node))
     }
 
     /// Returns the servers, sorted by number.
     pub fn servers(&self) -> impl ExactSizeIterator<Item = &Node> {
-        self.servers[..self.server_count()].iter().map(AsRef::as_ref)
+        self.servers[..self.server_count()].iter().map(|node| self.read_node(node))
     }
 
     /// Returns the nodes with the [`SERVICE_ROLE`](crate::SERVICE_ROLE), sorted by number.
     pub fn services(&self) -> impl ExactSizeIterator<Item = &Node> {
-        self.servers[self.server_count()..].iter().map(AsRef::as_ref)
+        self.servers[self.server_count()..].iter().map(|node| self.read_node(node))
+    }
+
+    /// Returns the first server's parameters. They are constant, so this does not count as reading the server.
+    pub(crate) fn params<S: 'static>(&self) -> Option<&S> {
+        self.servers[..self.server_count()].first()?.params()
     }
 
     fn server_count(&self) -> usize {
@@ -396,23 +410,24 @@ impl World {
 
     /// Returns the clients, sorted by number.
     pub fn clients(&self) -> impl ExactSizeIterator<Item = &Node> {
-        self.clients.iter().map(AsRef::as_ref)
+        self.clients.iter().map(|node| self.read_node(node))
     }
 
     /// Returns the node with the given id.
     pub fn node(&self, id: NodeId) -> Option<&Node> {
         let group = if id.is_client() { &self.clients } else { &self.servers };
-        group.get(usize::from(id.number()) - 1).map(AsRef::as_ref)
+        group.get(usize::from(id.number()) - 1).map(|node| self.read_node(node))
     }
 
     /// Returns the in-flight messages in unspecified order.
     pub fn messages_in_flight(&self) -> impl Iterator<Item = &InFlightMessage> {
+        self.note_read(ReadSet::HISTORY);
         self.messages_in_flight.iter()
     }
 
     /// Returns the in-flight message with the given id.
     pub fn message_in_flight(&self, id: u64) -> Option<&InFlightMessage> {
-        self.messages_in_flight.iter().find(|message| message.id == id)
+        self.messages_in_flight().find(|message| message.id == id)
     }
 
     /// Returns the recently dropped messages, oldest first.
@@ -422,11 +437,13 @@ impl World {
 
     /// Returns the number of messages sent so far.
     pub fn messages_sent(&self) -> u64 {
+        self.note_read(ReadSet::HISTORY);
         self.next_message - 1
     }
 
     /// Returns the number of messages lost so far.
     pub fn messages_lost(&self) -> u64 {
+        self.note_read(ReadSet::HISTORY);
         self.messages_lost
     }
 
@@ -569,6 +586,7 @@ impl World {
     /// Applies `action` now, outside any run, so that no monitor sees it. A view can apply actions to a clone, in order
     /// to show what they would lead to.
     pub fn apply(&mut self, action: &Action) {
+        self.note_read(ReadSet::HISTORY);
         self.play_action(self.now_us, action, &mut Step::default(), &mut EffectList::new());
     }
 

@@ -56,6 +56,8 @@ pub(crate) struct Host {
     /// The program's time, which is ahead of the caller's by the ticks of recent readings.
     now_ns: u64,
     wall_offset_ns: u64,
+    /// How far the wall clock has been set forward, or back if negative.
+    pub(crate) wall_shift_ns: i64,
     /// When the blocked `poll_oneoff` was first called. Its timeouts count from then.
     polling_since_ns: Option<u64>,
     /// The flags of each standard stream.

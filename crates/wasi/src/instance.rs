@@ -88,6 +88,12 @@ impl Instance {
         })
     }
 
+    /// Sets the wall clock `shift_us` ahead of the time given to [`Self::run`], or behind it if negative, until the next
+    /// call or restart. The monotonic clock is not affected. WASI has no time before 1970.
+    pub fn shift_wall_clock(&mut self, shift_us: i64) {
+        self.host.wall_shift_ns = shift_us.saturating_mul(1_000);
+    }
+
     /// Advances the clocks to `now_us`, appends to standard input, and runs the program until it blocks or ends.
     ///
     /// One unit of `fuel`, of which at most 2³¹ − 1 are used, pays for a loop iteration, a call, or 64 bytes of a bulk

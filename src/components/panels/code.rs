@@ -177,7 +177,9 @@ impl Component for CodePanel {
                 Some(check) => check.stop(),
                 None => {
                     let plan = CheckPlan::new(handle.read().variant(), handle.read().settings());
-                    self.start_check(ctx, contents, &|run| Progress::Bugs(BugSearch::new(run, plan)));
+                    self.start_check(ctx, contents, &|run| {
+                        Progress::Bugs(Box::new(BugSearch::new(run, plan)))
+                    });
                 }
             },
             Msg::Measure => {

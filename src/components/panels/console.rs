@@ -1,7 +1,9 @@
 //! The on-call console, which shows only the metrics, alerts and log lines that have reached the operator.
 
+use faultscope_core::elapsed_us;
 use faultscope_framework::lab::appearance::Severity;
 use faultscope_framework::lab::on_call_console::{MetricReading, OnCallLogEntry};
+use faultscope_framework::lab::units::format_signed;
 
 use super::PanelProps;
 use crate::components::icons::icon;
@@ -19,10 +21,12 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     let lang = props.lang;
     let session = props.handle.read();
     let Some(console) = session.variant().console(session.world(), lang) else { return html! {} };
-    let now_us = session.now_us();
     let gauge = |gauge: &MetricReading| {
-        let ago =
-            fill!(strings::CONSOLE_AGO, lang, time = format_time(now_us.saturating_sub(gauge.received_us)));
+        let ago = fill!(
+            strings::CONSOLE_AGO,
+            lang,
+            time = format_time(elapsed_us(gauge.received_us, console.now_us))
+        );
         html! {
             <div key={gauge.name.clone()} class={severity_class(gauge.severity)}>
                 <dt>{ &gauge.name }</dt><dd><b>{ &gauge.value }</b><span>{ ago }</span></dd>
@@ -30,10 +34,10 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
         }
     };
     let line = |line: &OnCallLogEntry| {
-        let delay_us = line.received_us.saturating_sub(line.written_us);
+        let delay_us = elapsed_us(line.written_us, line.received_us);
         html! {
             <li class={classes!(severity_class(line.severity), line.is_alert.then_some("alert"))}>
-                <time>{ format_time(line.written_us) }</time>
+                <time>{ format_signed(line.written_us, format_time) }</time>
                 <b>{ session.node_name(line.from, lang) }</b>
                 <span>
                     if line.is_alert { { icon(Icon::Pending) }<span class="visually-hidden">{ strings::CONSOLE_ALERT.get(lang) }</span> }

@@ -281,6 +281,8 @@ fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent
 
 /// Renders the input fields for a fault's magnitude.
 fn amount_fields(amount: FaultMagnitude, inputs: &UseStateHandle<[String; 2]>, lang: Lang) -> Html {
+    // A clock may be set back or run slow, and the decimal keypad of a phone may have no minus sign.
+    let mode = if matches!(amount, FaultMagnitude::Range(..)) { "decimal" } else { "text" };
     let field = |index: usize, label: LocalizedText| {
         let (inputs, current) = (inputs.clone(), inputs[index].clone());
         let oninput = Callback::from(move |event: InputEvent| {
@@ -289,7 +291,7 @@ fn amount_fields(amount: FaultMagnitude, inputs: &UseStateHandle<[String; 2]>, l
             inputs.set(changed);
         });
         html! {
-            <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label.get(lang)} value={current} {oninput} />
+            <input class="field num" type="text" inputmode={mode} autocomplete="off" aria-label={label.get(lang)} value={current} {oninput} />
         }
     };
     match amount {

@@ -67,7 +67,7 @@ fn use_narrator(props: &PlayProps) -> NarratorView {
     // A move that is undone and made again has the same timing, but another state.
     use_effect_with((view.timing, props.state.clone()), move |(timing, _)| {
         if let Some(timing) = timing {
-            on_intent.emit(Intent::TimeOutcome(*timing));
+            on_intent.emit(Intent::SetOutcomeTiming(*timing));
         }
     });
     view

@@ -1,9 +1,13 @@
 //! The sheet that configures a counterexample search, runs it in the web worker and shows the results.
 
 use faultscope_controller::notice::counterexample_actions;
-use faultscope_controller::view::panels::search_form::{BOUNDS, Bound, BoundInputs, open_request, widened};
+use faultscope_controller::view::panels::search_form::{
+    BOUNDS, Bound, BoundInputs, default_inputs, open_request, widened,
+};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::counterexample_lessons;
+use faultscope_framework::lab::Correctness;
+use faultscope_sim::DiskModel;
 use serde_json::Value;
 
 use super::sheet::Sheet;
@@ -56,15 +60,27 @@ struct PropertyResult {
 #[component]
 pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
-    let inputs = use_state(|| BOUNDS.map(|(_, _, default, _)| default.to_owned()));
-    let pending_writes = use_state(|| false);
-    // If the run has no actions yet, start near a known violation.
     let session = props.handle.read();
     let (lab, variant) = (session.lab(), session.variant());
-    let has_counterexample = *use_memo(variant.info().id, |_| {
-        counterexample_lessons::run_before_violation(lab, variant).is_some()
+    let scenario = variant.search_scenario();
+    let has_preset = *use_memo(variant.info().id, |_| {
+        scenario.is_some() || counterexample_lessons::run_before_violation(lab, variant).is_some()
     });
-    let near_violation = use_state(|| has_counterexample && session.run().actions().is_empty());
+    // If a naive variant's run has no actions yet, start where its flaw can be found.
+    let is_naive = variant.info().correctness != Correctness::Correct;
+    let from_preset = use_state(|| has_preset && is_naive && session.run().actions().is_empty());
+    let selected = scenario.filter(|_| *from_preset);
+    let has_pending_writes = selected.is_some_and(|scenario| scenario.disks == DiskModel::Pending);
+    let inputs = use_state(|| default_inputs(selected));
+    let pending_writes = use_state(|| has_pending_writes);
+    {
+        // A scenario has its own bounds.
+        let (inputs, pending_writes) = (inputs.setter(), pending_writes.setter());
+        use_effect_with(selected, move |selected| {
+            inputs.set(default_inputs(*selected));
+            pending_writes.set(has_pending_writes);
+        });
+    }
     let status = use_state(Status::default);
     let cancel_flag = use_mut_ref(|| Rc::new(Cell::new(false)));
     {
@@ -73,16 +89,16 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
         use_effect_with((), move |()| move || cancel_flag.borrow().set(true));
     }
     let start = {
-        let (setter, pending_writes, near_violation, status, cancel_flag) = (
+        let (setter, pending_writes, from_preset, status, cancel_flag) = (
             inputs.setter(),
             pending_writes.clone(),
-            near_violation.clone(),
+            from_preset.clone(),
             status.setter(),
             cancel_flag.clone(),
         );
         callback!([handle = props.handle.clone()], move |inputs: BoundInputs| {
             let request =
-                open_request(&handle.read().spec().to_string(), &inputs, *pending_writes, *near_violation);
+                open_request(&handle.read().spec().to_string(), &inputs, *pending_writes, *from_preset);
             setter.set(inputs);
             let stop = Rc::new(Cell::new(false));
             cancel_flag.replace(stop.clone()).set(true);
@@ -101,15 +117,16 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let stop = Callback::from(move |_: MouseEvent| cancel_flag.borrow().set(true));
     let is_running = matches!(*status, Status::Running(_));
     let step = format_thousands(props.handle.read().step());
-    let start_labels = [fill!(strings::FROM_STEP, lang, step), strings::FROM_VIOLATION.get(lang).to_owned()];
-    let position = &start_labels[usize::from(*near_violation)];
+    let preset_label = if scenario.is_some() { strings::FROM_SCENARIO } else { strings::FROM_VIOLATION };
+    let start_labels = [fill!(strings::FROM_STEP, lang, step), preset_label.get(lang).to_owned()];
+    let position = &start_labels[usize::from(*from_preset)];
     html! {
         <Sheet title={strings::SEARCH.get(lang)} class="search" {lang} on_intent={props.on_intent.clone()}>
             <p class="note">{ fill!(strings::SEARCH_NOTE, lang, position) }</p>
             <div class="bounds">{ for BOUNDS.iter().enumerate().map(|(position, bound)| bound_field(position, bound, &inputs, lang)) }</div>
             { binary_select("disks", strings::SEARCH_DISKS, [strings::DISKS_IMMEDIATE.get(lang), strings::DISKS_PENDING.get(lang)], &pending_writes, lang) }
-            if has_counterexample {
-                { binary_select("begin", strings::SEARCH_FROM, [&start_labels[0], &start_labels[1]], &near_violation, lang) }
+            if has_preset {
+                { binary_select("begin", strings::SEARCH_FROM, [&start_labels[0], &start_labels[1]], &from_preset, lang) }
             }
             <div class="btn-row">
                 if is_running {

@@ -17,7 +17,7 @@ const PROTOCOLS_DIR: &str = "crates/protocol/src/";
 /// The modules that every lab has besides its `mod.rs`. Each is a file or a folder.
 const REQUIRED_MODULES: [&str; 5] = ["assumptions", "model", "properties", "strings", "view"];
 /// The other modules that a lab may have. Only the playground and the example contain their `protocol`.
-const OPTIONAL_MODULES: [&str; 3] = ["experiments", "protocol", "query"];
+const OPTIONAL_MODULES: [&str; 4] = ["experiments", "protocol", "query", "search"];
 /// The file that implements each of a lab's traits.
 const TRAIT_FILES: [(&str, &str); 3] =
     [("LabModel", "model.rs"), ("LabAssumptions", "assumptions.rs"), ("LabView", "view/mod.rs")];

@@ -18,22 +18,40 @@
   };
   const api = findApi(window);
 
-  const lastError = () => new Error(`${api.LMSGetLastError()} ${api.LMSGetErrorString(api.LMSGetLastError())}`);
+  const errorCode = () => Number(api.LMSGetLastError()) || 0;
+  // The error code of the last call that was allowed to fail. Some platforms do not reset it.
+  let ignoredCode = 0;
   const call = (method, ...values) => {
-    if (String(api[method](...values)) !== 'true') throw lastError();
+    const [result, code] = [String(api[method](...values)), errorCode()];
+    if (result === 'true' && [0, ignoredCode].includes(code)) return;
+    throw new Error(`${code} ${api.LMSGetErrorString(String(code))}`);
   };
-  const get = (key) => String(api.LMSGetValue(`cmi.${key}`) ?? '');
+  const callOptional = (method, ...values) => {
+    const result = api[method](...values);
+    ignoredCode = errorCode();
+    return String(result ?? '');
+  };
+  // A platform may queue writes, or return nothing at all. An old or empty value therefore proves nothing.
+  const get = (key) => callOptional('LMSGetValue', `cmi.${key}`);
   const set = (key, value) => call('LMSSetValue', `cmi.${key}`, String(value));
 
   // One of `unavailable`, `review`, `open` and `finished`.
   let state = 'unavailable';
   // The student, the app's latest report, the score that the platform has, and the reason why saving failed.
   let launch, report, score, failure;
+  // Whether the assignment was ever complete, and the timer for the next look at the stored work.
+  let isComplete, checkTimer;
+  // Every version of the work that this page has sent.
+  const sent = new Set();
+  // The time that a platform gets to apply its queued writes.
+  const CHECK_DELAY_MS = 3000;
 
   const connect = () => {
     call('LMSInitialize', '');
     launch = { studentId: get('core.student_id'), studentName: get('core.student_name'), suspendData: get('suspend_data') };
-    score = Number(get('core.score.raw')) || 0;
+    const [copiedScore, copiedStatus] = get('core.lesson_location').split(' ');
+    score = Math.max(Number(get('core.score.raw')) || 0, Number(copiedScore) || 0);
+    isComplete = copiedStatus === 'completed';
     state = ['browse', 'review'].includes(get('core.lesson_mode')) ? 'review' : 'open';
   };
 
@@ -45,24 +63,41 @@
 
   // Sets everything but the work. The score and status never go back, because this browser may lack an omitted program.
   const setProgress = () => {
-    if (report?.suspendData && report.percent !== null) {
+    const isGraded = report?.suspendData && report.percent !== null;
+    const stored = get('core.lesson_status');
+    const isStoredComplete = ['completed', 'passed'].includes(stored);
+    isComplete ||= isStoredComplete || report?.isComplete;
+    const progress = isComplete ? 'completed' : 'incomplete';
+    if (isGraded) {
       score = Math.max(score, report.percent);
+      // A copy for the next session, in case the platform does not return the score and the status.
+      callOptional('LMSSetValue', 'cmi.core.lesson_location', `${score} ${progress}`);
       for (const [key, value] of Object.entries({ raw: score, min: 0, max: 100 })) {
         // Only the raw score is mandatory for a platform.
         if (key === 'raw' || get('core.score._children').includes(key)) set(`core.score.${key}`, value);
       }
     }
-    if (!['completed', 'passed'].includes(get('core.lesson_status'))) {
-      set('core.lesson_status', report?.isComplete ? 'completed' : 'incomplete');
-    }
+    // A status that cannot be read may be better than ours, so only graded work replaces it.
+    if (!isStoredComplete && (stored || isGraded)) set('core.lesson_status', progress);
     set('core.exit', 'suspend');
     set('core.session_time', sessionTime());
+  };
+
+  // Fails if the platform holds only the start of what it was sent, and the current work is longer than that.
+  const checkLength = () => {
+    const stored = get('suspend_data');
+    const isCut = stored && !sent.has(stored) && [...sent].some((data) => data.startsWith(stored));
+    const length = report?.suspendData?.length;
+    if (isCut && stored.length < length) throw new Error(`cmi.suspend_data: ${stored.length}/${length}`);
   };
 
   const setWork = () => {
     if (!report?.suspendData) return;
     set('suspend_data', report.suspendData);
-    if (get('suspend_data') !== report.suspendData) throw new Error('cmi.suspend_data');
+    sent.add(report.suspendData);
+    clearTimeout(checkTimer);
+    checkTimer = setTimeout(() => state === 'open' && !failure && attempt(checkLength), CHECK_DELAY_MS);
+    checkLength();
     launch.suspendData = report.suspendData;
   };
 

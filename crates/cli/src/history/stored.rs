@@ -1,12 +1,12 @@
-//! `faultscope history` on a stored Maelstrom run of a workload other than `lin-kv`.
+//! `faultscope history` on a stored Maelstrom or Jepsen run of a workload other than `lin-kv`.
 
-use faultscope_history::stored::{Anomaly, Obstacle, StoredOperation, StoredRun, Workload, logged_model};
+use faultscope_history::stored::{Anomaly, Obstacle, StoredOperation, StoredRun, logged_model};
 use faultscope_history::workload::transactions::Model;
 use faultscope_history::{Contents, Outcome};
 use faultscope_history_view::StoredReport;
 use serde_json::Value as Json;
 
-use super::{input_error, read_file, reject_option, value_json};
+use super::{file_in_directory, input_error, read_file, reject_option, value_json};
 use crate::arguments::HistoryArgs;
 use crate::prelude::*;
 
@@ -17,18 +17,19 @@ pub(super) fn execute(
     mut run: StoredRun,
     out: &mut dyn Write,
 ) -> Result<CliOutcome, CliError> {
-    let has_model = run.workload == Workload::Transactions;
+    let has_model = run.workload.has_model();
     reject_option(args.initial.is_some(), "--initial", run.workload.id())?;
     reject_option(args.svg.is_some(), "--svg", run.workload.id())?;
     reject_option(args.consistency_model.is_some() && !has_model, "--consistency-model", run.workload.id())?;
     if let Some(model) = args.consistency_model {
         run.model = model;
-    } else if let Some(log) = file_in_directory(args, "jepsen.log").filter(|_| has_model) {
+    } else if let Some(log) = file_in_directory(&args.selection.lab, "jepsen.log").filter(|_| has_model) {
         run.model = logged_model(&crate::input::read_file(&log)?).unwrap_or(run.model);
     }
     let judgment = run.judge().map_err(|error| input_error(args, file, &error))?;
     if matches!(judgment.obstacle, Some(Obstacle::OmittedResult(_)))
-        && let Some(other) = file_in_directory(args, "history.txt").filter(|other| other != file)
+        && let Some(other) =
+            file_in_directory(&args.selection.lab, "history.txt").filter(|other| other != file)
         && let Contents::Workload(run) = read_file(args, &other)?
     {
         return execute(args, &other, run, out);
@@ -49,12 +50,6 @@ pub(super) fn execute(
         Some(false) => CliOutcome::Failed,
         None => CliOutcome::Undecided,
     })
-}
-
-/// Returns the path of a file, if the user named a directory that has it.
-fn file_in_directory(args: &HistoryArgs, name: &str) -> Option<String> {
-    let path = Path::new(&args.selection.lab).join(name);
-    path.is_file().then(|| path.display().to_string())
 }
 
 fn report_json(report: &StoredReport, file: &str, lang: Lang) -> Json {
@@ -97,7 +92,7 @@ fn operation_json(operation: &StoredOperation) -> Json {
         "process": operation.process.to_string(),
         "type": operation.outcome.id(),
         "f": operation.function,
-        "value": value_json(operation.value()),
+        "value": value_json(&operation.value()),
         "invoke_line": operation.invoked.location,
         "line": operation.completed.map(|event| event.location),
     })

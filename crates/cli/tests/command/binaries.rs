@@ -162,6 +162,19 @@ fn a_level_beyond_the_challenge_counts_only_if_asked_for() {
 }
 
 #[test]
+fn a_rule_beyond_the_challenge_is_reported_once_and_fails_nothing() {
+    let source = "export function onMessage(node, msg) {
+        node.reply(msg, { type: 'txn_ok', txn: msg.body.txn.map(([f, key, value]) => [f, key, value ?? 0]) }); }";
+    let file = temp_file("zero.js", source.as_bytes());
+    let run = "playground:txn-rw-register;r1;s1;servers=1;update_window=3;conventions=maelstrom";
+    let check = ["check", run, "--node", &file, "--seeds", "0..2"];
+    let text = stdout_of(&check);
+    assert_eq!(text.matches("note: valid-reads\n  Beyond the challenge").count(), 1, "{text}");
+    let report = json_lines(&stdout_of(&[&check[..], &["--level", "none", "--json"]].concat()));
+    assert_eq!(report[0]["levels"][0]["beyond_challenge"][0]["property"], "valid-reads");
+}
+
+#[test]
 fn efficiency_is_measured_only_under_the_conditions_of_the_goals() {
     assert_rejected(&["check", "playground", "--efficiency"], &["broadcast"]);
     let check = ["check", "playground", "--variant", "broadcast", "--efficiency"];

@@ -93,8 +93,8 @@ impl Controller {
         if !self.cancel_press() && self.run.edit(Session::undo) {
             self.comparison.iter_mut().for_each(ComparisonRun::undo);
             self.notice = None;
-            let has_changed_actions = before != self.run.read().run().actions();
-            self.after_edit(has_changed_actions.then_some(MoveKind::Undo));
+            let kind = MoveKind::undo(&before, &self.run.read());
+            self.after_edit(kind);
         }
     }
 
@@ -191,6 +191,8 @@ impl Controller {
         self.hide_future();
         self.live_region.reset();
         self.open_comparison();
+        // A waiting press would act at once in the new run, before anything is said about the change.
+        self.cancel_press();
         self.after_edit(Some(change));
     }
 
@@ -204,11 +206,15 @@ impl Controller {
         }
     }
 
-    /// Gives a reopened run the displayed run's branches and comparison, and reports errors and omissions.
+    /// Gives a reopened run the displayed run's branches, undo history and comparison, and reports errors and omissions.
     fn adopt_reopened(&mut self, reopened: Result<ReopenedRun, OpenError>) -> Option<Session> {
         let ReopenedRun { mut session, mut omitted } =
             reopened.inspect_err(|error| self.report_rejection(error)).ok()?;
         omitted.extend(session.restore_branches(self.run.read().saved_branches()));
+        // A reopened comparison has no undo history, and would fall out of step.
+        if self.comparison.is_none() {
+            session.inherit_undo(&self.run.read());
+        }
         // Keep the comparison unless the run would be compared with itself.
         let versus = self.run.read().comparison().cloned();
         let own = ComparisonSpec::Variant(session.variant().info().id.to_owned());

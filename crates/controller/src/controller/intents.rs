@@ -137,7 +137,7 @@ impl Controller {
                     &self.run.read(),
                 )));
             }
-            Intent::TimeOutcome(timing) => self.moves.set_timing(timing),
+            Intent::SetOutcomeTiming(timing) => self.moves.set_timing(timing),
             Intent::MarkSteps(steps) => {
                 self.effects.push(Effect::MarkSteps(steps, Box::new(self.run.read().spec_without_cursor())));
             }
@@ -180,7 +180,7 @@ impl Controller {
             | Intent::Notify(_)
             | Intent::Title(_)
             | Intent::MarkSteps(_)
-            | Intent::TimeOutcome(_)
+            | Intent::SetOutcomeTiming(_)
             | Intent::NodeNames(_)
             | Intent::Lang(_)
             | Intent::Theme(_)

@@ -15,11 +15,11 @@ use crate::strings;
 
 /// The real time in which playback skips ahead to the step at which a queued press acts, in seconds.
 const QUEUE_WAIT_S: u64 = 2;
-/// The real time after a move from which playback hurries towards its outcome, in microseconds.
-const PATIENCE_US: u64 = 10_000_000;
+/// The real time after a move from which playback speeds up towards its outcome, in microseconds.
+const SPEEDUP_DELAY_US: u64 = 10_000_000;
 /// The factor by which it then plays faster.
-const HURRY_FACTOR: u64 = 5;
-/// The number of steps before an outcome that are never hurried.
+const SPEEDUP_FACTOR: u64 = 5;
+/// The number of steps before an outcome that always play at the normal speed.
 const FINAL_STEPS: u64 = 24;
 
 /// What the user has done to the displayed run.
@@ -81,12 +81,6 @@ impl UserMoves {
     fn is_outcome_pending(&self) -> bool {
         self.timing.is_some_and(|timing| timing.hold_us > 0)
     }
-
-    /// Returns the speed at which playback skips ahead for a queued press, in virtual microseconds per real second. It
-    /// does not skip the effects of the move before.
-    pub(super) fn skip_rate(&self) -> Option<u64> {
-        self.queued.filter(|_| !self.is_outcome_pending()).map(|press| press.rate)
-    }
 }
 
 impl Controller {
@@ -107,9 +101,16 @@ impl Controller {
         self.moves.queued.map(|press| press.index)
     }
 
+    /// Returns the speed at which playback skips ahead for a queued press, in virtual microseconds per real second. It
+    /// neither skips the effects of the move before nor overrides a speed that the user has chosen.
+    pub(super) fn skip_rate(&self) -> Option<u64> {
+        let skips = self.player.is_paced() && !self.moves.is_outcome_pending();
+        self.moves.queued.filter(|_| skips).map(|press| press.rate)
+    }
+
     /// Returns the timing of the outcome to which playback adapts, if any. A user who has chosen a speed gets exactly that.
     fn paced_outcome(&self) -> Option<OutcomeTiming> {
-        let is_automatic = self.player.is_continuous() && self.player.is_paced();
+        let is_automatic = self.player.is_continuous() && self.player.is_paced() && self.shows_play_panel();
         self.moves.timing.filter(|_| is_automatic && self.moves.is_outcome_pending())
     }
 
@@ -118,17 +119,17 @@ impl Controller {
         self.paced_outcome().is_some_and(|timing| self.run.read().step() >= timing.step)
     }
 
-    /// Returns the factor by which playback hurries towards an outcome that is slow to come, or else 1.
-    pub(super) fn hurry_factor(&self) -> u64 {
+    /// Returns the factor by which playback speeds up towards an outcome that is slow to come, or else 1.
+    pub(super) fn speedup_factor(&self) -> u64 {
         let is_far = |timing: OutcomeTiming| self.run.read().step() + FINAL_STEPS < timing.step;
-        let hurries = self.moves.waited_us > PATIENCE_US && self.paced_outcome().is_some_and(is_far);
-        if hurries { HURRY_FACTOR } else { 1 }
+        let is_slow = self.moves.waited_us > SPEEDUP_DELAY_US && self.paced_outcome().is_some_and(is_far);
+        if is_slow { SPEEDUP_FACTOR } else { 1 }
     }
 
     /// Returns the passage that is playing faster than messages can be followed, if any.
     pub fn fast_forward(&self) -> Option<FastForward> {
-        let is_skipping = self.player.is_continuous() && self.moves.skip_rate().is_some();
-        if is_skipping || self.hurry_factor() > 1 {
+        let is_skipping = self.player.is_continuous() && self.skip_rate().is_some();
+        if is_skipping || self.speedup_factor() > 1 {
             return Some(FastForward::Idle);
         }
         self.player.playback.fast_forward(&self.run.read()).filter(|_| !self.holds_outcome())
@@ -221,7 +222,10 @@ impl Controller {
             // A frame ends at an arbitrary time, which must not affect the run.
             self.run.edit(|session| session.seek_step(press.ready_step));
         }
+        // The user may have opened a node's menu while the press was waiting.
+        let menu = (self.selection.shows_popover, self.layout.overlay);
         self.apply_press(press);
+        (self.selection.shows_popover, self.layout.overlay) = menu;
         true
     }
 }

@@ -182,7 +182,7 @@ impl Controller {
         let outcome = if self.holds_outcome() {
             TickOutcome::Advanced
         } else {
-            self.advance_playback(real_us * self.hurry_factor())
+            self.advance_playback(real_us * self.speedup_factor())
         };
         let is_refresh_due = match outcome {
             TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
@@ -212,7 +212,7 @@ impl Controller {
         let is_lesson = was_in_beat_clip || (was_animating && self.lesson.state.active().is_some());
         let follows_speed = is_lesson && is_speed_chosen && !self.player.playback.is_reading();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
-        let skip_rate = self.moves.skip_rate();
+        let skip_rate = self.skip_rate();
         self.player.playback.set_paced(self.player.is_paced() && skip_rate.is_none());
         let rate = speed::rate(speed).max(skip_rate.unwrap_or_default());
         let clip_end_us = self.upcoming_clip_end_us();

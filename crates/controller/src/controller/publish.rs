@@ -50,7 +50,7 @@ struct LinkedPanels {
 impl Controller {
     pub(super) fn cause_of(&self, input: &Input) -> Cause {
         match input {
-            Input::Intent(Intent::Title(_) | Intent::MarkSteps(_) | Intent::TimeOutcome(_))
+            Input::Intent(Intent::Title(_) | Intent::MarkSteps(_) | Intent::SetOutcomeTiming(_))
             | Input::VisibilityChanged => Cause::Invisible,
             Input::Intent(Intent::Highlight(item)) if *item == self.selection.highlight => Cause::Invisible,
             Input::Intent(Intent::TogglePane(_)) | Input::RefreshPanels => Cause::Refresh,

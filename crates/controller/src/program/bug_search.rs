@@ -1,8 +1,10 @@
 //! *Find a bug*: checks a program at each fault level in a worker, until a run violates a property.
 
 use faultscope_framework::analysis::program::CheckPlan;
+use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::operation_cost::OperationCost;
+use faultscope_sim::RunSpec;
 use serde_json::Value;
 
 use super::failure::Failure;
@@ -13,6 +15,8 @@ use crate::worker::request::Request;
 pub struct BugSearch {
     /// The run spec with the program and settings.
     run: String,
+    /// The failing run of an earlier search, if the session still had its settings when this one began.
+    earlier_failure: Option<RunSpec>,
     plan: CheckPlan,
     /// The number of runs that have passed, over all levels.
     passed_runs: u64,
@@ -20,6 +24,8 @@ pub struct BugSearch {
     has_violation: bool,
     /// The cost of the runs without faults.
     cost: OperationCost,
+    /// The id of each violated rule that goes beyond the challenge, and the description of its first violation.
+    remarks: Vec<(String, String)>,
     state: State,
 }
 
@@ -51,11 +57,32 @@ impl BugSearch {
     pub fn new(run: String, plan: CheckPlan) -> Self {
         Self {
             run,
+            earlier_failure: None,
             plan,
             passed_runs: 0,
             has_violation: false,
             cost: OperationCost::default(),
+            remarks: Vec::new(),
             state: State::Running,
+        }
+    }
+
+    /// Takes the settings of the `previous` search if this one's are those of its failing run. The search chose them,
+    /// not the user, so they must not keep it from trying other sizes and workloads.
+    pub fn continue_from(&mut self, previous: &Self) {
+        let shown = previous.failure().map(|failure| &failure.run).or(previous.earlier_failure.as_ref());
+        let (Some(shown), Ok(run), Ok(mut original)) =
+            (shown, self.run.parse::<RunSpec>(), previous.run.parse::<RunSpec>())
+        else {
+            return;
+        };
+        let is_code = |(key, _): &&(String, String)| key == code_setting::KEY;
+        let others =
+            |spec: &RunSpec| spec.settings.iter().filter(|it| !is_code(it)).cloned().collect::<Vec<_>>();
+        if run.variant == shown.variant && others(&run) == others(shown) {
+            original.settings = others(&original);
+            original.settings.extend(run.settings.iter().find(is_code).cloned());
+            (self.run, self.earlier_failure) = (original.to_string(), Some(shown.clone()));
         }
     }
 
@@ -102,6 +129,13 @@ impl BugSearch {
     }
 
     fn record_run(&mut self, response: &Value) -> State {
+        for remark in response["remarks"].as_array().into_iter().flatten() {
+            if let (Some(id), Some(text)) = (remark[0].as_str(), remark[1].as_str())
+                && self.remarks.iter().all(|(known, _)| known != id)
+            {
+                self.remarks.push((id.to_owned(), text.to_owned()));
+            }
+        }
         if response["violated"] == true {
             self.has_violation = true;
             return State::Running;
@@ -166,6 +200,11 @@ impl BugSearch {
             State::Undecided => strings::CODE_UNDECIDED.get(lang).to_owned(),
             State::Error(reason) => reason.clone(),
         }
+    }
+
+    /// Describes each violated rule that goes beyond the challenge.
+    pub fn remarks(&self) -> impl Iterator<Item = &str> {
+        self.remarks.iter().map(|(_, text)| text.as_str())
     }
 
     /// Describes the cost without faults, once that level has passed.

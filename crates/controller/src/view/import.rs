@@ -6,7 +6,10 @@ use faultscope_labs::catalogue::binary;
 /// Returns whether a file looks like a history, judging by its name and first bytes.
 pub fn is_history(name: &str, start: &[u8]) -> bool {
     let contains = |word: &str| start.windows(word.len()).any(|window| window == word.as_bytes());
-    name.ends_with(".edn") || [":invoke", "\"invoke\"", "\"call_us\"", "jepsen."].into_iter().any(contains)
+    // No other kind of file that the page opens is compressed with gzip.
+    name.ends_with(".edn")
+        || start.starts_with(b"\x1f\x8b")
+        || [":invoke", "\"invoke\"", "\"call_us\"", "jepsen."].into_iter().any(contains)
 }
 
 /// Returns whether a file looks like a compiled program, even one for the wrong target, which the loader explains.

@@ -100,8 +100,9 @@ pub struct SeedRange {
 pub struct SearchOptions {
     /// The run at whose cursor the search starts.
     pub run: String,
-    /// Whether to start shortly before the violation in the variant's stored counterexample instead.
-    pub near_violation: bool,
+    /// Whether to start from the variant's scenario instead or, if it has none, shortly before the violation in its
+    /// stored counterexample.
+    pub from_preset: bool,
     /// The key and unvalidated value of each bound, such as `depth` and `any`.
     pub bounds: Vec<(String, String)>,
     /// The id of the only property to check, or `None` for all.

@@ -1,15 +1,16 @@
 //! The failure of each challenge's starter leads to the steps that caused it.
 
+use faultscope_controller::program::bug_search::BugSearch;
 use faultscope_controller::program::failure::Failure;
 use faultscope_controller::program::latest_call;
 use faultscope_controller::worker::handlers::handle_request;
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::analysis::program::DEFAULT_SEEDS;
+use faultscope_framework::analysis::program::{CheckPlan, DEFAULT_SEEDS};
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::failure_trace::TracedStep;
 use faultscope_sim::StepKind::{self, Crash, Deliver, Lost};
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::prelude::*;
 
@@ -123,6 +124,28 @@ fn step_of_a_run_that_is_no_longer_shown_reopens_it() {
     page.settle();
     assert_eq!(page.session().step(), failure.steps[0].number);
     assert!(failure.is_shown(&page.session()), "the run should reach the failure");
+}
+
+#[test]
+fn settings_that_a_search_chose_do_not_limit_the_next_ones() {
+    let session = faultscope_labs::open("playground:lin-kv").unwrap();
+    let plan = CheckPlan::new(session.variant(), session.settings());
+    let run = |settings: &str| format!("playground:lin-kv;r1;s1;{settings}");
+    let follow = |previous: &BugSearch, settings: &str| {
+        let mut search = BugSearch::new(run(settings), plan);
+        search.continue_from(previous);
+        search
+    };
+    let checks = |search: &BugSearch, settings: &str| matches!(search.next_request(Lang::En), Some(Request::CheckProgram { run: checked, .. }) if checked == run(settings));
+    let mut first = BugSearch::new(run("clients=2"), plan);
+    first.record(Ok(json!({"violated": true})));
+    let failure =
+        json!({"run": run("servers=5;clients=2"), "message": "", "steps": [], "property": "progress"});
+    first.record(Ok(json!({ "failure": failure })));
+    let second = follow(&first, "code=solution;servers=5;clients=2");
+    assert!(checks(&second, "clients=2;code=solution"));
+    assert!(checks(&follow(&second, "servers=5;clients=2"), "clients=2"));
+    assert!(checks(&follow(&first, "servers=7;clients=2"), "servers=7;clients=2"));
 }
 
 #[test]

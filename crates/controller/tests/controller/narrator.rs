@@ -11,12 +11,13 @@ use faultscope_sim::Property;
 
 use crate::prelude::*;
 
-/// The indices of *Crash the leader*, *Partition* and *Heal* in Raft, of *Transfer* in 2PC, and of *Remove
-/// server* in the ring.
+/// The indices of *Crash the leader*, *Partition* and *Heal* in Raft, of *Transfer* in 2PC, and of *Add server* and
+/// *Remove server* in the ring.
 const CRASH_LEADER: usize = 0;
 const PARTITION: usize = 2;
 const HEAL: usize = 3;
 const TRANSFER: usize = 0;
+const ADD_SERVER: usize = 0;
 const REMOVE_SERVER: usize = 1;
 
 /// A page in *Play*, with the narrator that its panel would own.
@@ -39,7 +40,7 @@ impl Play {
     fn view(&mut self) -> NarratorView {
         let view = self.narrator.view(&self.page.session(), &self.page.controller.play_state(), Lang::En);
         if let Some(timing) = view.timing {
-            self.page.send(Intent::TimeOutcome(timing));
+            self.page.send(Intent::SetOutcomeTiming(timing));
         }
         view
     }
@@ -150,9 +151,11 @@ fn elections_fail_beside_a_leader_without_a_majority() {
 
 #[test]
 fn second_press_waits_until_the_first_outcome_has_been_told() {
-    for (lab, button, outcome) in
-        [("raft", CRASH_LEADER, "in touch elected"), ("ring", REMOVE_SERVER, "only its")]
-    {
+    for (lab, button, outcome) in [
+        ("raft", CRASH_LEADER, "in touch elected"),
+        ("ring", REMOVE_SERVER, "only its"),
+        ("ring", ADD_SERVER, "took over"),
+    ] {
         let mut play = Play::open(lab);
         play.page.send(Intent::Press(button));
         play.view();
@@ -160,7 +163,9 @@ fn second_press_waits_until_the_first_outcome_has_been_told() {
         assert_eq!(play.page.controller.queued_control(), Some(button));
         let sentences = play.listen(20);
         assert!(sentences.len() > 2 && sentences[1].contains(outcome), "{sentences:#?}");
-        assert_eq!(play.page.session().run().actions().len(), 2, "{lab}");
+        assert!(!sentences[1].contains("; now"), "the next move needs no suggestion: {sentences:#?}");
+        let actions = play.page.session().run().actions().to_vec();
+        assert_eq!(actions.iter().filter(|it| !matches!(it.action, Action::Join(_))).count(), 2, "{lab}");
     }
 }
 
@@ -185,7 +190,7 @@ fn sentence_follows_time_travel_and_undo() {
     play.page.send(Intent::SeekStep(step));
     assert_eq!(play.text(), opening);
     play.page.send(Intent::Undo);
-    assert!(play.text().starts_with("You took back your last move"), "{}", play.text());
+    assert!(play.text().starts_with("You took back the move in which you crashed n"), "{}", play.text());
     assert_eq!(play.met(), [false; 3], "the election was never shown");
     play.page.send(Intent::Redo);
     play.page.send(Intent::SeekTime(3_000_000));
@@ -227,7 +232,7 @@ fn press_waits_for_a_busy_client_and_gives_the_same_link_at_any_frame_rate() {
         play.page.frame_ms = frame_ms;
         play.page.send(Intent::Press(TRANSFER));
         assert_eq!(play.page.controller.queued_control(), Some(TRANSFER));
-        assert_eq!(play.text(), "Skipping ahead until “Transfer” is possible.");
+        assert_eq!(play.text(), "Waiting until “Transfer” is possible.");
         let pressed_ms = play.page.now_ms;
         play.page.wait_until(|page| page.controller.queued_control().is_none());
         assert!(play.page.now_ms - pressed_ms < 2_200.0);
@@ -281,6 +286,66 @@ fn settings_are_narrated() {
     );
     play.page.send(Intent::Setting("clients", "2".to_owned()));
     assert!(play.text().starts_with("You set “Clients” to 2"), "{}", play.text());
+}
+
+#[test]
+fn slider_keeps_the_undo_history_and_explains_the_replay() {
+    let mut play = Play::open("ring");
+    play.page.send(Intent::Act(Action::crash(NodeId::server(2))));
+    play.page.send(Intent::Press(REMOVE_SERVER));
+    play.listen(20);
+    for value in ["10", "20"] {
+        play.page.send(Intent::AdjustSetting("virtual_nodes", value.to_owned()));
+    }
+    assert!(play.text().starts_with("Your moves were replayed"), "{}", play.text());
+    for (intent, remaining) in [(Intent::Undo, 1), (Intent::Undo, 0), (Intent::Redo, 1)] {
+        play.page.send(intent);
+        assert_eq!(play.page.session().run().actions().len(), remaining);
+        assert!(play.page.url().contains("virtual_nodes=20"));
+    }
+}
+
+#[test]
+fn queued_press_leaves_an_open_menu_and_yields_to_a_slider() {
+    let mut play = Play::open("ring");
+    (0..2).for_each(|_| play.page.send(Intent::Press(ADD_SERVER)));
+    play.page.input(Input::Tap(Selection::Node(NodeId::server(2))));
+    play.page.wait_until(|page| page.controller.queued_control().is_none());
+    assert!(play.page.controller.selection().shows_popover);
+    play.page.send(Intent::Press(REMOVE_SERVER));
+    play.page.send(Intent::AdjustSetting("virtual_nodes", "10".to_owned()));
+    assert_eq!(play.page.controller.queued_control(), None);
+    assert!(play.text().contains("with 10 virtual nodes"), "{}", play.text());
+}
+
+#[test]
+fn transfer_commits_unless_the_workload_overtakes_it() {
+    let mut overtaken = 0;
+    for at_ms in (100..400).step_by(7) {
+        let mut play = Play::open("commit");
+        play.page.send(Intent::SeekTime(at_ms * 1_000));
+        play.page.settle();
+        play.page.send(Intent::Press(TRANSFER));
+        play.page.wait_until(|page| page.controller.queued_control().is_none());
+        let step = play.view().timing.unwrap().step;
+        play.page.send(Intent::Pause);
+        play.page.send(Intent::SeekStep(step));
+        let is_overtaken = play.text().contains("another one had locked");
+        assert!(is_overtaken || play.text().contains("it was committed"), "{at_ms} ms: {}", play.text());
+        overtaken += u32::from(is_overtaken);
+    }
+    assert!((1..=8).contains(&overtaken), "{overtaken} of 43");
+}
+
+#[test]
+fn queued_press_keeps_a_chosen_speed() {
+    let mut play = Play::open("commit");
+    play.page.send(Intent::Speed(play.page.controller.speed()));
+    play.page.send(Intent::Press(TRANSFER));
+    assert_eq!(
+        (play.page.controller.queued_control(), play.page.controller.fast_forward()),
+        (Some(TRANSFER), None)
+    );
 }
 
 #[test]

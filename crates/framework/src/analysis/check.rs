@@ -170,16 +170,9 @@ impl Trial {
         mut execution: RunningTrial,
         violated: &[AssumptionViolation],
     ) -> (Self, TrialResult) {
-        let is_pending = |result: &PropertyResult| {
-            is_required(result, violated)
-                && matches!(result.verdict, PropertyVerdict::Inconclusive(_))
-                && result.verdict.is_undecided()
-        };
         execution.play(self.until_us, u64::MAX);
         let max_us = self.until_us.saturating_mul(MAX_EXTENSION_FACTOR);
-        while self.evaluate_properties(&execution.run).iter().any(is_pending)
-            && execution.play(max_us, EXTENSION_STEPS)
-        {
+        while self.is_pending(&execution, violated) && execution.play(max_us, EXTENSION_STEPS) {
             // A trial ends at a time, so it must include every step of its last instant.
             self.until_us = execution.run.head().world.now_us();
             execution.play(self.until_us, u64::MAX);
@@ -188,8 +181,17 @@ impl Trial {
         (self, result)
     }
 
+    /// Returns whether a longer run could decide a claim that `violated` does not excuse.
+    pub(super) fn is_pending(&self, execution: &RunningTrial, violated: &[AssumptionViolation]) -> bool {
+        self.evaluate_properties(&execution.run).iter().any(|result| {
+            is_required(result, violated)
+                && matches!(result.verdict, PropertyVerdict::Inconclusive(_))
+                && result.verdict.is_undecided()
+        })
+    }
+
     /// Executes up to `max_steps` steps of a finite workload whose faults are repaired. Returns whether the run is over:
-    /// an invariant is violated, or every liveness property holds, or one has waited too long.
+    /// a claimed invariant is violated, or a claimed liveness property has waited too long, or none is still waiting.
     pub(super) fn play_finite(
         &self,
         execution: &mut RunningTrial,
@@ -200,10 +202,13 @@ impl Trial {
         (0..max_steps).any(|_| {
             let state = execution.run.head();
             let due = state.properties.iter().filter(|property| property.is_due());
-            let since_us =
-                due.filter_map(|property| waiting_since_us(property, &state.world, timeout_us)).min();
             let fault_us = execution.run.actions().last().map_or(0, |last| last.time.at_us);
-            since_us.is_none_or(|since_us| state.world.now_us() >= since_us.max(fault_us) + timeout_us)
+            let mut waits = due.filter_map(|property| {
+                let since_us = waiting_since_us(property, &state.world, timeout_us)?.max(fault_us);
+                Some((property.id, state.world.now_us() >= since_us + timeout_us))
+            });
+            waits.clone().all(|(_, is_overdue)| is_overdue)
+                || waits.any(|(id, is_overdue)| is_overdue && self.variant.claims(id))
                 || execution.has_violation()
                 || !execution.observe(u64::MAX, 1, observer)
         })
@@ -264,7 +269,7 @@ impl Trial {
 
     pub(super) fn result(
         &self,
-        RunningTrial { spec, run, replies, cost, max_steps }: RunningTrial,
+        RunningTrial { spec, run, replies, cost, max_steps, .. }: RunningTrial,
     ) -> TrialResult {
         TrialResult {
             steps: run.len(),
@@ -293,6 +298,7 @@ impl Trial {
 
 /// A trial in progress.
 pub(super) struct RunningTrial {
+    variant: &'static dyn Variant,
     spec: RunSpec,
     pub(super) run: Run,
     /// The step limit.
@@ -307,6 +313,7 @@ impl RunningTrial {
         let spec = trial.spec();
         let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));
         Self {
+            variant: trial.variant,
             run: Run::new(config, spec.actions.clone()),
             spec,
             max_steps: MAX_TRIAL_STEPS,
@@ -321,9 +328,9 @@ impl RunningTrial {
         self.observe(until_us, max_steps, &mut |_| {})
     }
 
-    /// Returns whether an invariant has been violated.
+    /// Returns whether a claimed invariant has been violated.
     pub(super) fn has_violation(&self) -> bool {
-        self.run.head().properties.iter().any(Property::is_violated)
+        self.run.head().properties.iter().any(|it| it.is_violated() && self.variant.claims(it.id))
     }
 
     /// Replaces the actions that have yet to be applied.

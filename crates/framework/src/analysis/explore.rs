@@ -183,6 +183,13 @@ impl Explorer {
     }
 }
 
+/// Moves the cursor to where the search of a [scenario](crate::lab::search_scenario) starts: after its last action.
+pub fn seek_scenario_start(session: &mut Session) {
+    if let Some(at_us) = session.run().actions().last().map(|scheduled| scheduled.time.at_us) {
+        session.seek_time(at_us);
+    }
+}
+
 fn verdict_text(explored: &ExploredProperty) -> LocalizedText {
     match (&explored.verdict, explored.mode) {
         (SearchVerdict::Triggered { .. }, PropertyKind::Sometimes) => strings::SEARCH_SEEN,

@@ -4,27 +4,30 @@ mod adversary;
 mod efficiency;
 mod failure_report;
 mod plan;
+mod remark;
+mod variation;
 
 use faultscope_sim::FaultKind;
 
 pub use self::efficiency::{EfficiencyReport, Measurement};
 pub use self::failure_report::FailureReport;
 pub use self::plan::CheckPlan;
+pub use self::remark::Remark;
+pub use self::variation::trials;
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::operation_cost::OperationCost;
 use crate::lab::{Lab, liveness_timeout_us};
-use crate::run::session::Session;
 use crate::strings;
 
 /// The default number of seeds per level.
 pub const DEFAULT_SEEDS: u64 = 40;
-/// The default minimum duration of a run, in microseconds. Short faults begin during three quarters of this time.
+/// The default duration of a run, in microseconds, which [`trials`] scales. Short faults begin during three quarters of it.
 pub const DEFAULT_DURATION_US: u64 = 6_000_000;
-/// The time after the last repair in which a run keeps serving requests, in microseconds.
-const RECOVERY_US: u64 = 2_000_000;
+/// The least time after the last repair in which a run keeps serving requests, in microseconds.
+const RECOVERY_US: u64 = 1_000_000;
 /// The number of steps after which a run ends if it has violated an invariant.
 const CHECK_INTERVAL_STEPS: u64 = 64;
 
@@ -69,16 +72,26 @@ impl FaultLevel {
             adversary::attack(self, &trial, &mut execution);
         }
         let actions = execution.run.actions().to_vec();
-        let last_us = actions.last().map_or(0, |last| last.time.at_us + RECOVERY_US);
+        let last_fault = actions.iter().rfind(|scheduled| !scheduled.action.is_benign());
+        let min_us = last_fault.map_or(trial.until_us, |last| last.time.at_us + RECOVERY_US);
         let is_finite = CheckPlan::new(trial.variant, &trial.settings).is_finite;
         if is_finite {
             trial.play_finite(&mut execution, u64::MAX, &mut |_| {});
         }
-        // A run is extended in proportion to its length, and a large cluster takes longer to settle.
-        let min_us = trial.until_us.max(liveness_timeout_us(trial.variant, &trial.settings) / 2);
-        let until_us = min_us.max(last_us).max(execution.run.head().world.now_us());
+        if !is_finite {
+            while !execution.has_violation() && execution.play(min_us, CHECK_INTERVAL_STEPS) {}
+        }
+        // `finish` extends a run only in proportion to its length, and a large cluster takes longer to settle.
+        let settling_us = liveness_timeout_us(trial.variant, &trial.settings) / 2;
+        while !is_finite
+            && !execution.has_violation()
+            && trial.is_pending(&execution, &[])
+            && execution.play(settling_us, CHECK_INTERVAL_STEPS)
+        {}
+        let until_us = min_us.max(execution.run.head().world.now_us());
+        // Shrinking must be able to wait for a liveness property that a finite run has not met.
+        let until_us = if is_finite { until_us.max(trial.until_us).max(settling_us) } else { until_us };
         let trial = Trial { faults: FaultPlan::Scheduled(actions), until_us, ..trial };
-        while !is_finite && !execution.has_violation() && execution.play(until_us, CHECK_INTERVAL_STEPS) {}
         let (trial, result) = if is_finite || execution.has_violation() {
             let result = trial.result(execution);
             (trial, result)
@@ -94,15 +107,10 @@ impl FaultLevel {
         LevelRun {
             cost: result.cost,
             is_undecided,
+            remarks: Remark::all(trial.lab, &result.run, &result.properties),
             violation: violation.map(|property| Violation { trial, result, property }),
         }
     }
-}
-
-/// Returns a function from a seed to the trial of the session's program. It runs for at least `until_us` microseconds.
-pub fn trials(session: &Session, until_us: u64) -> impl Fn(u64) -> Trial + use<> {
-    let (lab, variant, settings) = (session.lab(), session.variant(), session.settings().clone());
-    move |seed| Trial { lab, variant, settings: settings.clone(), seed, faults: FaultPlan::None, until_us }
 }
 
 /// The result of one run at one level.
@@ -111,6 +119,8 @@ pub struct LevelRun {
     pub cost: OperationCost,
     /// Whether a property could be neither confirmed nor refuted. Such a run has not passed.
     pub is_undecided: bool,
+    /// The violated rules that go beyond the challenge.
+    pub remarks: Vec<Remark>,
     /// The first violation, if any.
     pub violation: Option<Violation>,
 }

@@ -12,6 +12,7 @@
 //! - A monitor of durable state reads it whenever `Step::changes_disk` is set, whatever the kind of step.
 //! - A safety monitor judges work when it ends. A copy in flight, or a record that a consumer still has, is not lost.
 //! - An invariant whose premise never held is inconclusive.
+//! - An earlier *met* does not cover later work. While that is stalled but not overdue, the verdict is inconclusive.
 //! - A monitor that exceeds its limit, such as the linearizability checker, never counts as passing.
 //! - Faults and settings outside a variant's assumptions are reported with its verdicts.
 //! - The goal of breaking a naive variant needs a violation or an unmet liveness property, within the variant's
@@ -23,7 +24,7 @@ use faultscope_sim::{
 };
 
 use crate::lab::i18n::{Lang, LocalizedText, fill};
-use crate::lab::obligation::waiting_since_us;
+use crate::lab::obligation::{stalled_since_us, waiting_since_us};
 use crate::lab::request_liveness::{self, StallReason};
 use crate::lab::schema::Settings;
 use crate::lab::units::format_duration;
@@ -314,6 +315,27 @@ pub fn evaluate_property(session: &Session, property: &Property) -> PropertyResu
 /// Computes the verdict for a run that ended at `end_us` in the given state. `is_over` means that no actions
 /// remain scheduled, and `needed_us` is the liveness timeout.
 pub fn evaluate(
+    property: &Property,
+    state: &SimState,
+    end_us: u64,
+    is_over: bool,
+    needed_us: u64,
+) -> PropertyVerdict {
+    let reported = evaluate_status(property, state, end_us, is_over, needed_us);
+    let may_hide_work = property.kind == PropertyKind::Eventually
+        && matches!(
+            reported,
+            PropertyVerdict::Reached { .. } | PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous)
+        );
+    let stalled_us = may_hide_work.then(|| stalled_since_us(property, &state.world, end_us, needed_us));
+    // The work may be waiting for the user's next command, so the run does not count as over.
+    stalled_us
+        .flatten()
+        .map_or(reported, |since_us| evaluate_pending(&state.world, since_us, end_us, false, needed_us))
+}
+
+/// Computes the verdict from what the monitor has reported, with the arguments of [`evaluate`].
+fn evaluate_status(
     property: &Property,
     state: &SimState,
     end_us: u64,

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use faultscope_core::NodeId;
-use faultscope_sim::{Property, Run, Step, World};
+use faultscope_sim::{Property, PropertyId, Run, Step, World};
 
 use crate::lab::failure_trace::FailureTrace;
 use crate::lab::i18n::{Lang, LocalizedText};
@@ -37,11 +37,10 @@ pub struct CodingTask {
     /// Finds the steps that led to the failure of a property at a step. The property is in its state after that
     /// step.
     pub trace_failure: fn(&Run, &Property, u64, Lang) -> FailureTrace,
-    /// Returns the words of a client's command for a request to a server. The time, in microseconds, selects the data
-    /// that the workload uses then.
-    pub probe: fn(NodeId, u64, Probe) -> Vec<String>,
-    /// Whether a check makes two requests arrive at the same instant, so that the clock cannot tell them apart.
-    pub needs_simultaneous_requests: bool,
+    /// Returns the words of a client's command for a request that a check adds to the workload.
+    pub probe: fn(Probe) -> Vec<String>,
+    /// What a check varies from run to run.
+    pub search: SearchSpace,
     /// How the task is checked under Maelstrom's conventions.
     pub maelstrom: MaelstromTest,
     /// The task's efficiency goals, if it has any.
@@ -58,6 +57,8 @@ pub struct MaelstromTest {
     pub has_partitions: bool,
     /// Whether the workload ends. A run is then over as soon as its liveness properties hold.
     pub is_finite: bool,
+    /// The properties that are checked although Maelstrom accepts their violation. The variant does not claim them.
+    pub stricter: &'static [PropertyId],
 }
 
 /// Returns the variant's test under Maelstrom's conventions, if `settings` select them.
@@ -124,13 +125,58 @@ pub struct EfficiencyGoal {
     pub max_latency_ms: u64,
 }
 
+/// What a check varies from run to run. Consecutive seeds cycle through each list, which may be empty.
+pub struct SearchSpace {
+    /// The numbers of servers.
+    pub sizes: &'static [Preset],
+    /// The workloads of runs with faults.
+    pub workloads: &'static [Workload],
+    /// Whether each [item](Probe::item) is data that the workload does not read, so that the check must.
+    pub has_keys: bool,
+    /// Whether requests succeed even before the first leader is elected.
+    pub is_election: bool,
+    /// Whether a check makes two requests arrive at the same instant, so that the clock cannot tell them apart.
+    pub needs_simultaneous_requests: bool,
+}
+
+/// How the clients behave in a run of a check.
+#[derive(Clone, Copy)]
+pub struct Workload {
+    /// The settings that differ from the task's own.
+    pub presets: &'static [Preset],
+    /// The duration of the run relative to the default. A lighter workload affords a longer run.
+    pub duration_percent: u64,
+}
+
 /// A request that a check adds to the workload, so that it coincides with a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Probe {
-    /// Changes the servers' data, if the task has any.
+pub struct Probe {
+    /// The recipient.
+    pub server: NodeId,
+    /// What the request does.
+    pub kind: ProbeKind,
+    /// The 0-based number of the data that it concerns, such as a key.
+    pub item: u64,
+    /// The number of earlier requests that may have changed that data.
+    pub version: u64,
+    /// A random choice, for a task that has two requests of this kind.
+    pub is_alternative: bool,
+}
+
+/// What a [`Probe`] does. A task without such a request uses the most similar one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProbeKind {
+    /// Changes the servers' data.
     Update,
     /// Reads what an update may have changed.
     Query,
+    /// Changes the data depending on what it is, as a compare-and-set does.
+    Conditional,
+}
+
+impl ProbeKind {
+    /// Every kind.
+    pub const ALL: [Self; 3] = [Self::Update, Self::Query, Self::Conditional];
 }
 
 impl CodingTask {

@@ -8,7 +8,7 @@ use faultscope_sim::{
 };
 
 pub use crate::fill;
-use crate::lab::units::format_duration;
+use crate::lab::units::{format_duration, format_signed};
 use crate::strings;
 
 /// A user interface language.
@@ -319,7 +319,7 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         Action::Automatic => strings::ACTION_AUTOMATIC.get(lang).to_owned(),
         Action::Load(_) => strings::ACTION_LOAD.get(lang).to_owned(),
         Action::StepClock { by_us, .. } => {
-            fill!(strings::ACTION_STEP_CLOCK, lang, by = format_offset(*by_us))
+            fill!(strings::ACTION_STEP_CLOCK, lang, by = format_signed(*by_us, format_duration))
         }
         Action::Processor { high_us: 0, .. } => strings::ACTION_RESET_PROCESSOR.get(lang).to_owned(),
         Action::Processor { low_us, high_us, .. } => {
@@ -343,7 +343,12 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         }
         Action::Wipe(_) => strings::ACTION_WIPE.get(lang).to_owned(),
         Action::Clock { offset_us, rate_ppm, .. } => {
-            fill!(strings::ACTION_CLOCK, lang, offset = format_offset(*offset_us), rate = rate_ppm)
+            fill!(
+                strings::ACTION_CLOCK,
+                lang,
+                offset = format_signed(*offset_us, format_duration),
+                rate = rate_ppm
+            )
         }
         Action::Drop(name) => fill!(strings::ACTION_DROP, lang, name),
         Action::Hold(name) => fill!(strings::ACTION_HOLD, lang, name),
@@ -362,10 +367,6 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         Action::Pick { value, .. } => fill!(strings::ACTION_PICK, lang, value),
         Action::Command { tokens, .. } => fill!(strings::ACTION_COMMAND, lang, text = tokens.join(" ")),
     }
-}
-
-fn format_offset(us: i64) -> String {
-    format!("{}{}", if us < 0 { "−" } else { "" }, format_duration(us.unsigned_abs()))
 }
 
 fn links_label(links: LinkSelector, lang: Lang) -> String {

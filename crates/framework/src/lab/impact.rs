@@ -2,6 +2,7 @@
 //!
 //! A property stops at its first violation. These figures cover the run to its end.
 
+use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
 use faultscope_sim::{Payload, Step, World};
 
@@ -28,6 +29,12 @@ pub trait ImpactMeter {
 
     /// Returns the figures, given the world after the last step.
     fn figures(&self, world: &World) -> Vec<ImpactCount>;
+
+    /// Returns how far each clock that the protocol maintains is ahead of true time, in microseconds, given the world
+    /// after the last step. A clock that is behind has a negative error.
+    fn clock_errors_us(&self, _: &World) -> Vec<(NodeId, i64)> {
+        Vec::new()
+    }
 }
 
 /// A meter of the requests that failed.

@@ -23,6 +23,7 @@ pub mod operation_cost;
 pub mod prelude;
 pub mod request_liveness;
 pub mod schema;
+pub mod search_scenario;
 mod settling;
 pub mod text_setting;
 mod type_erasure;
@@ -44,6 +45,7 @@ use self::experiment::{Experiment, ProductPreset};
 use self::model::{LabAssumptions, LabModel};
 use self::on_call_console::OnCallConsole;
 use self::request_liveness::StallReason;
+use self::search_scenario::SearchScenario;
 pub use self::settling::{MIN_SETTLE_TIME_US, liveness_timeout_us};
 #[cfg(doc)]
 use self::view::LabView;
@@ -582,6 +584,9 @@ pub trait Variant: Sync {
     /// See [`LabModel::settings`].
     fn settings(&self) -> Vec<Setting>;
 
+    /// Returns the default start and bounds of a state-space search, if the variant has its own.
+    fn search_scenario(&self) -> Option<&'static SearchScenario>;
+
     /// See [`LabModel::commands`].
     fn commands(&self) -> &'static [CommandSchema];
 
@@ -635,8 +640,8 @@ pub trait Variant: Sync {
         let info = self.info();
         info.is_fair && id == request_liveness::STRINGS.id
             || info.claims.iter().any(|claim| claim.as_str() == id)
-            // A program must satisfy every property that its conventions select.
-            || self.coding_task().is_some()
+            // A program must satisfy every property that its conventions select, unless it goes beyond the challenge.
+            || self.coding_task().is_some_and(|task| task.maelstrom.stricter.iter().all(|it| it.as_str() != id))
     }
 
     /// See [`LabView::STATE`].

@@ -8,6 +8,7 @@ use crate::lab::i18n::LocalizedText;
 use crate::lab::impact::ImpactMeter;
 use crate::lab::request_liveness::StallReason;
 use crate::lab::schema::{CommandSchema, Preset, Setting, Settings};
+use crate::lab::search_scenario::SearchScenario;
 use crate::lab::{
     ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, LabFault, MIN_SETTLE_TIME_US,
     SettingConstraint, VariantInfo,
@@ -152,6 +153,7 @@ pub trait LabAssumptions: LabModel {
 pub struct VariantRow<M> {
     pub(super) info: &'static VariantInfo,
     pub(super) presets: &'static [Preset],
+    pub(super) search_scenario: Option<&'static SearchScenario>,
     /// The protocol-specific code and data.
     pub model: M,
 }
@@ -165,7 +167,7 @@ impl VariantInfo {
 
     /// Creates the row of the variant that runs `model` with the model's default settings.
     pub const fn row<M>(&'static self, model: M) -> VariantRow<M> {
-        VariantRow { info: self, presets: &[], model }
+        VariantRow { info: self, presets: &[], search_scenario: None, model }
     }
 }
 
@@ -173,6 +175,12 @@ impl<M> VariantRow<M> {
     /// Gives the settings whose defaults differ from the model's.
     pub const fn preset(mut self, presets: &'static [Preset]) -> Self {
         self.presets = presets;
+        self
+    }
+
+    /// Gives the default start and bounds of a state-space search.
+    pub const fn search(mut self, scenario: &'static SearchScenario) -> Self {
+        self.search_scenario = Some(scenario);
         self
     }
 }

@@ -10,6 +10,8 @@ use crate::lab::appearance::Severity;
 /// The operator's view, built from the data that one node has received.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OnCallConsole {
+    /// The current time on the operator's clock, in microseconds. Like any reading of a clock, it may be negative.
+    pub now_us: i64,
     /// The latest received value of each metric.
     pub gauges: Vec<MetricReading>,
     /// Alerts and log lines in arrival order.
@@ -23,8 +25,8 @@ pub struct MetricReading {
     pub name: String,
     /// The formatted value, including its unit.
     pub value: String,
-    /// The virtual time of arrival, in microseconds.
-    pub received_us: u64,
+    /// The time of arrival on the operator's clock, in microseconds.
+    pub received_us: i64,
     /// The severity with which the value is highlighted.
     pub severity: Severity,
 }
@@ -32,10 +34,10 @@ pub struct MetricReading {
 /// An alert or log line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OnCallLogEntry {
-    /// The virtual time at which the line was written, in microseconds.
-    pub written_us: u64,
-    /// The virtual time of arrival, in microseconds.
-    pub received_us: u64,
+    /// The time at which the line was written, on its writer's clock, in microseconds.
+    pub written_us: i64,
+    /// The time of arrival on the operator's clock, in microseconds.
+    pub received_us: i64,
     /// Whether this is an alert rather than a log line.
     pub is_alert: bool,
     /// The node that wrote the line.

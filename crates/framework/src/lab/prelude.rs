@@ -31,6 +31,7 @@ pub use crate::lab::linearizability::{KeyOperation, KeyResult};
 pub use crate::lab::model::{LabAssumptions, LabModel, TypedCluster, VariantRow};
 pub use crate::lab::request_liveness::{ANSWERED, StallReason};
 pub use crate::lab::schema::{CommandSchema, Preset, Setting, Settings, engine};
+pub use crate::lab::search_scenario::SearchScenario;
 pub use crate::lab::units::{format_duration, format_seconds, format_thousands};
 pub use crate::lab::view::{Formatters, LabView, StateFn};
 pub use crate::lab::{

@@ -209,7 +209,8 @@ impl Setting {
             SettingKind::FreeText { max_words, is_verbatim, .. } => {
                 let normalized = text_setting::parse(text, is_verbatim);
                 let is_valid = text_setting::word_count(&normalized) as u64 <= max_words
-                    && text_setting::longest_word_len(&normalized) <= text_setting::MAX_WORD_LEN;
+                    && text_setting::longest_word_len(&normalized)
+                        <= text_setting::max_word_len(max_words, is_verbatim);
                 is_valid.then(|| SettingValue::FreeText(text_setting::intern(normalized)))
             }
             SettingKind::Code => code_setting::is_valid(text)
@@ -262,7 +263,14 @@ impl Setting {
             let (words, longest) =
                 (text_setting::word_count(&normalized), text_setting::longest_word_len(&normalized));
             let (expected, actual) = if words as u64 <= max_words {
-                (fill!(strings::EXPECTED_WORD_LENGTH, lang, max = text_setting::MAX_WORD_LEN), longest)
+                (
+                    fill!(
+                        strings::EXPECTED_WORD_LENGTH,
+                        lang,
+                        max = text_setting::max_word_len(max_words, is_verbatim)
+                    ),
+                    longest,
+                )
             } else {
                 (expected, words)
             };

@@ -11,7 +11,13 @@ use std::sync::{Mutex, PoisonError};
 use faultscope_core::collections::VecSet;
 
 /// The maximum length of a word, in UTF-16 code units.
-pub const MAX_WORD_LEN: usize = 60;
+pub(super) const MAX_WORD_LEN: usize = 60;
+
+/// Returns the maximum length of a word in a text of up to `max_words`, in UTF-16 code units. Verbatim text may
+/// separate its items by punctuation alone, so one word may be as long as that many short ones.
+pub fn max_word_len(max_words: u64, is_verbatim: bool) -> usize {
+    if is_verbatim { MAX_WORD_LEN.max(5 * max_words as usize) } else { MAX_WORD_LEN }
+}
 
 /// Normalises `text` into words or, if it is verbatim, only its white space.
 pub fn normalize_as(text: &str, is_verbatim: bool) -> String {

@@ -16,6 +16,7 @@ use crate::lab::model::{LabAssumptions, VariantRow};
 use crate::lab::on_call_console::OnCallConsole;
 use crate::lab::request_liveness::StallReason;
 use crate::lab::schema::{CommandSchema, Setting, Settings, with_presets};
+use crate::lab::search_scenario::SearchScenario;
 use crate::lab::view::LabView;
 use crate::lab::{
     ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, LabFault, SettingConstraint, Variant,
@@ -33,6 +34,10 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
 
     fn settings(&self) -> Vec<Setting> {
         with_presets(self.model.settings(), self.presets)
+    }
+
+    fn search_scenario(&self) -> Option<&'static SearchScenario> {
+        self.search_scenario
     }
 
     fn commands(&self) -> &'static [CommandSchema] {

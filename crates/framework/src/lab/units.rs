@@ -55,6 +55,11 @@ pub fn format_duration(us: u64) -> String {
     }
 }
 
+/// Formats a clock's reading or offset, using `format` for its magnitude: `−1.35 s`.
+pub fn format_signed(us: i64, format: fn(u64) -> String) -> String {
+    format!("{}{}", if us < 0 { "−" } else { "" }, format(us.unsigned_abs()))
+}
+
 /// Formats a time in milliseconds with one decimal and no unit, such as `1,256.0`.
 pub fn format_log_time(at_us: u64) -> String {
     format!("{}.{}", format_thousands(at_us / 1000), at_us % 1000 / 100)

@@ -51,7 +51,7 @@ use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::impact::ImpactCount;
 use crate::lab::linearizability::{CallOutcome, KeyResult, history_event};
 use crate::lab::schema::SettingValue;
-use crate::lab::units::format_seconds;
+use crate::lab::units::{format_duration, format_seconds};
 use crate::render::diagram;
 use crate::render::spacetime::{self, TimeWindow};
 use crate::run::predicate::status_name;
@@ -425,6 +425,8 @@ pub struct RunSummary {
     pub replies: collections::VecMap<&'static str, u64>,
     /// The lab-specific impact figures, such as writes lost, up to the last step.
     pub impact: Vec<ImpactCount>,
+    /// How far each clock that the protocol maintains is ahead of true time, in microseconds.
+    pub clock_errors_us: Vec<(NodeId, i64)>,
     /// The client with the longest gap between two successful replies, and that gap in microseconds.
     pub longest_gap: Option<(NodeId, u64)>,
     /// The result for each property at the last step.
@@ -481,6 +483,10 @@ pub fn summary(session: &Session, last: u64) -> RunSummary {
         messages,
         commands,
         replies,
+        clock_errors_us: meter
+            .as_ref()
+            .map(|meter| meter.clock_errors_us(&sim_state.world))
+            .unwrap_or_default(),
         impact: meter.map(|meter| meter.figures(&sim_state.world)).unwrap_or_default(),
         longest_gap,
         verdicts: sim_state.properties.iter().map(result).collect(),
@@ -541,6 +547,9 @@ impl RunSummary {
         for ImpactCount { id, count, total, .. } in &self.impact {
             impact.insert((*id).to_owned(), json!({"count": count, "total": total}));
         }
+        for (node, error_us) in &self.clock_errors_us {
+            impact.entry("clock_error_us").or_insert(Value::Null)[node.to_string()] = json!(error_us);
+        }
         if let Some((client, gap_us)) = self.longest_gap {
             impact.insert("longest_gap".to_owned(), json!({"client": client.to_string(), "us": gap_us}));
         }
@@ -564,6 +573,11 @@ impl RunSummary {
         lines.extend(self.format_unexcused(lang));
         for ImpactCount { label, count, total, .. } in &self.impact {
             lines.push(self.format_field(*label, fill!(strings::SUMMARY_SHARE, lang, count, total), lang));
+        }
+        for &(node, error_us) in self.clock_errors_us.iter().filter(|(_, error_us)| *error_us != 0) {
+            let text = if error_us > 0 { strings::IMPACT_CLOCK_AHEAD } else { strings::IMPACT_CLOCK_BEHIND };
+            let error = fill!(text, lang, node, time = format_duration(error_us.unsigned_abs()));
+            lines.push(self.format_field(strings::IMPACT_CLOCK_ERROR, error, lang));
         }
         lines.extend(self.longest_gap.map(|(client, gap_us)| {
             self.format_field(

@@ -24,8 +24,8 @@ pub enum MoveKind {
     Change(&'static str, Vec<&'static str>),
     /// Removed or rescheduled actions, or added some in the future.
     Reschedule,
-    /// Took back an edit of the actions.
-    Undo,
+    /// Took back an edit of the actions, which removed these.
+    Undo(Vec<ScheduledAction>),
     /// Pressed a button that must wait before it can act.
     Queued(LocalizedText),
     /// Pressed a button that has nothing to act on.
@@ -52,6 +52,12 @@ impl MoveKind {
         let added: Vec<ScheduledAction> = applied_actions(session).iter().filter(is_new).cloned().collect();
         let is_insertion = !added.is_empty() && before.len() + added.len() == after.len();
         (before != after).then_some(if is_insertion { Self::Actions(added, None) } else { Self::Reschedule })
+    }
+
+    /// Creates the undo that turned the actions `before` into the session's. Returns `None` if they are equal.
+    pub fn undo(before: &[ScheduledAction], session: &Session) -> Option<Self> {
+        let after = session.run().actions();
+        (before != after).then(|| Self::Undo(before.strip_prefix(after).unwrap_or_default().to_vec()))
     }
 
     /// Returns whether the move has effects to follow, and so can meet a challenge.

@@ -84,6 +84,7 @@ pub struct Session {
     variant: &'static dyn Variant,
     settings: Settings,
     schema: Vec<Setting>,
+    given_keys: Vec<String>,
     seed: u64,
     manual: bool,
     active: BranchState,
@@ -234,6 +235,7 @@ impl Session {
             variant,
             settings,
             schema,
+            given_keys: applicable.into_iter().map(|(key, _)| key).collect(),
             seed: spec.seed,
             manual: spec.manual,
             active: BranchState::new(Run::with_recorder(
@@ -513,6 +515,11 @@ impl Session {
     /// Returns the positions of dragged nodes.
     pub fn node_positions(&self) -> &[NodePosition] {
         &self.node_positions
+    }
+
+    /// Returns the keys of the settings that the run spec gave, even if it gave their default values.
+    pub(crate) fn given_keys(&self) -> &[String] {
+        &self.given_keys
     }
 
     /// Returns a run spec that opens at the start of the run.

@@ -22,6 +22,10 @@ pub(super) fn read_entry(
     let object = match stream.next() {
         Some(Ok(object)) if object.is_object() => object,
         Some(Ok(_)) => return Err(ReadErrorKind::NotAnOperation(excerpt(source)).at(line)),
+        // `serde_json` bounds its recursion, but gives this error no category of its own.
+        Some(Err(error)) if error.to_string().starts_with("recursion limit") => {
+            return Err(ReadErrorKind::TooDeep.at(line));
+        }
         Some(Err(error)) if !error.is_eof() => return Err(ReadErrorKind::Syntax(excerpt(source)).at(line)),
         _ => return Err(ReadErrorKind::Unclosed.at(line)),
     };

@@ -84,10 +84,7 @@ pub(super) fn pair(entries: Vec<Entry>, initial: Option<Value>) -> Result<Histor
 
 /// Fails if reads return only collections, although none is written: the object is a set, a list or a bank.
 fn reject_collections(history: &History) -> Result<(), ReadError> {
-    let is_collection = |value: &Value| match value {
-        Value::Other(printed) => printed.starts_with("#{"),
-        other => matches!(other, Value::List(_) | Value::Map(_)),
-    };
+    let is_collection = |value: &Value| matches!(value, Value::List(_) | Value::Map(_) | Value::Set(_));
     let mut first = None;
     for operation in &history.operations {
         match &operation.call {
@@ -108,10 +105,8 @@ fn reject_collections(history: &History) -> Result<(), ReadError> {
 /// Returns whether values are `[key value]` tuples, as in Jepsen's independent keys and Maelstrom's `lin-kv`. The
 /// majority of invocations decides, so that an error points at the malformed line rather than at a valid one.
 fn has_tuples(entries: &[Entry]) -> bool {
-    let vote = |entry: &Entry| match (function(&entry.function), as_pair(&entry.value)) {
-        (Some(Function::Cas), Some((first, second)))
-            if as_pair(first).is_none() && as_pair(second).is_some() =>
-        {
+    let vote = |entry: &Entry| match (function(&entry.function), entry.value.pair()) {
+        (Some(Function::Cas), Some((first, second))) if first.pair().is_none() && second.pair().is_some() => {
             1
         }
         (Some(Function::Read | Function::Append | Function::Delete), Some(_)) => 1,
@@ -121,17 +116,6 @@ fn has_tuples(entries: &[Entry]) -> bool {
     };
     let invocations = entries.iter().filter(|entry| entry.outcome.is_none() && entry.key.is_none());
     invocations.map(vote).sum::<i64>() > 0
-}
-
-fn as_pair(value: &Value) -> Option<(&Value, &Value)> {
-    match value {
-        Value::List(items) if items.len() == 2 => Some((&items[0], &items[1])),
-        _ => None,
-    }
-}
-
-fn wrong_shape(value: &Value) -> ReadErrorKind {
-    ReadErrorKind::Value(excerpt(&value.to_string()))
 }
 
 struct Pairing {
@@ -205,7 +189,7 @@ impl Pairing {
         if entry.key.is_some() || !self.has_tuples {
             return Ok((entry.key, entry.value));
         }
-        let (key, value) = as_pair(&entry.value).ok_or_else(|| wrong_shape(&entry.value))?;
+        let (key, value) = entry.value.pair().ok_or_else(|| ReadErrorKind::value(&entry.value))?;
         Ok((Some(key.clone()), value.clone()))
     }
 
@@ -213,7 +197,7 @@ impl Pairing {
         match value {
             Value::Nil => Ok(self.empty.clone()),
             Value::Text(_) => Ok(value),
-            _ if self.has_appends => Err(wrong_shape(&value)),
+            _ if self.has_appends => Err(ReadErrorKind::value(&value)),
             _ => Ok(value),
         }
     }
@@ -226,9 +210,9 @@ impl Pairing {
             (Function::Mismatch, value) => Call::Mismatch(content(value)?),
             (Function::Delete, _) => Call::Write(self.empty.clone()),
             (Function::Append, Value::Text(suffix)) => Call::Append(suffix),
-            (Function::Append, value) => return Err(wrong_shape(&value)),
+            (Function::Append, value) => return Err(ReadErrorKind::value(&value)),
             (Function::Cas, value) => {
-                let (from, to) = as_pair(&value).ok_or_else(|| wrong_shape(&value))?;
+                let (from, to) = value.pair().ok_or_else(|| ReadErrorKind::value(&value))?;
                 Call::Cas { from: content(from.clone())?, to: content(to.clone())? }
             }
         })

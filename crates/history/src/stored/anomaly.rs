@@ -2,6 +2,7 @@
 
 use crate::Value;
 use crate::isolation::Dependency;
+use crate::workload::transactions::Model;
 
 /// The result of judging a stored run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,6 +29,12 @@ impl Judgment {
 
     pub(super) fn warn(&mut self, anomaly: Anomaly) {
         anomaly.add_to(&mut self.warnings);
+    }
+
+    /// Records an impossible read that Maelstrom overlooks. The two weakest models are defined only by the phenomena
+    /// that they forbid, so under them it is a warning.
+    pub(super) fn add_invalid_read(&mut self, anomaly: Anomaly, model: Model) {
+        if model >= Model::SnapshotIsolation { self.reject(anomaly) } else { self.warn(anomaly) }
     }
 }
 
@@ -73,11 +80,19 @@ pub struct Anomaly {
     pub details: Vec<(&'static str, Value)>,
     /// In a cycle, why each operation precedes the next: a dependency on a key, or else real-time order.
     pub cycle: Vec<Option<(Dependency, Value)>>,
+    /// Whether the cycle has writes whose order no read shows, but whose opposite order also violates the model.
+    pub is_inferred: bool,
 }
 
 impl Anomaly {
     pub(super) fn new(kind: AnomalyKind, operations: &[usize]) -> Self {
-        Self { kind, operations: operations.to_vec(), details: Vec::new(), cycle: Vec::new() }
+        Self {
+            kind,
+            operations: operations.to_vec(),
+            details: Vec::new(),
+            cycle: Vec::new(),
+            is_inferred: false,
+        }
     }
 
     pub(super) fn with(mut self, name: &'static str, value: Value) -> Self {
@@ -97,7 +112,7 @@ impl Anomaly {
 pub enum AnomalyKind {
     /// A request did not succeed.
     Unavailable,
-    /// A reply lacks the `payload` of its request.
+    /// A reply has `value` instead of the `payload` of its request.
     WrongEcho,
     /// An `id` was generated twice.
     DuplicateId,
@@ -111,7 +126,7 @@ pub enum AnomalyKind {
     OutOfBounds,
     /// A final `value` is not the acknowledged `sum` plus some additions of unknown outcome.
     ImpossibleSum,
-    /// Two final reads of a counter differ.
+    /// Two final reads of a counter returned `other_value` and `value`.
     Diverged,
     /// A read of `key` returned a `value` that nobody wrote.
     GarbageRead,
@@ -125,20 +140,24 @@ pub enum AnomalyKind {
     NonmonotonicSend,
     /// A consumer of `key` received an `offset` that is not above its earlier `other_offset`.
     NonmonotonicPoll,
-    /// A consumer of `key` skipped `other_offset` to reach `offset`.
+    /// A consumer of `key` skipped `other_offset`, which holds `other_value`, to reach `offset`.
     PollSkip,
-    /// An acknowledged `offset` of `key` was never polled, although the later `other_offset` was.
+    /// A `value` that was acknowledged at an `offset` of `key` was never polled, although the later `other_offset` was.
     LostWrite,
-    /// No poll reached an acknowledged `offset` of `key`.
+    /// No poll reached a `value` that was acknowledged at an `offset` of `key`.
     Unseen,
     /// A reply does not have the reads and writes of its `request`.
     AlteredTransaction,
-    /// A read of `key` returned a `value` that its writer later replaced.
+    /// A read of `key` returned a `value` that its writer later replaced with `other_value`.
     IntermediateRead,
-    /// A read of `key` returned a `value` that contradicts its own transaction.
+    /// A read of `key` returned a `value` that contradicts the `other_value` in its own transaction.
     InternalRead,
     /// Two transactions read the same `value` of `key` and both overwrote it.
     LostUpdate,
+    /// Two reads of the list `key` have `value` and `other_value` at the same position.
+    IncompatibleOrder,
+    /// The list `key` has `value`, but not after `other_value`, which the same transaction appended first.
+    MisplacedAppend,
     /// Transactions form a cycle with this name, such as `G1c`.
     Cycle(&'static str),
 }
@@ -169,6 +188,8 @@ impl AnomalyKind {
             Self::IntermediateRead => "G1b",
             Self::InternalRead => "internal",
             Self::LostUpdate => "lost-update",
+            Self::IncompatibleOrder => "incompatible-order",
+            Self::MisplacedAppend => "misplaced-append",
             Self::Cycle(name) => name,
         }
     }

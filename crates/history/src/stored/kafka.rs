@@ -92,27 +92,29 @@ impl Kafka {
     fn convert(&self, found: kafka::Anomaly) -> Anomaly {
         use kafka::AnomalyKind as Found;
         let message = |record: kafka::Record| self.names.value(record.message as u64);
-        let offset = |offset| Some(("other_offset", Value::Integer(offset)));
         let (kind, other) = match found.kind {
             Found::GarbageRead => (AnomalyKind::GarbageRead, None),
             Found::AbortedRead(_) => (AnomalyKind::AbortedRead, None),
-            Found::InconsistentOffsets(other) => {
-                (AnomalyKind::InconsistentOffsets, Some(("other_value", message(other))))
-            }
-            Found::Duplicate(other) => (AnomalyKind::DuplicateMessage, offset(other.offset)),
-            Found::NonmonotonicSend(other) => (AnomalyKind::NonmonotonicSend, offset(other.offset)),
-            Found::NonmonotonicPoll(passed) => (AnomalyKind::NonmonotonicPoll, offset(passed)),
-            Found::PollSkip(other) => (AnomalyKind::PollSkip, offset(other.offset)),
-            Found::LostWrite(other) => (AnomalyKind::LostWrite, offset(other.offset)),
+            Found::InconsistentOffsets(other) => (AnomalyKind::InconsistentOffsets, Some(other)),
+            Found::Duplicate(other) => (AnomalyKind::DuplicateMessage, Some(other)),
+            Found::NonmonotonicSend(other) => (AnomalyKind::NonmonotonicSend, Some(other)),
+            Found::NonmonotonicPoll(_) => (AnomalyKind::NonmonotonicPoll, None),
+            Found::PollSkip(other) => (AnomalyKind::PollSkip, Some(other)),
+            Found::LostWrite(other) => (AnomalyKind::LostWrite, Some(other)),
             Found::Unseen => (AnomalyKind::Unseen, None),
         };
         let operations: Vec<usize> = found.operations().into_iter().map(|id| id as usize).collect();
-        let mut anomaly = Anomaly::new(kind, &operations)
+        let anomaly = Anomaly::new(kind, &operations)
             .with("key", self.names.value(found.record.key))
             .with("offset", Value::Integer(found.record.offset))
             .with("value", message(found.record));
-        anomaly.details.extend(other);
-        anomaly
+        match (found.kind, other) {
+            (Found::NonmonotonicPoll(passed), _) => anomaly.with("other_offset", Value::Integer(passed)),
+            (_, Some(other)) => {
+                anomaly.with("other_offset", Value::Integer(other.offset)).with("other_value", message(other))
+            }
+            (_, None) => anomaly,
+        }
     }
 }
 

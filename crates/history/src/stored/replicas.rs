@@ -52,7 +52,7 @@ impl Adapter for Set {
         judgment: &mut Judgment,
     ) -> Result<(), ReadError> {
         if operation.is_successful("read") {
-            let elements = operation.result.items().ok_or_else(|| operation.invalid_result())?;
+            let elements = operation.result.elements().ok_or_else(|| operation.invalid_result())?;
             let read: Vec<u64> = elements.iter().map(|element| self.elements.number(element)).collect();
             self.check_read(index, &read, judgment);
         } else if operation.outcome == Outcome::Ok {
@@ -76,7 +76,7 @@ impl Counter {
     }
 }
 
-fn integer(number: i128) -> Value {
+pub(super) fn integer(number: i128) -> Value {
     i64::try_from(number).map_or_else(|_| Value::Other(number.to_string()), Value::Integer)
 }
 
@@ -126,7 +126,10 @@ impl Adapter for Counter {
                     .with("sum", integer(self.checker.acknowledged_sum())),
             ),
             Convergence::Diverged(read) => {
-                judgment.warn(Anomaly::new(AnomalyKind::Diverged, &[indices[0], indices[read]]));
+                let anomaly = Anomaly::new(AnomalyKind::Diverged, &[indices[0], indices[read]]);
+                judgment.warn(
+                    anomaly.with("other_value", integer(values[0])).with("value", integer(values[read])),
+                );
             }
             Convergence::Undecided => judgment.obstacle = judgment.obstacle.or(Some(Obstacle::TooLarge)),
         }

@@ -21,9 +21,9 @@ impl Adapter for Echo {
         let Value::Map(body) = &operation.result else { return Err(operation.invalid_result()) };
         let echo = body.iter().find(|(key, _)| key.name() == Some("echo")).map(|(_, echo)| echo);
         if !is_echoed(&operation.argument, echo) {
-            judgment.reject(
-                Anomaly::new(AnomalyKind::WrongEcho, &[index]).with("payload", operation.argument.clone()),
-            );
+            let anomaly =
+                Anomaly::new(AnomalyKind::WrongEcho, &[index]).with("payload", operation.argument.clone());
+            judgment.reject(anomaly.with("value", echo.cloned().unwrap_or(Value::Nil)));
         }
         Ok(())
     }

@@ -4,6 +4,7 @@
 mod checking;
 mod generate;
 mod kafka;
+mod models;
 mod reading;
 mod stored;
 mod transactions;

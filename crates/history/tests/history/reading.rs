@@ -1,6 +1,8 @@
 //! Reads each format, and rejects malformed input with its line number.
 
-use faultscope_history::{Call, DEFAULT_BUDGET, Outcome, ReadErrorKind, Reader, Value, Verdict, check, read};
+use faultscope_history::{
+    Call, DEFAULT_BUDGET, Outcome, ReadErrorKind, Reader, Value, Verdict, check, decompress, read,
+};
 
 /// Operations printed by Clojure 1.11.1.
 const PRINTED: &str = include_str!("clojure-printer.edn");
@@ -83,6 +85,7 @@ fn values_are_compared_by_content() {
         (text, "#:a{:x 1}", "#:a{:x 2}", false),
         (text, "1.5", "1.50", true),
         (text, "1", "1.0", false),
+        (text, "[^:a ^{:b 1} [1] #_ #_ 2 3]", "[[1]]", true),
         (text, "{:a 1}", "{:a 1.0}", false),
         (text, "#<Foo 1>", "#<Foo 2>", false),
         (text, r#""a b""#, r#""a  b""#, false),
@@ -145,6 +148,9 @@ fn damage_is_reported_with_its_line() {
         (edn, "{:process 0 :type :ok :f :write :value \"1}", Unclosed),
         (edn, "{:process 0 :type :ok :f :cas :value [1 2}\n{:process 1}\n]", Unclosed),
         (edn, "{:process 0 :value 1x}", Syntax("{:process 0 :value 1x}".into())),
+        (edn, "{:value 1 :value 2}", Syntax("{:value 1 :value 2}".into())),
+        (edn, "{:value #=(a)}", Syntax("{:value #=(a)}".into())),
+        (edn, "{:process 1 :type :invoke :f :read :value {:id 7}}", shape("{:id 7}")),
         (edn, "]", Syntax("]".into())),
         (edn, "garbage", NotAnOperation("garbage".into())),
         (edn, "{:type :ok :f :write}", Field("process")),
@@ -205,6 +211,47 @@ fn damage_is_reported_with_its_line() {
     assert_eq!(read(&format!("[{edn}")).unwrap_err().kind, Unclosed);
     assert_eq!(read(&format!("[{edn}]\n{edn}")).unwrap_err().line, 3);
     assert!(read(&"{:a ".repeat(100_000)).is_err());
+}
+
+#[test]
+fn every_kind_of_nesting_is_bounded() {
+    let edn = "{:process 0 :type :invoke :f :write :value VALUE}";
+    let json = r#"{"process":0,"type":"invoke","f":"write","value":VALUE}"#;
+    for (layout, opener, closer) in [
+        (edn, "[", "]"),
+        (edn, "(", ")"),
+        (edn, "{:a ", "}"),
+        (edn, "{", " 1}"),
+        (edn, "#{", "}"),
+        (edn, "#a ", ""),
+        (edn, "#_", " 1"),
+        (edn, "^:a ", ""),
+        (edn, "^", " 1"),
+        (edn, r#"[\a"" "#, "]"),
+        (json, "[", "]"),
+        (json, r#"{"a":"#, "}"),
+    ] {
+        // The operation itself is the first level.
+        let nested = |depth| {
+            format!("\n{layout}").replace("VALUE", &(opener.repeat(depth) + "1" + &closer.repeat(depth)))
+        };
+        assert!(passes(&nested(126)), "{opener}");
+        let error = read(&nested(127)).unwrap_err();
+        assert_eq!((error.line, error.kind), (2, ReadErrorKind::TooDeep), "{opener}");
+    }
+    assert!(read(&format!("0 :invoke :write {}1", "#a ".repeat(128))).is_err());
+    assert!(passes(&format!("[{edn} {}]", "#_{:process 0} ".repeat(200))), "siblings are not nested");
+}
+
+#[test]
+fn gzip_is_read_in_full_or_refused() {
+    let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
+    std::io::Write::write_all(&mut encoder, PRINTED.as_bytes()).unwrap();
+    let file = encoder.finish().unwrap();
+    assert_eq!(decompress(file.repeat(2), 10_000).unwrap(), PRINTED.repeat(2).as_bytes());
+    assert_eq!(decompress(PRINTED.into(), 10_000).unwrap(), PRINTED.as_bytes());
+    assert_eq!(decompress(file.clone(), 500).unwrap().len(), 501);
+    assert!((2..file.len()).all(|length| decompress(file[..length].to_vec(), 10_000).is_err()));
 }
 
 #[test]

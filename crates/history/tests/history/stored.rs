@@ -42,7 +42,7 @@ fn log(before: &str, after: &str) -> String {
     )
 }
 
-fn read(text: &str) -> Result<StoredRun, ReadError> {
+pub(crate) fn read(text: &str) -> Result<StoredRun, ReadError> {
     let mut reader = Reader::new(text);
     match std::iter::repeat_with(|| reader.advance()).find_map(Result::transpose).unwrap()? {
         Contents::Workload(run) => Ok(run),
@@ -239,11 +239,95 @@ fn transactions_are_judged_by_the_chosen_model() {
 }
 
 #[test]
+fn invented_value_is_invalid_from_snapshot_isolation_up() {
+    for operations in [
+        "[[:w 4 10]]; 1 txn [[:r 4 nil]] > ok [[:r 4 99]]",
+        "[[:append 4 10]]; 1 txn [[:r 4 nil]] > ok [[:r 4 [99 10]]]",
+    ] {
+        let mut run = read(&text(&format!("0 txn {operations}"))).unwrap();
+        for model in Model::ALL {
+            run.model = model;
+            let expected =
+                if model >= Model::SnapshotIsolation { "garbage-read [4]" } else { "(garbage-read [4])" };
+            assert_eq!(summary(&run), expected, "{operations}");
+        }
+    }
+}
+
+#[test]
+fn lists_show_the_order_of_their_appends() {
+    let valid = "0 txn [[:append 1 1] [:append 1 2] [:append 2 1]]; 1 txn [[:append 1 3] [:append 2 2]];
+        2 txn [[:r 1 nil] [:r 2 nil]] > ok [[:r 1 [1 2 3]] [:r 2 [1 2]]]; 2 txn [[:r 1 nil]] > ok [[:r 1 []]]";
+    let mutations = [
+        ("[]", "[3]", "incompatible-order [6, 8]"),
+        ("[]", "[1]", "G1b [2, 8]"),
+        ("[1 2 3]", "[1 2 3 3]", "duplicate-element [6]"),
+        ("[1 2 3]", "[2 3]", "misplaced-append [2, 6]"),
+        ("[1 2 3]", "[1 3 2]", "G0 [2, 4]"),
+        ("[1 2]", "[2 1]", "G0 [2, 4]"),
+        ("[1 2]", "[2]", "G0 [2, 4]"),
+        ("1]]; 1", "1]] > fail; 1", "G1a [2, 6] (unavailable [2])"),
+    ];
+    assert_mutations("txn-list-append", valid, &mutations);
+    let without_functions = edn(&text(valid), |_| "").replace(":f :txn,", "");
+    assert_eq!(summary(&read(&without_functions).unwrap()), "");
+}
+
+#[test]
+fn jepsens_sets_need_one_final_read_for_each_key() {
+    let mutations = [
+        ("#{3 4}", "[3 4]", ""),
+        ("#{3 4}", "#{3}", "lost-element [4, 6]"),
+        ("#{3 4}", "[3]", "lost-element [4, 6]"),
+        ("#{3 4}", "#{3 4 5}", "unexpected-element [6]"),
+        ("#{3 4}", "#{3 4}; 0 add 5", "no-final-reads"),
+    ];
+    assert_mutations("set", "0 add 3; 1 add 4; 0 read nil > ok #{3 4}", &mutations);
+    let valid =
+        "0 add [7 1]; 0 read [7 nil] > ok [7 #{}]; 1 add [8 2]; 0 add [7 3]; 0 read [7 nil] > ok [7 #{1 3}];
+        1 read [8 nil] > ok [8 [2]]";
+    let mutations = [
+        ("[8 [2]]", "[8 [1]]", "lost-element [6, 12] unexpected-element [12]"),
+        ("ok [8 [2]]", "fail :timeout", "no-final-reads"),
+    ];
+    assert_mutations("set", valid, &mutations);
+    assert_mutations("g-set", "0 add [7 1]; 0 add [8 1]; 0 read nil > ok [[7 1] [8 1]]", &[]);
+}
+
+#[test]
+fn jepsens_counters_allow_no_stale_read() {
+    let valid = "0 add [0 5]; 1 add [1 2]; 0 read [0 nil] > ok [0 5]; 0 add [0 3]; 2 add [1 -4] > info;
+        0 read [0 nil] > ok [0 8]; 1 read [1 nil] > ok [1 2]";
+    let mutations = [
+        ("ok [1 2]", "ok [1 -2]", ""),
+        ("ok [1 2]", "ok [1 0]", "impossible-sum [14]"),
+        ("0 add [0 5];", "0 read [0 nil]; 0 add [0 5];", ""),
+        ("ok [0 5]", "ok [0 0]", "out-of-bounds [6]"),
+        ("ok [0 5]", "ok [0 8]", "out-of-bounds [6]"),
+        ("ok [0 8]", "ok [0 11]", "out-of-bounds [12] impossible-sum [12]"),
+        ("ok [1 2]", "fail", "no-final-reads"),
+    ];
+    assert_mutations("counter", valid, &mutations);
+    assert_mutations(
+        "counter",
+        "0 add 1; 1 add 2; 0 read nil > ok 3",
+        &[("ok 3", "ok 2", "out-of-bounds [6] impossible-sum [6]")],
+    );
+}
+
+#[test]
 fn other_workloads_and_damage_are_refused_with_their_line() {
     let value = |text: &str| ReadErrorKind::WorkloadValue(text.to_owned());
     for (input, line, kind) in [
-        (text("0 txn [[:r 1 nil]]; 0 txn [[:append 1 2]]"), 3, ReadErrorKind::Transaction),
+        (text("0 txn [[:append 1 2]]; 0 txn [[:w 1 3]]"), 3, ReadErrorKind::Transaction),
         (text("0 txn [[:w 1 2]]; 0 txn [[:w 1 2]]"), 3, value("[[:w 1 2]]")),
+        (text("0 txn [7 [[:w 1 2]]]"), 1, ReadErrorKind::Transaction),
+        (text("0 txn [[:append 1 2]]; 0 txn [[:r 1 nil]] > ok [[:r 1 #{2}]]"), 4, value("[[:r 1 #{2}]]")),
+        (text("0 broadcast [7 1]; 0 read [7 nil] > ok [7 [1]]"), 1, ReadErrorKind::IndependentKeys),
+        (text("0 add [7 1]; 0 read [7 nil] > ok [8 1]"), 4, ReadErrorKind::Mismatch(3)),
+        (text("0 add [7 1]; 0 read [7 nil] > ok [7 1 2]"), 4, ReadErrorKind::Value("[7 1 2]".into())),
+        (text("0 add [7 1]; 0 read nil > ok [7 1]"), 3, ReadErrorKind::Value("nil".into())),
+        (text("0 add 1; 0 read #a.Tuple{:k 7}"), 3, ReadErrorKind::Value("#a.Tuple {:k 7}".into())),
         (text("0 enqueue 1"), 1, ReadErrorKind::Unsupported("enqueue".into())),
         (text("0 add 1; 0 remove 1"), 3, ReadErrorKind::Unsupported("remove".into())),
         (text("0 add 1 > ok 2"), 2, ReadErrorKind::Mismatch(1)),

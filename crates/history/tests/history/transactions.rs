@@ -42,6 +42,9 @@ fn each_anomaly_is_forbidden_from_its_model_on() {
         ("wx1, rx1 wx2 wy1, rx1 ry1", Model::SnapshotIsolation, "G-single"),
         ("wx1, wy1, rx1 ry_, ry1 rx_", Model::SnapshotIsolation, "G2-item"),
         ("rx_ wy1, ry_ wx1", Model::Serializable, "G2-item"),
+        ("wx1 wy1, wx2 wy2, rx1 ry2", Model::SnapshotIsolation, "G-single"),
+        ("wx1, wx2, rx1", Model::StrictSerializable, "realtime"),
+        ("wx1?, wx2?, rx1, rx2, rx1", Model::StrictSerializable, "realtime"),
         ("wx1, wy1, rx_", Model::StrictSerializable, "realtime"),
         ("rx1, wx1?", Model::StrictSerializable, "realtime"),
     ] {
@@ -49,6 +52,28 @@ fn each_anomaly_is_forbidden_from_its_model_on() {
             let found = check(&history(text), model).unwrap().map(|anomaly| anomaly.kind.name());
             assert_eq!(found, (model >= weakest).then_some(name), "{text} under {model:?}");
         }
+    }
+}
+
+#[test]
+fn concurrent_blind_writes_conflict_under_snapshot_isolation() {
+    let found = check(&history("wx1 wz1 ry_, wx2 wy1 rz_"), Model::SnapshotIsolation).unwrap().unwrap();
+    assert_eq!((found.kind.name(), found.is_inferred), ("G-single", true));
+}
+
+#[test]
+fn later_reads_of_a_register_also_order_its_writes() {
+    for (text, model, name) in [
+        ("wx1 ry_ ry1 wy2, wy1 rx1 wx2", Model::ReadUncommitted, Some("G0")),
+        ("wx1 rx2, wx2 rx1", Model::ReadUncommitted, Some("G0")),
+        ("wx1 rx2, wx2", Model::ReadUncommitted, None),
+        ("wx1 wy1 rx2 ry2 wy3, wx2 wy2?", Model::ReadUncommitted, None),
+        ("wx1 rx2, wx2", Model::ReadCommitted, Some("G1c")),
+        ("wx1 ry_ ry1, wy1 rx1", Model::ReadCommitted, Some("G1c")),
+    ] {
+        let found = check(&history(text), model).unwrap();
+        assert_eq!(found.as_ref().map(|anomaly| anomaly.kind.name()), name, "{text}");
+        assert!(found.is_none_or(|anomaly| !anomaly.is_checked_by_maelstrom(model)), "{text}");
     }
 }
 
@@ -88,6 +113,21 @@ fn long_histories_satisfy_exactly_the_model_of_their_database() {
     let concurrent = snapshot_database(count, 3);
     assert_eq!(check(&concurrent, Model::SnapshotIsolation), Ok(None));
     assert_eq!(check(&concurrent, Model::Serializable).unwrap().unwrap().kind.name(), "G2-item");
+}
+
+#[test]
+fn one_stale_read_is_found_in_a_long_history() {
+    let mut transactions = snapshot_database(5_000, 0);
+    for (mut transaction, id) in history("wx1, wx2, rx1").into_iter().zip(5_000..) {
+        (transaction.id, transaction.invoked, transaction.completed) = (id, 2 * id - 8_000, 2 * id - 7_999);
+        transaction.accesses[0].key = u64::MAX;
+        transactions.push(transaction);
+    }
+    assert_eq!(check(&transactions, Model::Serializable), Ok(None));
+    assert_eq!(
+        check(&transactions, Model::StrictSerializable).unwrap().unwrap().transactions,
+        [5_001, 5_002]
+    );
 }
 
 #[test]

@@ -19,7 +19,9 @@ pub(super) fn all() -> Vec<Property> {
         property::UNIFORM_AGREEMENT.always(true, agreement),
         property::AGREEMENT.always(false, agreement),
         property::INTEGRITY.always(Causality::default(), integrity),
-        property::VALIDITY.eventually_on_request(Batch::default(), validity),
+        property::VALIDITY.eventually_on_request(Batch::default(), validity, |batch, world| {
+            (!batch.is_delivered(world)).then_some(batch.due_us)
+        }),
     ]
 }
 

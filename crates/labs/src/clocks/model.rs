@@ -3,7 +3,7 @@
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{ClockKind, Params, Process, Rule};
 
-use super::properties;
+use super::properties::{self, impact};
 use super::strings::{command, setting};
 
 pub(super) struct LogicalModel {
@@ -49,5 +49,9 @@ impl LabModel for LogicalModel {
 
     fn properties(&self, _: &Settings) -> Vec<Property> {
         properties::all(self.infers_causality)
+    }
+
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        Some(Box::new(impact::TimestampMeter::default()))
     }
 }

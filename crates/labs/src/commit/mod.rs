@@ -9,6 +9,7 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod search;
 mod strings;
 mod view;
 
@@ -67,8 +68,14 @@ const MORE_CLIENTS: &[Preset] = &[setting::CLIENTS.preset(3)];
 
 /// All variants, the default first.
 static VARIANTS: &[&dyn Variant] = &[
-    &variant::TWO_PHASE.correct(ASSUMPTIONS, CLAIMS).row(CommitModel { protocol: Protocol::TwoPhase }),
-    &variant::COOPERATIVE.correct(ASSUMPTIONS, CLAIMS).row(CommitModel { protocol: Protocol::Cooperative }),
+    &variant::TWO_PHASE
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(CommitModel { protocol: Protocol::TwoPhase })
+        .search(&search::CRASH),
+    &variant::COOPERATIVE
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(CommitModel { protocol: Protocol::Cooperative })
+        .search(&search::CRASH),
     &variant::THREE_PHASE
         .correct(SYNCHRONOUS_ASSUMPTIONS, NONBLOCKING_CLAIMS)
         .row(CommitModel { protocol: Protocol::ThreePhase })
@@ -84,11 +91,13 @@ static VARIANTS: &[&dyn Variant] = &[
             &[property::AC1, property::MONEY_CONSERVED],
         )
         .row(CommitModel { protocol: Protocol::TwoPhase })
-        .preset(&[without![Rule::UncertainAsks]]),
+        .preset(&[without![Rule::UncertainAsks]])
+        .search(&search::TIMEOUT),
     &variant::FORGETFUL_COORDINATOR
         .naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &[property::AC1, property::AC2])
         .row(CommitModel { protocol: Protocol::TwoPhase })
-        .preset(&[without![Rule::ForceCommit]]),
+        .preset(&[without![Rule::ForceCommit]])
+        .search(&search::LOST_WRITE),
     &variant::SILENCE_IS_CONSENT
         .naive(
             "commit:silence-is-consent;r1;s7;@400000crash.n2",
@@ -96,8 +105,10 @@ static VARIANTS: &[&dyn Variant] = &[
             &[property::AC3, property::MONEY_CONSERVED],
         )
         .row(CommitModel { protocol: Protocol::TwoPhase })
-        .preset(&[without![Rule::CommitOnAllYes]]),
+        .preset(&[without![Rule::CommitOnAllYes]])
+        .search(&search::TIMEOUT),
     &variant::ONE_PHASE
         .naive(ONE_PHASE_COUNTEREXAMPLE, ASSUMPTIONS, &[property::AC1, property::MONEY_CONSERVED])
-        .row(CommitModel { protocol: Protocol::OnePhase }),
+        .row(CommitModel { protocol: Protocol::OnePhase })
+        .search(&search::CRASH),
 ];

@@ -17,6 +17,8 @@ pub(super) fn all(uses_service: bool, starts_idle: bool) -> Vec<Property> {
         property::LEADER_ELECTED.eventually_on_request(
             LivenessState { is_announced: !uses_service, is_idle: starts_idle },
             leader_elected,
+            // The monitor has no grace period.
+            |_, _| None,
         ),
         property::TWO_AT_ONCE.sometimes((), concurrent_leaders),
     ];

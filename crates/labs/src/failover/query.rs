@@ -1,5 +1,6 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
+use faultscope_core::elapsed_us;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Failover, FailoverMilestones, Reply, Rule, SITES, Site, View, peer_of};
 use faultscope_protocol::replication::{Log, Write};
@@ -68,7 +69,7 @@ pub(super) fn is_split_brain(world: World<'_>) -> bool {
 pub(super) fn outage_phases(outage: FailoverMilestones) -> [Option<u64>; 4] {
     let FailoverMilestones { heard_us, detected_us, decided_us, started_us, served_us } = outage;
     [(heard_us, detected_us), (detected_us, decided_us), (decided_us, started_us), (started_us, served_us)]
-        .map(|(from_us, until_us)| (until_us > 0).then(|| until_us.saturating_sub(from_us)))
+        .map(|(from_us, until_us)| (until_us != 0).then(|| elapsed_us(from_us, until_us)))
 }
 
 /// Returns the write that a client completes in `step`, if any.

@@ -1,5 +1,6 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
+use faultscope_core::elapsed_us;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, Balancer, Host, HostFault, IncidentMilestones, IncidentNode, MONITOR_ID, Monitor, Service,
@@ -68,10 +69,10 @@ pub(super) fn stage_durations(incident: &IncidentMilestones) -> [Option<u64>; 4]
     let &IncidentMilestones { last_healthy_us, alerted_us, located_us, recovered_us, restored_us, .. } =
         incident;
     [
-        (last_healthy_us, alerted_us),
+        (Some(last_healthy_us), alerted_us),
         (alerted_us, located_us),
         (located_us, recovered_us),
         (recovered_us, restored_us),
     ]
-    .map(|(from_us, until_us)| (until_us > 0).then(|| until_us.saturating_sub(from_us)))
+    .map(|(from_us, until_us)| Some(elapsed_us(from_us?, until_us?)))
 }

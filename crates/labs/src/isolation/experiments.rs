@@ -1,4 +1,5 @@
-//! `faultscope schedule`: plays a schedule in the simulator, as the page does, and checks the resulting history.
+//! `faultscope schedule`: judges a schedule as written, plays it in the simulator as the page does, and checks the
+//! resulting history.
 
 use std::io::{self, Write};
 
@@ -9,16 +10,17 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::text_setting;
 use faultscope_protocol::isolation::{
-    AbortReason, Key, Note, Operation, Response, Schedule, ScheduleError, Session, TxnId,
+    AbortReason, Key, Note, Operation, Response, Schedule, ScheduleError, Session, Statement, TxnId,
 };
 
-use super::checker::{Edge, Finding, History, Scope, Status, TransactionId};
+use super::checker::{Edge, Finding, History, Scope, Status};
+use super::properties::schedule::{Completion, format_order, judge_as_written, record};
 use super::query::{checker_id, dirty_writer, engine, session, txn_id};
-use super::strings::{anomaly, setting};
+use super::strings::{abort_reason, anomaly, setting};
 use super::{Step, VARIANTS, World};
 
 mod strings {
-    use faultscope_protocol::isolation::{Expected, Schedule};
+    use faultscope_protocol::isolation::{Expected, Key, Schedule};
 
     include!(concat!(env!("OUT_DIR"), "/isolation/experiments.rs"));
 }
@@ -26,7 +28,7 @@ mod strings {
 pub(super) const TOOL: Tool = Tool {
     name: "schedule",
     about: strings::PLAYS_A_SCHEDULE,
-    usage: "--level LEVEL [--deadlocks detect|wait-die|wound-wait] [--format text|tsv] SCHEDULE",
+    usage: "[--level LEVEL] [--deadlocks detect|wait-die|wound-wait] [--format text|tsv] SCHEDULE",
     run,
 };
 
@@ -42,9 +44,16 @@ pub(super) fn describe_error(error: &ScheduleError, lang: Lang) -> String {
 
 fn run(args: &[String], _: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
     let (arguments, text) = parse_arguments(args)?;
-    let variant = find_level(arguments.value("--level"))?;
     let schedule: Schedule =
         text.parse().map_err(|error| ToolError::Input(describe_error(&error, Lang::En)))?;
+    if OPTIONS.iter().all(|option| arguments.value(option).is_none()) {
+        return Ok(writeln!(
+            out,
+            "{}\nAdd --level LEVEL to see what a database does with it.",
+            as_written(&schedule)
+        )?);
+    }
+    let variant = find_level(arguments.value("--level"))?;
     let text = text_setting::intern(schedule.to_string());
     let mut spec = format!("isolation:{};r1;s1;schedule={}", variant.info().id, text_setting::encode(text));
     let mut settings = Settings::defaults(&variant.settings());
@@ -96,6 +105,28 @@ fn parse_policy(policy: &str, settings: &Settings) -> Result<SettingValue, ToolE
     })
 }
 
+/// Says whether the schedule is conflict-serializable as written, with a serial order or the conflicts of a cycle.
+fn as_written(schedule: &Schedule) -> String {
+    let operation = |step: u64| {
+        let Operation { session, statement, .. } = &schedule.operations[step as usize - 1];
+        statement.notation(*session)
+    };
+    let line = |edge: &Edge| {
+        let (from, to) = (txn_id(edge.from), txn_id(edge.to));
+        format!("\n  {from} → {to}  {} precedes {}", operation(edge.from_step), operation(edge.to_step))
+    };
+    let verdict = match judge_as_written(schedule) {
+        Ok(order) if order.is_empty() => "conflict-serializable, as every transaction aborts".to_owned(),
+        Ok(order) => format!("conflict-serializable, in the order {}", format_order(&order)),
+        Err(cycle) => format!(
+            "not conflict-serializable, because of a cycle{}",
+            String::from_iter(cycle.iter().map(line))
+        ),
+    };
+    let has_abort = schedule.operations.iter().any(|operation| operation.statement == Statement::Abort);
+    format!("As written{}: {verdict}", if has_abort { ", without those that abort" } else { "" })
+}
+
 /// The outcome of a schedule.
 struct Report {
     schedule: Schedule,
@@ -104,6 +135,9 @@ struct Report {
     /// The committed rows, such as `x=10`.
     rows: Vec<String>,
     history: History,
+    /// The number of steps in `history`.
+    steps: u64,
+    completion: Option<Completion>,
     /// The reader, row and writer of each dirty read.
     dirty_reads: Vec<(TxnId, Key, TxnId)>,
     /// Whether a statement waited or failed.
@@ -116,12 +150,11 @@ impl Report {
         // An anomaly must not end the run.
         config.properties.clear();
         let mut run = Run::new(config.into(), Vec::new());
-        let (mut history, mut position) = (History::default(), 0);
+        let (mut history, mut steps) = (History::default(), 0);
         let (mut dirty_reads, mut was_altered) = (Vec::new(), false);
         run.play_with_observer(schedule.operations.len() as u64 * OPERATION_US, u64::MAX, |_, step| {
             for note in Step::from(step).notes() {
-                position += 1;
-                record(&mut history, note, position);
+                record(&mut history, note, &mut steps);
                 was_altered |= match note {
                     Note::Aborted { reason, .. } => *reason != AbortReason::Rollback,
                     _ => matches!(note, Note::Waiting { .. }),
@@ -138,11 +171,14 @@ impl Report {
         let world = World::from(&run.head().world);
         let row = |key| Some(format!("{key}={}", engine(world)?.committed(key).value));
         let results = schedule.operations.iter().map(|operation| result(world, operation)).collect();
+        let rows = schedule.keys().iter().copied().filter_map(row).collect();
         Self {
             schedule,
             results,
-            rows: Key::ALL.into_iter().filter_map(row).collect(),
+            rows,
             history,
+            steps,
+            completion: Completion::new(world),
             dirty_reads,
             was_altered,
         }
@@ -152,60 +188,53 @@ impl Report {
         for (operation, result) in self.schedule.operations.iter().zip(&self.results) {
             writeln!(out, "{:<11} {result}", operation.statement.notation(operation.session))?;
         }
+        writeln!(out, "\n{}", as_written(&self.schedule))?;
         writeln!(out, "\nFinal state: {}", self.rows.join(" "))?;
         if self.was_altered {
             writeln!(
                 out,
-                "The database delayed or aborted a transaction. The verdict is on what it executed."
+                "The database delayed or aborted a transaction. The verdict below is on what it executed."
             )?;
         }
         for (reader, key, writer) in &self.dirty_reads {
             writeln!(out, "Dirty read: {reader} read {key} while {writer}'s update was uncommitted")?;
         }
-        writeln!(out, "Committed transactions: {}", self.verdict(Scope::Committed))?;
-        if self.history.transactions.iter().any(|transaction| transaction.status == Status::Active) {
-            writeln!(out, "If the unfinished ones commit: {}", self.verdict(Scope::Tentative))?;
+        writeln!(out, "Committed transactions: {}", self.verdict(&self.history))?;
+        if let Some(completion) = &self.completion {
+            let mut history = self.history.clone();
+            completion.extend_history(&mut history, self.steps);
+            writeln!(out, "If the unfinished ones try to commit: {}", self.verdict(&history))?;
+            for (txn, reason) in completion.failures() {
+                writeln!(out, "  {txn} is aborted: {}", abort_reason(&reason, Lang::En))?;
+            }
+            for txn in &completion.blocked {
+                writeln!(out, "  {txn} waits for ever because of a deadlock")?;
+            }
         }
         writeln!(out, "Replay: faultscope run '{spec}'")
     }
 
-    fn verdict(&self, scope: Scope) -> String {
-        let name = |&id: &TransactionId| txn_id(id).to_string();
+    /// Judges the committed transactions of `history`.
+    fn verdict(&self, history: &History) -> String {
         let line = |edge: &Edge| {
-            let (kind, key) = (edge.kind.abbreviation(), Key::ALL[usize::from(edge.key)]);
-            format!("\n  {} → {}  {kind} on {key}", name(&edge.from), name(&edge.to))
+            let (kind, key) = (edge.kind.abbreviation(), self.schedule.keys()[usize::from(edge.key)]);
+            format!("\n  {} → {}  {kind} on {key}", txn_id(edge.from), txn_id(edge.to))
         };
-        let status = |txn| self.history.get(checker_id(txn)).map(|transaction| transaction.status);
+        let status = |txn| history.get(checker_id(txn)).map(|transaction| transaction.status);
         let is_undecided = self.dirty_reads.iter().any(|&(reader, _, writer)| {
             (status(reader), status(writer)) == (Some(Status::Committed), Some(Status::Active))
         });
-        match self.history.graph(scope).verdict() {
-            Ok(_) if scope == Scope::Committed && is_undecided => {
+        match history.graph(Scope::Committed).verdict() {
+            Ok(_) if is_undecided => {
                 "undecided, as one read a value that may still be rolled back".to_owned()
             }
-            Ok(order) if order.is_empty() => "none, which is serializable".to_owned(),
-            Ok(order) => {
-                format!("serializable, in the order {}", Vec::from_iter(order.iter().map(name)).join(", "))
-            }
+            Ok(order) if order.is_empty() => "none has committed".to_owned(),
+            Ok(order) => format!("serializable, in the order {}", format_order(&order)),
             Err(Finding { anomaly: found, edges }) => {
                 let lines: String = edges.iter().map(line).collect();
                 format!("not serializable: {} ({}){lines}", anomaly(&found, Lang::En), found.phenomenon())
             }
         }
-    }
-}
-
-fn record(history: &mut History, note: &Note, position: u64) {
-    match *note {
-        Note::Read { txn, ref versions } => {
-            for version in versions {
-                history.read(checker_id(txn), version.key as u8, version.writer.map(checker_id), position);
-            }
-        }
-        Note::Wrote { txn, version } => history.write(checker_id(txn), version.key as u8, position),
-        Note::Committed { txn, .. } => history.commit(checker_id(txn)),
-        Note::Aborted { txn, .. } => history.abort(checker_id(txn)),
-        _ => {}
     }
 }
 

@@ -19,6 +19,6 @@ pub(super) fn assignments(versions: &[Version]) -> String {
 }
 
 /// Formats a cycle as `T1 → T2 → T1`.
-fn closed_path(cycle: &[TxnId]) -> String {
+pub(super) fn closed_path(cycle: &[TxnId]) -> String {
     cycle.iter().chain(cycle.first()).map(TxnId::to_string).collect::<Vec<_>>().join(" → ")
 }

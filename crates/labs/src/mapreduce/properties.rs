@@ -4,20 +4,22 @@
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Message, Note, Params, Stable, Task};
 
-use super::query::{self, master, parse_counts};
+use super::query::{self, MASTER, master, parse_counts};
 use super::strings::{evidence, property};
 use super::{Step, World};
 
-/// Returns the lab's properties. `timeout_us` bounds how long a job or re-replication may take.
+/// Returns the lab's properties. `timeout_us` bounds how long a job may take.
 pub(super) fn all(timeout_us: u64) -> Vec<Property> {
-    let [running, copying] = [LivenessDeadline { timeout_us, deadline_us: u64::MAX }; 2];
+    let running = LivenessDeadline { timeout_us, deadline_us: u64::MAX };
     vec![
         property::SEQUENTIAL.always((), matches_sequential),
         property::COUNTED_ONCE.always((), counted_once),
         property::TEXT_KEPT.always(false, input_is_durable),
         property::RACKS.always(false, spans_two_racks),
-        property::COPIES.eventually(copying, fully_replicated),
-        property::FINISHES.eventually_on_request(running, job_finishes),
+        property::COPIES.eventually(usize::MAX, fully_replicated),
+        property::FINISHES.eventually_on_request(running, job_finishes, |running, _| {
+            (running.deadline_us < u64::MAX).then(|| running.deadline_us.saturating_sub(running.timeout_us))
+        }),
         property::BACKUP_WON.sometimes((), backup_won),
         property::MAP_AGAIN.sometimes((), map_reexecuted),
         property::BLOCK_MISSING.sometimes((), block_missing),
@@ -147,19 +149,31 @@ struct LivenessDeadline {
     deadline_us: u64,
 }
 
-/// Checks that every input block eventually reaches its replication factor.
-fn fully_replicated(copying: &mut LivenessDeadline, world: World<'_>, step: Step<'_>) -> Observation {
-    if step.changes_disk {
-        let Some(params) = world.params() else { return Observation::NotApplicable };
-        let required = usize::from(params.replicas.min(params.workers));
-        let mut blocks = (0..params.text.len() as u16).map(BlockId::Text);
-        if blocks.all(|block| replica_racks(world, block).len() >= required) {
-            copying.deadline_us = u64::MAX;
-            return Observation::Held;
-        }
-        copying.deadline_us = copying.deadline_us.min(step.at_us.saturating_add(copying.timeout_us));
+/// Checks that every input block eventually has its replication factor on workers that run and can reach the master.
+/// `missing` is the number of replicas that were lacking when they were last counted.
+fn fully_replicated(missing: &mut usize, world: World<'_>, step: Step<'_>) -> Observation {
+    let may_have_changed =
+        step.changes_disk || !matches!(step.kind, StepKind::Deliver | StepKind::Timer | StepKind::Lost);
+    let Some(params) = world.params().filter(|_| may_have_changed) else { return Observation::NotApplicable };
+    let required = usize::from(params.replicas.min(params.workers));
+    let replicas = |block: BlockId| {
+        let available = world.servers().filter(|node| {
+            node.status == Status::Up
+                && !world.is_partitioned(node.id, MASTER)
+                && !world.is_partitioned(MASTER, node.id)
+        });
+        available.filter(|node| node.durable().is_some_and(|disk| disk.blocks.contains_key(&block))).count()
+    };
+    let blocks = (0..params.text.len() as u16).map(BlockId::Text);
+    let before =
+        std::mem::replace(missing, blocks.map(|block| required.saturating_sub(replicas(block))).sum());
+    if *missing == 0 {
+        Observation::Held
+    } else if *missing < before || before == 0 {
+        Observation::Progress
+    } else {
+        Observation::Pending
     }
-    if step.at_us >= copying.deadline_us { Observation::Pending } else { Observation::NotApplicable }
 }
 
 /// Checks that every job eventually finishes.

@@ -9,6 +9,7 @@ mod model;
 mod multi;
 mod properties;
 mod query;
+mod search;
 mod strings;
 mod view;
 
@@ -65,18 +66,22 @@ static VARIANTS: &[&dyn Variant] = &[
                 property::VALUE_LEARNED,
             ],
         )
-        .row(PaxosModel),
+        .row(PaxosModel)
+        .search(&search::TWO_PROPOSALS),
     &MULTI_PAXOS,
     &variant::FORGETFUL_ACCEPTOR
         .naive(FORGETFUL_ACCEPTOR_RUN, ASSUMPTIONS, &[property::AGREEMENT, property::PROMISE_KEPT])
         .row(PaxosModel)
-        .preset(&[without![Rule::StableStorage]]),
+        .preset(&[without![Rule::StableStorage]])
+        .search(&search::RESTART),
     &variant::IGNORES_ACCEPTED
         .naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &[property::AGREEMENT])
         .row(PaxosModel)
-        .preset(&[without![Rule::Phase2aBound]]),
+        .preset(&[without![Rule::Phase2aBound]])
+        .search(&search::TWO_PROPOSALS),
     &variant::COUNTS_ACROSS_BALLOTS
         .naive(CROSS_BALLOT_COUNT_RUN, ASSUMPTIONS, &[property::LEARNED_IS_CHOSEN])
         .row(PaxosModel)
-        .preset(&[without![Rule::Chosen]]),
+        .preset(&[without![Rule::Chosen]])
+        .search(&search::TWO_BALLOTS),
 ];

@@ -14,6 +14,7 @@ mod assumptions;
 mod model;
 mod properties;
 mod protocol;
+mod search;
 mod strings;
 mod view;
 
@@ -22,7 +23,7 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::{VariantInfo, VariantTraits};
 
 use self::assumptions::ASSUMPTIONS;
-use self::model::{ChallengeModel, handler_call, parse, probe};
+use self::model::{ChallengeModel, handler_call, parse};
 use self::properties::gossip_glomers;
 use self::protocol::{Challenge, PlaygroundNode};
 use self::strings::{command, property, setting, variant};
@@ -66,8 +67,8 @@ macro_rules! challenge {
             has_binary: faultscope_sandbox::binary::is_loaded,
             handler_call,
             trace_failure,
-            probe: |server, at_us, kind| probe(Challenge::$challenge, server, at_us, kind),
-            needs_simultaneous_requests: matches!(Challenge::$challenge, Challenge::UniqueIds),
+            probe: |probe| search::probe(Challenge::$challenge, probe),
+            search: search::space(Challenge::$challenge),
             maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
             efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
         };
@@ -116,7 +117,7 @@ static VARIANTS: &[&dyn Variant] = &[
         Kafka, KAFKA, "kafka", TASK_KAFKA,
         "send {key, msg} → send_ok {offset}\npoll {offsets: {key: offset}} → poll_ok {msgs: {key: [[offset, msg], …]}}\n\
         commit_offsets {offsets} → commit_offsets_ok\nlist_committed_offsets {keys} → list_committed_offsets_ok {offsets}",
-        claims: [VALID_LOGS, VALID_COMMITS, POLLED, COMMITS_KEPT, MAJORITY_SERVES],
+        claims: [VALID_LOGS, VALID_COMMITS, POLLED, COMMITS_KEPT, MAJORITY_SERVES, MONOTONIC_OFFSETS],
         commands: [SEND, POLL, CONSUME, LIST],
         preset: &[setting::SERVERS.preset(2), setting::CLIENTS.preset(4)],
     ),

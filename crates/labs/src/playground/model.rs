@@ -2,22 +2,21 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall, Probe};
+use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
 use faultscope_framework::lab::prelude::*;
 use faultscope_sandbox::Program;
 use faultscope_sim::{ClientWorkload, SERVICE_ROLE};
 
 use super::properties::gossip_glomers::is_maelstrom;
-use super::protocol::client::{KEY_LIFETIME_US, MAX_VALUE};
-use super::protocol::kafka::{LOG_COUNT, Offsets};
+use super::protocol::kafka::Offsets;
 use super::protocol::maelstrom::{gate, next_request};
 use super::protocol::server::Call;
 use super::protocol::service::ServiceKind;
 use super::protocol::setup::SETUP_CLIENT;
-use super::protocol::transactions::{Plan, REGISTER_COUNT};
+use super::protocol::transactions::Plan;
 use super::protocol::{Challenge, Operation, Params, PlaygroundNode, Request, abbreviate};
 use super::strings::command::Parsed;
-use super::strings::{command, command_name, setting};
+use super::strings::{command, setting};
 use super::{World, properties};
 
 pub(super) struct ChallengeModel {
@@ -53,29 +52,6 @@ pub(super) fn parse(commands: &[CommandSchema], words: &[&str]) -> Result<Reques
     Ok(Request { server, operation })
 }
 
-/// Returns the words of the command for a request that a check adds to the workload.
-pub(super) fn probe(challenge: Challenge, server: NodeId, at_us: u64, probe: Probe) -> Vec<String> {
-    let key = at_us / KEY_LIFETIME_US;
-    let (name, arguments) = match (challenge, probe) {
-        (Challenge::Echo, _) => (command_name::ECHO, vec![]),
-        (Challenge::UniqueIds, _) => (command_name::REGENERATE, vec![]),
-        (Challenge::LeaderElection, _) => (command_name::LEADER, vec![]),
-        (Challenge::Broadcast, Probe::Update) => (command_name::BROADCAST, vec![]),
-        (Challenge::Counter, Probe::Update) => (command_name::ADD, vec![1]),
-        (Challenge::Kafka, Probe::Update) => (command_name::SEND, vec![key % LOG_COUNT as u64]),
-        (Challenge::Kafka, Probe::Query) => (command_name::POLL, vec![]),
-        (Challenge::Transactions, Probe::Update) => (command_name::TXN, vec![key % REGISTER_COUNT as u64]),
-        (Challenge::Broadcast | Challenge::Counter | Challenge::Transactions, Probe::Query) => {
-            (command_name::READ, vec![])
-        }
-        (Challenge::KeyValue, Probe::Update) => {
-            (command_name::WRITE, vec![key, 1 + at_us % u64::from(MAX_VALUE)])
-        }
-        (Challenge::KeyValue, Probe::Query) => (command_name::READ, vec![key]),
-    };
-    [name.to_owned(), server.to_string()].into_iter().chain(arguments.iter().map(u64::to_string)).collect()
-}
-
 pub(super) fn handler_call(
     world: &faultscope_sim::World,
     step: &faultscope_sim::Step,
@@ -109,15 +85,14 @@ pub(super) fn handler_call(
 impl ChallengeModel {
     fn params(&self, settings: &Settings) -> Params {
         let servers = settings.read(setting::SERVERS);
-        let source = settings.binary_digest().is_none().then(|| self.task.source(settings));
-        let services = ServiceKind::offered(self.challenge, source.as_deref());
+        let program = settings
+            .binary_digest()
+            .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary);
         Params {
             challenge: self.challenge,
-            program: settings
-                .binary_digest()
-                .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary),
+            services: ServiceKind::offered(self.challenge, &program, is_maelstrom(settings)),
+            program,
             servers,
-            services,
             update_window: settings
                 .read_offered(setting::UPDATE_WINDOW)
                 .filter(|_| self.has_update_window(settings))

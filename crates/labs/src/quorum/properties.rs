@@ -32,7 +32,9 @@ pub(super) fn for_guarantee(guarantee: ConsistencyGuarantee, settings: &Settings
         is_pending: false,
     };
     let mut all = vec![
-        property::CONVERGES.eventually_on_request(divergence, converges),
+        property::CONVERGES.eventually_on_request(divergence, converges, |divergence, _| {
+            divergence.since_us.values().min().copied()
+        }),
         property::SIBLINGS_READ.sometimes((), siblings_read),
     ];
     if guarantee != ConsistencyGuarantee::NoLostUpdates {

@@ -5,6 +5,7 @@ mod experiments;
 mod model;
 mod properties;
 pub mod query;
+mod search;
 mod strings;
 mod view;
 
@@ -54,16 +55,20 @@ const GUARANTEES: &[PropertyId] = &[
     property::LINEARIZABLE,
 ];
 
-static BASIC: VariantRow<RaftModel> =
-    variant::BASIC.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: Params::PAPER });
+static BASIC: VariantRow<RaftModel> = variant::BASIC
+    .correct(ASSUMPTIONS, GUARANTEES)
+    .row(RaftModel { base: Params::PAPER })
+    .search(&search::CORRECT);
 
 static CHECK_QUORUM: VariantRow<RaftModel> = variant::CHECK_QUORUM
     .correct(ASSUMPTIONS, GUARANTEES)
-    .row(RaftModel { base: Params { check_quorum: true, ..Params::PAPER } });
+    .row(RaftModel { base: Params { check_quorum: true, ..Params::PAPER } })
+    .search(&search::ONE_ELECTION);
 
 static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = variant::CHECK_QUORUM_PREVOTE
     .correct(ASSUMPTIONS, GUARANTEES)
-    .row(RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } });
+    .row(RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } })
+    .search(&search::ONE_ELECTION);
 
 /// The run spec for Figure 8 of the paper. The paper's terms 2, 3, 4 and 5 appear as 1, 2, 3 and 5.
 pub const FIGURE_8: &str = "raft:commit-by-counting;r1;s8;clients=0;election_timeout_us=8000000-9000000;\
@@ -102,27 +107,38 @@ const DISJOINT_MAJORITIES_RUN: &str = "raft:eager-membership;r1;s1;servers=4;cli
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &BASIC,
-    &variant::PREVOTE.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: PRE_VOTE }),
+    &variant::PREVOTE
+        .correct(ASSUMPTIONS, GUARANTEES)
+        .row(RaftModel { base: PRE_VOTE })
+        .search(&search::ONE_ELECTION),
     &CHECK_QUORUM,
     &CHECK_QUORUM_PREVOTE,
     &variant::SNAPSHOT
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: Params::PAPER })
-        .preset(&[setting::SNAPSHOT_AFTER.preset(8)]),
+        .preset(&[setting::SNAPSHOT_AFTER.preset(8)])
+        .search(&search::CORRECT),
     &variant::READ_INDEX
         .correct(ASSUMPTIONS, GUARANTEES)
-        .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } }),
+        .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } })
+        .search(&search::ONE_ELECTION),
     &variant::LEASE
         .correct(LEASE_ASSUMPTIONS, GUARANTEES)
-        .row(RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } }),
-    &variant::MEMBERSHIP.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: SINGLE_SERVER_CHANGES }),
+        .row(RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } })
+        .search(&search::CORRECT),
+    &variant::MEMBERSHIP
+        .correct(ASSUMPTIONS, GUARANTEES)
+        .row(RaftModel { base: SINGLE_SERVER_CHANGES })
+        .search(&search::ONE_ELECTION),
     &variant::MEMBERSHIP_JOINT
         .correct(ASSUMPTIONS, GUARANTEES)
-        .row(RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } }),
+        .row(RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } })
+        .search(&search::ONE_ELECTION),
     &variant::COMMIT_BY_COUNTING
         .naive(FIGURE_8, ASSUMPTIONS, &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY])
         .row(RaftModel { base: Params::PAPER })
-        .preset(&[without![Rule::Leaders4]]),
+        .preset(&[without![Rule::Leaders4]])
+        .search(&search::COMMIT_BY_COUNTING),
     &variant::FORGET_VOTE
         .naive(
             TWO_LEADERS_RUN,
@@ -135,7 +151,8 @@ static VARIANTS: &[&dyn Variant] = &[
             ],
         )
         .row(RaftModel { base: Params::PAPER })
-        .preset(&[without![Rule::PersistentVote]]),
+        .preset(&[without![Rule::PersistentVote]])
+        .search(&search::FORGET_VOTE),
     &variant::NO_LOG_CHECK
         .naive(
             STALE_CANDIDATE_RUN,
@@ -143,7 +160,8 @@ static VARIANTS: &[&dyn Variant] = &[
             &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY],
         )
         .row(RaftModel { base: Params::PAPER })
-        .preset(&[without![Rule::UpToDate]]),
+        .preset(&[without![Rule::UpToDate]])
+        .search(&search::NO_LOG_CHECK),
     &variant::FIXED_TIMEOUT
         .naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &[property::LEADER_ELECTED])
         .row(RaftModel { base: Params::PAPER })
@@ -155,7 +173,8 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::LOCAL_READ
         .naive(STALE_READ_RUN, ASSUMPTIONS, &[property::LINEARIZABLE])
         .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } })
-        .preset(&[without![Rule::Read]]),
+        .preset(&[without![Rule::Read]])
+        .search(&search::LOCAL_READ),
     &variant::EAGER_MEMBERSHIP
         .naive(
             DISJOINT_MAJORITIES_RUN,
@@ -163,5 +182,6 @@ static VARIANTS: &[&dyn Variant] = &[
             &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY],
         )
         .row(RaftModel { base: SINGLE_SERVER_CHANGES })
-        .preset(&[without![Rule::ConfigOwnTerm]]),
+        .preset(&[without![Rule::ConfigOwnTerm]])
+        .search(&search::EAGER_MEMBERSHIP),
 ];

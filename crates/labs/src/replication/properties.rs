@@ -21,7 +21,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         property::LOG_PREFIX.always(VecMap::new(), log_prefix),
         property::ONE_WRITER.always(VecMap::new(), one_writer),
         Property::new(property::PRIMARY_READS, PropertyKind::Always, Box::new(ReadMonitor::default())),
-        property::CAUGHT_UP.eventually_on_request(lag, caught_up),
+        property::CAUGHT_UP.eventually_on_request(lag, caught_up, lagging_since_us),
         property::STALE_READ.sometimes(VecMap::new(), stale_read),
         property::TWO_PRIMARIES.sometimes((), two_primaries),
     ]
@@ -242,6 +242,19 @@ struct LagMonitor {
     targets: VecMap<NodeId, (u64, u64)>,
     /// Whether any standby has received a record yet.
     has_held: bool,
+}
+
+/// Returns since when a standby has lacked records of the primary. Without a primary, none is known to have them all.
+fn lagging_since_us(monitor: &LagMonitor, world: World<'_>) -> Option<u64> {
+    let leading = query::primary(world).and_then(as_server);
+    let has_all = |id: NodeId| {
+        leading.zip(world.node(id).and_then(as_server)).is_some_and(|(leading, standby)| {
+            let end = leading.log.end();
+            standby.log.position_at(end) == leading.log.position_at(end)
+        })
+    };
+    let lagging = monitor.targets.iter().filter(|(id, _)| monitor.has_held && !has_all(**id));
+    lagging.map(|(_, (_, since_us))| *since_us).min()
 }
 
 /// Checks that every standby eventually receives the primary's records.

@@ -84,7 +84,6 @@ fn one_owner(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obser
     Observation::violated(evidence::OneOwner {
         view: &view.version(),
         key: &key_name(key),
-        owner: &owner(key).map_or_else(|| "—".to_owned(), |node| node.to_string()),
         missing: &(1 + missing.count()),
     })
 }
@@ -212,7 +211,8 @@ struct PlacementMonitor {
 }
 
 fn fully_placed(monitor: &mut PlacementMonitor, world: World<'_>, step: Step<'_>) -> Observation {
-    if monitor.latest.update(world, step).is_some() {
+    let is_wiped = step.changes_disk && matches!(step.action, Some(Action::Wipe(_)));
+    if monitor.latest.update(world, step).is_some() || is_wiped {
         monitor.scanned_copies = None;
         let is_changing = monitor.latest.view.as_ref().is_some_and(|view| view.change().is_some());
         if std::mem::take(&mut monitor.is_met) || is_changing {

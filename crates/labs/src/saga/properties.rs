@@ -13,7 +13,9 @@ pub(super) fn all(style: CoordinationStyle, timeout_us: u64) -> Vec<Property> {
     let mut properties = vec![
         property::MONEY_CONSERVED.always((), money_conserved),
         property::ALL_OR_NOTHING.always((), all_or_nothing),
-        property::ORDER_ENDS.eventually_on_request(open_orders, order_ends),
+        property::ORDER_ENDS.eventually_on_request(open_orders, order_ends, |orders, _| {
+            orders.open.iter().map(|&(_, since_us)| since_us).min()
+        }),
         property::DIRTY_READ.sometimes(Vec::new(), dirty_read),
     ];
     match style {

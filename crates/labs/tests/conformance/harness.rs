@@ -12,6 +12,7 @@ use libtest_mimic::{Arguments, Trial};
 /// The checks that also run for the playground. The others assume built-in protocols, or simulate more steps than an
 /// interpreter can; `tests/labs/playground.rs` covers its verdicts.
 const CODING_LAB_CHECKS: &[&str] = &[
+    "clock_faults::",
     "controls::controls",
     "layout::",
     "legibility::",

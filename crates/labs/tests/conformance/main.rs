@@ -4,6 +4,7 @@
 //! `FAULTSCOPE_TIER` sets the number of seeds and samples. A failure prints its run spec, which opens in the
 //! web app and the CLI.
 
+mod clock_faults;
 mod controls;
 mod determinism;
 mod disks;
@@ -35,6 +36,7 @@ mod rules;
 mod settling;
 mod sources;
 mod stability;
+mod stale_verdicts;
 mod statistics;
 mod time_travel;
 mod timers;
@@ -57,6 +59,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     harness::run(&[
+        clock_faults::CHECKS,
         controls::CHECKS,
         determinism::CHECKS,
         disks::CHECKS,
@@ -84,6 +87,7 @@ fn main() -> ExitCode {
         settling::CHECKS,
         sources::CHECKS,
         stability::CHECKS,
+        stale_verdicts::CHECKS,
         statistics::CHECKS,
         time_travel::CHECKS,
         timers::CHECKS,

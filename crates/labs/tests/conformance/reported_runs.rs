@@ -1,5 +1,5 @@
 //! Regression tests of verdicts: the runs in `tests/reported_runs.txt`, a sample of swarm trials, a deadlock that
-//! short trials missed, and the impact figures in summaries.
+//! short trials missed, the impact figures in summaries, and bugs of real systems.
 
 use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::lab::schema::MAX_DURATION_US;
@@ -21,6 +21,10 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(bundled_runs_have_no_overridden_setting),
     once!(opened_link_reports_overridden_setting),
     once!(summary_reports_impact),
+    once!(late_prewrite_is_refused),
+    once!(reused_replica_id_loses_increments),
+    once!(pbft_recovers_after_its_backups_were_cut_apart),
+    once!(six_replicas_fork_with_quorums_of_three),
 ];
 
 fn reported_runs_get_the_right_verdict(lab: &'static Lab) {
@@ -219,6 +223,57 @@ fn summary_reports_impact() {
         &summarize("incident:whole;r1;s1;@1000000cut.n2;@5000000heal", 6),
         "wrongly-blamed"
     ));
+}
+
+/// Plays a run for five seconds, and returns it with its English summary.
+fn summarize_run(spec: &str) -> (Session, String) {
+    let mut session = faultscope_labs::catalogue::open_at_start(spec).expect(spec);
+    session.advance(5_000_000, u64::MAX);
+    let summary = export::summary(&session, u64::MAX).format(Lang::En);
+    (session, summary)
+}
+
+/// As in tikv/tikv#7364, a prewrite arrives after its transaction was rolled back.
+fn late_prewrite_is_refused() {
+    let spec = "isolation:percolator;r1;s1;automatic=off;@100000do.n4.next;@200000do.n4.next;\
+        @201000hold.n4-n1.2;@400000do.n4.next;@450000do.n4.next;@500000do.n5.read;@1000000release.n4-n1.2;\
+        @1100000do.n4.next;@1200000do.n4.next;@1300000do.n5.read";
+    let (_, summary) = summarize_run(spec);
+    assert!(summary.contains("atomic-commit: held") && summary.contains("Conflict 1 sent"), "{summary}");
+    let (_, summary) = summarize_run(&spec.replace("=off", "=off;without=remember-rollback"));
+    assert!(summary.contains("atomic-commit: violated"), "{summary}");
+}
+
+/// As in akka/akka-core#22150, a replica loses its disk and keeps its id. Five increments converge on 3.
+fn reused_replica_id_loses_increments() {
+    let (session, summary) = summarize_run(
+        "crdt:counter;r1;s1;automatic=off;@1000do.n1.increment;@20000do.n1.increment;@40000do.n1.increment;\
+         @200000cut.n1;@201000crash.n1;@202000wipe.n1;@203000restart.n1;@220000do.n1.increment;\
+         @240000do.n1.increment;@400000heal",
+    );
+    assert!(
+        summary.contains("FAILED (counts-every-update)") && summary.contains("disks lose data"),
+        "{summary}"
+    );
+    for node in session.world().servers() {
+        assert_eq!(session.variant().state(node)["value"], 3, "{}", node.id);
+    }
+}
+
+/// The partition of hyperledger-archives/fabric#1917.
+fn pbft_recovers_after_its_backups_were_cut_apart() {
+    let (_, summary) =
+        summarize_run("byzantine:pbft;r1;s1;traitors=0;@1000cut.n2.n3_n4;@1000cut.n3.n4;@3000000heal");
+    for part in ["result: no claimed property is violated", "same-order: held", "answered: met"] {
+        assert!(summary.contains(part), "{summary}");
+    }
+}
+
+/// As in besu-eth/besu#1906, quorums of 2f + 1 need not intersect if there are more than 3f + 1 replicas.
+fn six_replicas_fork_with_quorums_of_three() {
+    let (_, summary) =
+        summarize_run("byzantine:pbft;r1;s1;traitors=0;replicas=6;quorum=3;@1000cut.n1_n5_n6_c1");
+    assert!(summary.contains("FAILED (same-order)") && summary.contains("replicas=6, quorum=3"), "{summary}");
 }
 
 fn opened_link_reports_overridden_setting() {

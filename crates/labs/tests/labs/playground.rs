@@ -1,8 +1,10 @@
 //! Tests that correct, flawed and broken programs get the right verdicts.
 
 mod conventions;
+mod monotonic;
 mod mutants;
 mod names;
+mod search;
 mod service_replies;
 mod services;
 mod setup;
@@ -34,15 +36,7 @@ fn spec(id: &str, source: &str) -> RunSpec {
 
 fn check(id: &str, source: &str, level: FaultLevel, seed: u64) -> LevelRun {
     let session = Session::at_start(&LAB, &spec(id, source)).expect("the run should open");
-    let (variant, settings) = (session.variant(), session.settings().clone());
-    level.check(Trial {
-        lab: &LAB,
-        variant,
-        settings,
-        seed,
-        faults: FaultPlan::None,
-        until_us: DEFAULT_DURATION_US,
-    })
+    level.check(program::trials(&session, DEFAULT_DURATION_US)(level, seed))
 }
 
 /// Asserts that the default seeds of a level find a violation of `property`, which may list alternatives as

@@ -1,7 +1,7 @@
 //! The state machine of a commander or lieutenant, whether loyal or not.
 
 use faultscope_core::collections::VecMap;
-use faultscope_core::{Effects, Input, NodeId, Protocol};
+use faultscope_core::{Effects, Input, NodeId, Protocol, elapsed_us};
 use serde::Serialize;
 
 use super::instance::Instance;
@@ -80,8 +80,8 @@ impl General {
     fn join(&mut self, id: InstanceId, fx: &mut Effects<'_, Self>) {
         self.end_instance(fx);
         self.instance = Instance { id, is_running: true, ..Instance::default() };
-        let (params, elapsed_us) = (fx.params(), fx.now_us().saturating_sub(id.start_us));
-        fx.set_timer(Timer::LastRound, params.duration_us(params.rounds()).saturating_sub(elapsed_us));
+        let (params, age_us) = (fx.params(), elapsed_us(id.start_us, fx.now_us()));
+        fx.set_timer(Timer::LastRound, params.duration_us(params.rounds()).saturating_sub(age_us));
     }
 
     fn on_report(&mut self, from: NodeId, report: &Report, fx: &mut Effects<'_, Self>) {
@@ -93,7 +93,7 @@ impl General {
         }
         let (params, round) = (fx.params(), report.path.len());
         let is_late = params.is_enabled(Rule::RoundDeadline)
-            && fx.now_us().saturating_sub(report.instance.start_us) > params.duration_us(round);
+            && elapsed_us(report.instance.start_us, fx.now_us()) > params.duration_us(round);
         if is_late || report.instance != self.instance.id || !self.instance.is_running {
             fx.note(Note::TooLate(from));
         } else if report.is_forged && params.is_enabled(Rule::VerifySignatures) {

@@ -33,7 +33,7 @@ pub struct InstanceId {
     /// The commander's count of its orders, from 1.
     pub number: u64,
     /// The start of the first round, in microseconds on the commander's clock.
-    pub start_us: u64,
+    pub start_us: i64,
 }
 
 impl InstanceId {

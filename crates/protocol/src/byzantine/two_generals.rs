@@ -5,7 +5,7 @@
 //!
 //! Independent rounds repeat for ever, on a schedule that both read from their clocks. Nothing is stored on disk.
 
-use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, elapsed_us, params, signed_us};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -37,14 +37,14 @@ const IDLE_SLOTS: u64 = 2;
 pub enum Message {
     /// Proposes to attack at the end of a round.
     Plan {
-        /// The round, from 1.
-        round: u64,
+        /// The sender's round.
+        round: i64,
     },
     /// Acknowledges the previous message.
     #[message(reply)]
     Ack {
-        /// The round, from 1.
-        round: u64,
+        /// The sender's round.
+        round: i64,
         /// The acknowledgement's number, from 1.
         index: u8,
     },
@@ -52,7 +52,7 @@ pub enum Message {
 
 impl Message {
     /// Returns the round and the message's index in it, which is 0 for the plan.
-    pub const fn position(&self) -> (u64, u8) {
+    pub const fn position(&self) -> (i64, u8) {
         match *self {
             Self::Plan { round } => (round, 0),
             Self::Ack { round, index } => (round, index),
@@ -75,8 +75,8 @@ pub enum Note {
     /// A general reached the time of the attack.
     #[note(decision, cites(AwaitAll))]
     Decided {
-        /// The round, from 1.
-        round: u64,
+        /// His round.
+        round: i64,
         /// Whether he attacks.
         attacks: bool,
     },
@@ -85,8 +85,8 @@ pub enum Note {
 /// The state of a general.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct General {
-    /// The current round, from 1.
-    pub round: u64,
+    /// The current round. Round 1 starts when the clock reads 0.
+    pub round: i64,
     /// How many messages of this round he has sent or received.
     pub exchanged: u8,
     /// Whether he attacked in the round that has ended, until the next exchange starts.
@@ -96,10 +96,10 @@ pub struct General {
 impl General {
     fn start_round(&mut self, fx: &mut Effects<'_, Self>) {
         let (now_us, slot_us) = (fx.now_us(), fx.params().slot_us.max(1));
-        let round_us = (IDLE_SLOTS + u64::from(fx.params().acknowledgements) + 2) * slot_us;
-        self.round = self.round.max(now_us / round_us) + 1;
+        let round_us = signed_us((IDLE_SLOTS + u64::from(fx.params().acknowledgements) + 2) * slot_us);
+        self.round = self.round.max(now_us.div_euclid(round_us)) + 1;
         self.exchanged = 0;
-        fx.set_timer(Timer::AttackTime, self.round.saturating_mul(round_us) - now_us);
+        fx.set_timer(Timer::AttackTime, elapsed_us(now_us, self.round.saturating_mul(round_us)));
         if fx.id() == sender(0) {
             fx.set_timer(Timer::Plan, IDLE_SLOTS * slot_us);
         }
@@ -140,7 +140,7 @@ impl Protocol for General {
     type Stable = ();
 
     fn boot((): (), fx: &mut Effects<'_, Self>) -> Self {
-        let mut general = Self::default();
+        let mut general = Self { round: i64::MIN, ..Self::default() };
         general.start_round(fx);
         general
     }

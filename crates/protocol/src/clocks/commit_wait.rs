@@ -5,7 +5,7 @@
 //!
 //! A server runs one transaction at a time, and a crash aborts it. Data and replication are not modelled.
 
-use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params, signed_us};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -21,11 +21,6 @@ pub const COMMENT_SERVER: NodeId = NodeId::server(2);
 
 /// The shortest time between two readings of the clock during a wait, so that a faulty clock causes no busy loop.
 const MIN_WAIT_US: u64 = 100;
-
-/// Converts a time to a signed one, capped so that a sum of eight cannot overflow.
-pub fn signed_us(time_us: u64) -> i64 {
-    time_us.min(1 << 59) as i64
-}
 
 params! {
     /// The parameters of a run.
@@ -43,10 +38,10 @@ params! {
 
 impl Params {
     /// Returns `TT.now()` on `server` when the simulator's clock for it reads `wall_us`.
-    pub fn true_time(&self, server: NodeId, wall_us: u64) -> Interval {
+    pub fn true_time(&self, server: NodeId, wall_us: i64) -> Interval {
         let offset_us =
             if server == POST_SERVER { signed_us(self.ahead_us) } else { -signed_us(self.behind_us) };
-        let (clock_us, uncertainty_us) = (signed_us(wall_us) + offset_us, signed_us(self.uncertainty_us));
+        let (clock_us, uncertainty_us) = (wall_us + offset_us, signed_us(self.uncertainty_us));
         Interval { earliest_us: clock_us - uncertainty_us, latest_us: clock_us + uncertainty_us }
     }
 }

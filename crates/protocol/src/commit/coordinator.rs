@@ -206,6 +206,11 @@ impl Coordinator {
         parts: &[TransferPart],
         fx: &mut NodeEffects<'_>,
     ) {
+        if incarnation > self.disk.incarnation && fx.node_config().role == COORDINATOR {
+            // A lost disk has reset the boot count. Clients never lower theirs, so every BEGIN would be stale.
+            self.disk.incarnation = incarnation.saturating_add(1);
+            fx.persist_forced(Stable::Coordinator(self.disk.clone()));
+        }
         self.advance_low_water_mark(transaction.client, open_from);
         if transaction.serial < self.open_from(transaction.client) {
             return; // Stale: the client is no longer waiting.

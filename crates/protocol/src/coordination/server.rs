@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_core::{Input, NodeId};
+use faultscope_core::{Input, NodeId, signed_us};
 
 use super::message::{Message, Timer};
 use super::note::Note;
@@ -540,7 +540,10 @@ fn reset_session_timer(session: SessionId, fx: &mut NodeEffects<'_>) {
     let after_us = fx.params().effective_session_timeout_us();
     let until_tick_us = match fx.params().session_tick_us {
         0 => 0,
-        tick_us => tick_us - fx.now_us().saturating_add(after_us) % tick_us,
+        tick_us => {
+            let deadline_us = fx.now_us().saturating_add_unsigned(after_us);
+            tick_us - deadline_us.rem_euclid(signed_us(tick_us)).unsigned_abs()
+        }
     };
     fx.set_timer(Timer::Session(session), after_us.saturating_add(until_tick_us));
 }

@@ -89,7 +89,7 @@ pub struct Operation {
     /// The updates that happened before it.
     pub context: VersionVector,
     /// The time of its [`Timestamp`].
-    pub time: u64,
+    pub time: i64,
     /// The edit.
     pub command: Command,
     /// The tags that a remove observed, the writes that a write replaces, the deleted character, or the character that

@@ -130,7 +130,7 @@ impl Replica {
         if self.is_window_full(fx.id()) {
             return Err(Refusal::WindowFull);
         }
-        let now_ms = if params.uses_wall_clock { fx.now_us() / 1000 } else { 0 };
+        let now_ms = if params.uses_wall_clock { fx.now_us().div_euclid(1000) } else { 0 };
         let operation = self.state.edit(fx.id(), command, now_ms, params)?;
         let tag = operation.tag;
         let message = if params.data_type.is_operation_based() {

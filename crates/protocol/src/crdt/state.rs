@@ -132,7 +132,7 @@ impl State {
         &mut self,
         replica: NodeId,
         command: Command,
-        now_ms: u64,
+        now_ms: i64,
         params: &Params,
     ) -> Result<Operation, Refusal> {
         let (mut targets, mut position) = (Vec::new(), None);
@@ -150,7 +150,9 @@ impl State {
             _ => {}
         }
         let tag = Tag { replica, sequence: self.version.get(replica).saturating_add(1) };
-        let time = self.latest.map_or(1, |latest| latest.time.saturating_add(1)).max(now_ms);
+        // Lamport timestamps start at 1, which must not hold back a clock that reads less than 0.
+        let first = if now_ms < 0 { now_ms } else { 1 };
+        let time = self.latest.map_or(first, |latest| latest.time.saturating_add(1)).max(now_ms);
         let operation = Operation { tag, context: self.version, time, command, targets, position };
         self.apply(&operation, params);
         Ok(operation)

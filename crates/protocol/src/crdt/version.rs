@@ -32,7 +32,7 @@ impl fmt::Display for Tag {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Timestamp {
     /// A time greater than that of every update that the replica had applied.
-    pub time: u64,
+    pub time: i64,
     /// The update. Its replica breaks ties.
     pub tag: Tag,
 }

@@ -35,15 +35,15 @@ pub struct ActiveState {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct FailoverMilestones {
     /// The time of the last message from the peer.
-    pub heard_us: u64,
+    pub heard_us: i64,
     /// The time at which the peer was suspected.
-    pub detected_us: u64,
+    pub detected_us: i64,
     /// The time at which the site learned that it may continue alone.
-    pub decided_us: u64,
+    pub decided_us: i64,
     /// The time at which the service had started.
-    pub started_us: u64,
+    pub started_us: i64,
     /// The time of the first write acknowledged afterwards.
-    pub served_us: u64,
+    pub served_us: i64,
 }
 
 /// A data site, which is either active or the standby.
@@ -62,7 +62,7 @@ pub struct Site {
     /// Whether an operator has asked this site to become active.
     pub activation_requested: bool,
     /// The local time of the last message from the peer, in microseconds.
-    pub heard_us: u64,
+    pub heard_us: i64,
     /// The milestones of the most recent failover.
     pub outage: FailoverMilestones,
 }
@@ -72,9 +72,12 @@ pub fn peer_of(site: NodeId) -> NodeId {
     if site == SITES[0] { SITES[1] } else { SITES[0] }
 }
 
-/// Returns the local time, clamped to at least 1 because 0 marks an unreached milestone.
-fn clock_us(fx: &mut NodeEffects<'_>) -> u64 {
-    fx.now_us().max(1)
+/// Returns the local time, or 1 in place of 0, which marks an unreached milestone.
+fn clock_us(fx: &mut NodeEffects<'_>) -> i64 {
+    match fx.now_us() {
+        0 => 1,
+        now_us => now_us,
+    }
 }
 
 impl Site {
@@ -266,7 +269,7 @@ impl Site {
             .into_iter()
             .partition(|(.., lsn)| local_suffices || *lsn <= replicated_lsn);
         leading.waiting = waiting;
-        if !done.is_empty() && self.outage.started_us > 0 && self.outage.served_us == 0 {
+        if !done.is_empty() && self.outage.started_us != 0 && self.outage.served_us == 0 {
             self.outage.served_us = clock_us(fx);
         }
         for (client, write, lsn) in done {
@@ -278,7 +281,7 @@ impl Site {
     fn on_service_started(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(leading) = &mut self.leading else { return };
         leading.is_started = true;
-        if self.outage.decided_us > 0 {
+        if self.outage.decided_us != 0 {
             self.outage.started_us = clock_us(fx);
         }
         fx.note(Note::Started { epoch: self.view.epoch });
@@ -345,9 +348,17 @@ impl Site {
         }
     }
 
+    /// Returns whether the site has suspected its peer since it last heard from it.
+    pub const fn has_detected_silence(&self) -> bool {
+        let FailoverMilestones { heard_us, detected_us, .. } = self.outage;
+        // A clock that was set back during the silence dates the detection before the last message.
+        let is_same_silence = heard_us == self.heard_us && detected_us != heard_us;
+        detected_us != 0 && (detected_us > self.heard_us || is_same_silence)
+    }
+
     /// Returns whether the peer is suspected and no failover has been granted yet.
     const fn suspects_peer(&self) -> bool {
-        self.outage.detected_us > 0 && self.outage.decided_us == 0
+        self.outage.detected_us != 0 && self.outage.decided_us == 0
     }
 
     /// Returns whether this site should ask to continue alone.

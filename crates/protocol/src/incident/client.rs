@@ -61,9 +61,9 @@ const MAX_ENTRIES: usize = 12;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct ConsoleEntry {
     /// The time of creation on the sender's clock, in microseconds.
-    pub written_us: u64,
+    pub written_us: i64,
     /// The time of arrival on the console's clock, in microseconds.
-    pub received_us: u64,
+    pub received_us: i64,
     /// The node that sent the entry.
     pub from: NodeId,
     /// The reported event.
@@ -76,7 +76,7 @@ pub struct Console {
     /// The sequence number of the latest action.
     pub last_number: u64,
     /// The arrival time of the latest report, and the report.
-    pub report: Option<(u64, HealthReport)>,
+    pub report: Option<(i64, HealthReport)>,
     /// Alerts and log entries, oldest first. A repeated entry replaces the earlier one.
     pub lines: Vec<ConsoleEntry>,
     /// Unacknowledged actions with their operation ids, keyed by sequence number. Only the first is in flight.
@@ -86,7 +86,7 @@ pub struct Console {
     /// Whether the last alert was dismissed as a false alarm.
     pub is_dismissed: bool,
     /// The most recent operator actions, oldest first, each with the time at which it was entered.
-    pub entered: Vec<(u64, OperatorAction)>,
+    pub entered: Vec<(i64, OperatorAction)>,
 }
 
 impl Console {

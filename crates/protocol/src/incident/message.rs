@@ -118,7 +118,7 @@ impl ConsoleEvent {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct HealthReport {
     /// The time of creation on the monitor's clock, in microseconds.
-    pub written_us: u64,
+    pub written_us: i64,
     /// The number of successful requests since the previous check.
     pub ok: u32,
     /// The number of failed requests since the previous check.
@@ -168,9 +168,9 @@ pub enum Message {
     /// Health check results for the console.
     Report { report: HealthReport },
     /// An alert that pages the on-call engineer.
-    Page { written_us: u64, event: ConsoleEvent },
+    Page { written_us: i64, event: ConsoleEvent },
     /// A log entry for the console.
-    Log { written_us: u64, event: ConsoleEvent },
+    Log { written_us: i64, event: ConsoleEvent },
     /// The monitor's request to a host to inject the fault of an on-call scenario.
     Inject { fault: HostFault },
 }

@@ -48,29 +48,29 @@ impl HostStatus {
     }
 }
 
-/// The milestones of an incident on the monitor's clock, in microseconds. 0 means not reached yet.
+/// The milestones of an incident on the monitor's clock, in microseconds. `None` means not reached yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct IncidentMilestones {
     /// The time of the last healthy check.
-    pub last_healthy_us: u64,
+    pub last_healthy_us: i64,
     /// The time of the alert, after `Params::hold` consecutive checks found a fault.
-    pub alerted_us: u64,
+    pub alerted_us: Option<i64>,
     /// The time at which the fault was located, or of the operator's last recorded action before recovery.
-    pub located_us: u64,
+    pub located_us: Option<i64>,
     /// The time at which requests stopped failing.
-    pub recovered_us: u64,
+    pub recovered_us: Option<i64>,
     /// The time at which full redundancy had lasted for `Params::hold` consecutive checks.
-    pub restored_us: u64,
+    pub restored_us: Option<i64>,
     /// The host identified as the root cause.
     pub host: Option<NodeId>,
     /// The operator's actions, each with its time.
-    pub actions: Vec<(u64, OperatorAction)>,
+    pub actions: Vec<(i64, OperatorAction)>,
 }
 
 impl IncidentMilestones {
     /// Returns whether the incident has been raised and not yet closed.
     pub const fn is_open(&self) -> bool {
-        self.alerted_us > 0 && self.restored_us == 0
+        self.alerted_us.is_some() && self.restored_us.is_none()
     }
 }
 
@@ -90,7 +90,7 @@ pub struct Monitor {
     /// The number of consecutive checks that found a fault, capped at `Params::hold`.
     pub bad_checks: u32,
     /// The time of the last healthy check.
-    pub last_healthy_us: u64,
+    pub last_healthy_us: i64,
     /// The number of consecutive healthy checks during the open incident.
     pub good_checks: u32,
     /// The number of checks until another remediation is allowed.
@@ -107,7 +107,15 @@ impl Monitor {
     pub(super) fn boot(last_number: u64, fx: &mut NodeEffects<'_>) -> Self {
         fx.set_timer(Timer::Check, fx.params().check_us);
         let hosts = hosts().map(|host| (host, HostStatus::default())).collect();
-        Self { number: last_number, hosts, desired: fx.params().desired_jobs(), ..Self::default() }
+        // Until a check succeeds, a fault may be as old as the run, and at least as old as this process.
+        let last_healthy_us = fx.now_us().min(0);
+        Self {
+            number: last_number,
+            hosts,
+            last_healthy_us,
+            desired: fx.params().desired_jobs(),
+            ..Self::default()
+        }
     }
 
     pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut NodeEffects<'_>) {
@@ -190,7 +198,7 @@ impl Monitor {
         {
             self.incident = IncidentMilestones {
                 last_healthy_us: self.last_healthy_us,
-                alerted_us: fx.now_us(),
+                alerted_us: Some(fx.now_us()),
                 ..IncidentMilestones::default()
             };
             fx.note(Note::Alerted { event });
@@ -249,31 +257,31 @@ impl Monitor {
             Some(host)
                 if self.cooldown_checks == 0 && fx.params().console.is_none() && is_conclusive(&host) =>
             {
-                if self.incident.located_us == 0 {
-                    (self.incident.located_us, self.incident.host) = (now_us, Some(host));
+                if self.incident.located_us.is_none() {
+                    (self.incident.located_us, self.incident.host) = (Some(now_us), Some(host));
                 }
-                self.incident.recovered_us = 0;
+                self.incident.recovered_us = None;
                 self.cooldown_checks = fx.params().hold;
                 fx.note(Note::Located { host });
                 self.remediate(host, fx);
             }
-            Some(_) => self.incident.recovered_us = 0,
-            None if self.incident.located_us == 0 => {
+            Some(_) => self.incident.recovered_us = None,
+            None if self.incident.located_us.is_none() => {
                 self.incident = IncidentMilestones::default();
                 fx.note(Note::Passed);
                 notify_console(ConsoleEvent::Resolved, fx);
             }
-            None if self.incident.recovered_us == 0 => {
-                self.incident.recovered_us = now_us;
+            None if self.incident.recovered_us.is_none() => {
+                self.incident.recovered_us = Some(now_us);
                 fx.note(Note::Recovered);
             }
             None => {}
         }
         // A replica that has just started may fail again.
-        let is_good = self.incident.recovered_us > 0 && self.has_full_redundancy();
+        let is_good = self.incident.recovered_us.is_some() && self.has_full_redundancy();
         self.good_checks = if is_good { self.good_checks + 1 } else { 0 };
         if self.good_checks == fx.params().hold {
-            (self.incident.restored_us, self.good_checks) = (now_us, 0);
+            (self.incident.restored_us, self.good_checks) = (Some(now_us), 0);
             fx.note(Note::Whole);
             notify_console(ConsoleEvent::Resolved, fx);
         }
@@ -311,10 +319,11 @@ impl Monitor {
 
     fn apply_action(&mut self, order: OperatorAction, fx: &mut NodeEffects<'_>) {
         fx.note(Note::Obeyed { order });
-        let is_open = self.incident.is_open() && self.incident.recovered_us == 0;
+        let is_open = self.incident.is_open() && self.incident.recovered_us.is_none();
         if is_open && self.incident.actions.len() < MAX_RECORDED_ACTIONS {
-            self.incident.located_us = fx.now_us();
-            self.incident.actions.push((self.incident.located_us, order));
+            let now_us = fx.now_us();
+            self.incident.located_us = Some(now_us);
+            self.incident.actions.push((now_us, order));
         }
         match order {
             OperatorAction::Restart(host) => self.restart(host, fx),

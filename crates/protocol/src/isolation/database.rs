@@ -41,7 +41,7 @@ pub struct Database {
 impl Database {
     pub(super) fn boot(stable: Option<Self>, fx: &mut NodeEffects<'_>) -> Self {
         let mut database = stable.unwrap_or_else(|| Self {
-            engine: Engine::new(fx.params().scenario),
+            engine: Engine::with_keys(fx.params().scenario, fx.params().schedule.keys()),
             is_automatic: fx.params().is_automatic,
             connections: VecMap::new(),
         });
@@ -90,8 +90,8 @@ impl Database {
                     session: 0,
                     number: self.connections.get(&0).map_or(1, |last| last.txn.number + 1),
                 };
-                let writes =
-                    scenario.keys().iter().map(|&key| Statement::Write(key, scenario.initial_value(key)));
+                let keys = fx.params().keys().to_vec();
+                let writes = keys.into_iter().map(|key| Statement::Write(key, scenario.initial_value(key)));
                 for (index, statement) in (0..).zip(writes.chain([Statement::Commit])) {
                     self.execute(txn, index, statement, fx);
                 }

@@ -72,7 +72,7 @@ pub enum Scenario {
 }
 
 impl Scenario {
-    /// Returns the rows that the scenario uses.
+    /// Returns the rows that the scenario uses, unless a schedule names its own.
     pub const fn keys(self) -> &'static [Key] {
         match self {
             Self::Counter => &[Key::X],
@@ -87,7 +87,7 @@ impl Scenario {
             Self::Doctors => 1,
             Self::Counter => 42,
             Self::Transfer => 500,
-            Self::Random | Self::Schedule => 10 * (key as i32 + 1),
+            Self::Random | Self::Schedule => key.default_value(),
         }
     }
 }
@@ -118,6 +118,11 @@ impl Params {
     /// Returns whether a schedule plays by itself. Nodes then ignore commands, so that it runs exactly as written.
     pub fn has_fixed_order(&self) -> bool {
         self.is_automatic && self.scenario == Scenario::Schedule
+    }
+
+    /// Returns the rows that the scenario or the schedule uses.
+    pub fn keys(&self) -> &[Key] {
+        if self.scenario == Scenario::Schedule { self.schedule.keys() } else { self.scenario.keys() }
     }
 
     /// Returns the number of sessions that the scenario needs.

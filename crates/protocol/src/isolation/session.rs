@@ -1,6 +1,6 @@
 //! A client's session, and the programs that it runs.
 
-use faultscope_core::Input;
+use faultscope_core::{Input, signed_us};
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
@@ -184,7 +184,7 @@ impl Session {
         let mut delay_us = fx.delay_us("think time", 1..2 * think_us);
         if self.has_ended() && scenario != Scenario::Random {
             let round_us = ROUND_THINK_TIMES * think_us;
-            delay_us += round_us - fx.now_us() % round_us;
+            delay_us += round_us - fx.now_us().rem_euclid(signed_us(round_us)).unsigned_abs();
         }
         fx.set_timer(Timer::Next, delay_us);
     }

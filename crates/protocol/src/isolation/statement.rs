@@ -1,6 +1,7 @@
 //! Transactions, their statements, and the results of statements.
 
 use std::fmt;
+use std::hash::{Hash, Hasher};
 
 use faultscope_core::NodeId;
 use serde::Serialize;
@@ -8,35 +9,69 @@ use serde::Serialize;
 /// The node that runs the database. Session `k` runs on client `k`.
 pub const DATABASE: NodeId = NodeId::server(1);
 
-/// The primary key of a row. `key as usize` is the row's index in the table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Key {
-    /// The first row.
-    X,
-    /// The second row.
-    Y,
-    /// The third row.
-    Z,
+/// A name in UTF-8, padded with zeros.
+type Name = [u8; Key::MAX_NAME_BYTES];
+
+/// The primary key of a row.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, faultscope_core::SerializeDisplay)]
+pub struct Key {
+    /// The row's position in the table, starting at 0.
+    pub index: u8,
+    name: Name,
 }
 
 impl Key {
-    /// All keys, in table order.
+    /// The maximum length of a name in UTF-8.
+    pub const MAX_NAME_BYTES: usize = 15;
+    /// The first row of the default table.
+    pub const X: Self = Self::letter(0, b'x');
+    /// The second row of the default table.
+    pub const Y: Self = Self::letter(1, b'y');
+    /// The third row of the default table.
+    pub const Z: Self = Self::letter(2, b'z');
+    /// The keys of the default table, in order.
     pub const ALL: [Self; 3] = [Self::X, Self::Y, Self::Z];
 
+    const fn letter(index: u8, letter: u8) -> Self {
+        let mut name = [0; Self::MAX_NAME_BYTES];
+        name[0] = letter;
+        Self { index, name }
+    }
+
+    /// Creates a key, or returns `None` if `name` is longer than [`Key::MAX_NAME_BYTES`].
+    pub(super) fn new(index: u8, name: &str) -> Option<Self> {
+        let mut key = Self { index, name: [0; Self::MAX_NAME_BYTES] };
+        key.name.get_mut(..name.len())?.copy_from_slice(name.as_bytes());
+        Some(key)
+    }
+
+    /// Returns the row's initial value in a table that gives the rows no meaning: 10, 20 and so on.
+    pub(super) const fn default_value(self) -> i32 {
+        10 * (self.index as i32 + 1)
+    }
+
     /// Returns the key's name in schedules and on the page.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::X => "x",
-            Self::Y => "y",
-            Self::Z => "z",
-        }
+    pub fn name(&self) -> &str {
+        std::str::from_utf8(&self.name).unwrap_or_default().trim_end_matches('\0')
     }
 }
 
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())
+    }
+}
+
+impl fmt::Debug for Key {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+/// Hashes only the index, and as an enum's discriminant, on which the fingerprints of published links depend.
+impl Hash for Key {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        state.write_isize(self.index.into());
     }
 }
 
@@ -85,6 +120,11 @@ pub enum Statement {
 }
 
 impl Statement {
+    /// Returns whether the statement is a commit or a rollback.
+    pub const fn ends_transaction(&self) -> bool {
+        matches!(self, Self::Commit | Self::Abort)
+    }
+
     /// Returns the rows that the statement accesses.
     pub fn keys(&self) -> &[Key] {
         match self {
@@ -98,7 +138,7 @@ impl Statement {
     pub fn notation(&self, session: u16) -> String {
         match self {
             Self::Read(keys) => {
-                let names: Vec<&str> = keys.iter().map(|key| key.name()).collect();
+                let names: Vec<&str> = keys.iter().map(Key::name).collect();
                 format!("r{session}({})", names.join(","))
             }
             Self::Write(key, value) => format!("w{session}({key}={value})"),

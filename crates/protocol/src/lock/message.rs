@@ -42,7 +42,7 @@ pub struct LockKey {
     /// The grant's fencing token, in variants that issue them.
     pub token: Option<u64>,
     /// Expiry time on the wall clock of the store that set the key.
-    pub expires_us: Option<u64>,
+    pub expires_us: Option<i64>,
 }
 
 /// The store command that a response refers to.

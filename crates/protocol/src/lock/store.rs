@@ -2,7 +2,7 @@
 //! replication.
 
 use faultscope_core::collections::VecMap;
-use faultscope_core::{Input, NodeId};
+use faultscope_core::{Input, NodeId, elapsed_us};
 
 use super::message::{Command, LockAttemptId, LockKey, Message, Reply, StoreCommand, Timer};
 use super::note::Note;
@@ -163,7 +163,7 @@ impl Store {
         ttl_us: Option<u64>,
         fx: &mut NodeEffects<'_>,
     ) {
-        let expires_us = ttl_us.map(|ttl_us| fx.now_us().saturating_add(ttl_us));
+        let expires_us = ttl_us.map(|ttl_us| fx.now_us().saturating_add_unsigned(ttl_us));
         self.lock = Some(LockKey { owner, token, expires_us });
         self.schedule_expiry(fx);
         self.persist_and_replicate(fx);
@@ -202,7 +202,7 @@ impl Store {
     fn schedule_expiry(&mut self, fx: &mut NodeEffects<'_>) {
         match self.lock.and_then(|key| key.expires_us).filter(|_| self.is_primary(fx.id())) {
             Some(expires_us) => {
-                let remaining_us = expires_us.saturating_sub(fx.now_us()).max(MIN_EXPIRY_DELAY_US);
+                let remaining_us = elapsed_us(fx.now_us(), expires_us).max(MIN_EXPIRY_DELAY_US);
                 fx.set_timer(Timer::Expiry, remaining_us);
             }
             None => fx.cancel_timer(Timer::Expiry),

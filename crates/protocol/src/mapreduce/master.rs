@@ -155,7 +155,14 @@ impl Master {
 
     fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
+            Message::Heartbeat { life: 0, .. } => {
+                let newest = self.beats.get(&from).map_or(0, |&(life, _)| life);
+                fx.send(from, Message::Incarnation { life: newest.saturating_add(1) });
+            }
             Message::Heartbeat { life, beat, rack, blocks, job, tasks, waits } => {
+                if job > self.jobs_started {
+                    self.continue_after_job(job, fx);
+                }
                 let info = WorkerInfo { beat: (life, beat), rack, blocks };
                 if self.record_heartbeat(from, info, fx) {
                     let tasks = if job == self.job { &tasks[..] } else { &[] };
@@ -434,6 +441,18 @@ impl Master {
         fx.cancel_timer(Timer::Begin);
         self.persist(fx);
         fx.note(Note::Began { turn: self.jobs_started });
+    }
+
+    /// Numbers further jobs after `job`, which the master started before it lost its disk. Workers ignore the tasks
+    /// of earlier jobs, so a running job starts again.
+    fn continue_after_job(&mut self, job: u32, fx: &mut NodeEffects<'_>) {
+        (self.jobs_started, self.job) = (job, job);
+        self.maps.clear();
+        self.reduces.clear();
+        self.persist(fx);
+        if std::mem::take(&mut self.is_running) {
+            self.start_job(fx);
+        }
     }
 
     /// Starts whatever copies and tasks the current state calls for. Runs after every input.

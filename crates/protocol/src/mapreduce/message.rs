@@ -11,7 +11,7 @@ use super::data::{BlockId, Lines, Task};
 pub enum Message {
     /// A worker's periodic report of its blocks and tasks.
     Heartbeat {
-        /// The worker's incarnation (boot count).
+        /// The worker's incarnation (boot count), or 0 to request one after a restart with an empty disk.
         life: u32,
         /// The heartbeat's sequence number within the incarnation.
         beat: u32,
@@ -124,6 +124,12 @@ pub enum Message {
         job: u32,
         /// The input block index.
         split: u16,
+    },
+    /// Gives a worker that has lost its boot count an incarnation above its earlier ones.
+    #[message(reply)]
+    Incarnation {
+        /// The new incarnation.
+        life: u32,
     },
 }
 

@@ -52,7 +52,7 @@ pub struct ReduceOutput {
 /// A worker's stored blocks, running tasks and task output.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Worker {
-    /// The boot count (durable).
+    /// The boot count (durable), or 0 until the master replaces one that was lost.
     pub incarnation: u32,
     /// The number of heartbeats sent in this incarnation.
     pub beat: u32,
@@ -72,8 +72,10 @@ pub struct Worker {
 
 impl Worker {
     pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
+        // Counting from 1 again would make new heartbeats look like delayed ones.
+        let is_count_lost = stable.incarnation == 0 && fx.is_restart();
         let mut worker = Self {
-            incarnation: stable.incarnation + 1,
+            incarnation: if is_count_lost { 0 } else { stable.incarnation + 1 },
             beat: 0,
             blocks: stable.blocks,
             job: 0,
@@ -104,6 +106,11 @@ impl Worker {
             Message::Drop { beat, blocks } if beat == (self.incarnation, self.beat) => {
                 self.blocks.retain(|block, _| !blocks.contains(block));
                 self.persist(false, fx);
+            }
+            Message::Incarnation { life } if self.incarnation == 0 => {
+                self.incarnation = life;
+                self.persist(true, fx);
+                self.send_heartbeat(fx);
             }
             Message::Copy { block, to } => {
                 if let Some(lines) = self.blocks.get(&block) {

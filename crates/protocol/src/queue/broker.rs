@@ -70,7 +70,7 @@ pub struct Replica {
 /// A broker's partition replicas and its registration with the controller.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Broker {
-    /// The boot count.
+    /// The boot count, or 0 after a restart with an empty disk, until the controller reports the last one.
     pub incarnation: u32,
     /// The metadata version; 0 until the controller first responds.
     pub version: u32,
@@ -165,7 +165,8 @@ impl Broker {
             ..Replica::default()
         });
         let mut broker = Self {
-            incarnation: incarnation + 1,
+            // Counting from 1 again could hide the restart, and with it the loss of records.
+            incarnation: if incarnation == 0 && fx.is_restart() { 0 } else { incarnation + 1 },
             version: 0,
             replicas: replicas.collect(),
             has_refused: false,
@@ -200,16 +201,16 @@ impl Broker {
             Input::Message {
                 body: Message::PartitionChange { incarnation, version, partitions }, ..
             } => {
-                if incarnation == self.incarnation && version > self.version {
+                if self.incarnation == 0 || incarnation > self.incarnation {
+                    // The disk was wiped, which reset the incarnation.
+                    self.incarnation = incarnation + 1;
+                    fx.persist_forced(self.stable());
+                } else if incarnation == self.incarnation && version > self.version {
                     self.version = version;
                     let partition_ids = fx.params().all_partitions();
                     partition_ids.zip(partitions).for_each(|(partition_id, partition)| {
                         self.apply_metadata(partition_id, partition, fx);
                     });
-                } else if incarnation > self.incarnation {
-                    // The disk was wiped, which reset the incarnation.
-                    self.incarnation = incarnation + 1;
-                    fx.persist_forced(self.stable());
                 }
             }
             Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),

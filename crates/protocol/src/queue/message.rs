@@ -27,6 +27,19 @@ impl Hash for CorrelationId {
     }
 }
 
+/// The producer epoch by which a request names its transaction before KIP-890, or `None` since then.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SharedEpoch(pub Option<u32>);
+
+/// Hashes nothing for `None`, so that other runs keep their published fingerprints.
+impl Hash for SharedEpoch {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if let Some(epoch) = self.0 {
+            epoch.hash(state);
+        }
+    }
+}
+
 /// The result of a produce request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -99,8 +112,14 @@ pub enum Message {
     /// Confirms that the partitions are registered.
     #[message(reply)]
     AddPartitionsToTxnResponse { attempt: RecordId },
-    /// Requests a transaction's commit or abort.
-    EndTxn { attempt: RecordId, is_commit: bool },
+    /// Requests a transaction's commit or abort. `attempt` stands for Kafka's epoch of one transaction. If
+    /// transactions share an epoch, the request ends whichever is open, and `attempt` only selects the response.
+    EndTxn {
+        attempt: RecordId,
+        is_commit: bool,
+        #[serde(skip)]
+        shared_epoch: SharedEpoch,
+    },
     /// Returns the transaction's outcome and the producer's next epoch.
     #[message(reply)]
     EndTxnResponse { attempt: RecordId, is_commit: bool, epoch: u32 },

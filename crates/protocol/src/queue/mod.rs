@@ -34,7 +34,7 @@ pub use controller::transaction::{Transaction, TransactionState};
 pub use controller::{Controller, Registration};
 use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use log::{Log, Record, RecordId, RecordKind};
-pub use message::{Command, CorrelationId, Leaders, Message, ProduceResult, Reply, Timer};
+pub use message::{Command, CorrelationId, Leaders, Message, ProduceResult, Reply, SharedEpoch, Timer};
 pub use note::{ElectionReason, Note};
 pub use producer::{PendingRecord, PendingSend, Producer, SendPhase};
 use serde::Serialize;

@@ -10,7 +10,7 @@ use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::log::{Record, RecordId, RecordKind};
-use super::message::{Command, CorrelationId, Leaders, Message, ProduceResult, Reply, Timer};
+use super::message::{Command, CorrelationId, Leaders, Message, ProduceResult, Reply, SharedEpoch, Timer};
 use super::note::Note;
 use super::{Acks, NodeEffects, Queue, Rule, TopicPartition, merge_leaders, next_broker};
 
@@ -41,6 +41,8 @@ pub struct PendingSend {
     pub is_commit: bool,
     /// Whether to restart the command when this attempt ends.
     pub should_restart: bool,
+    /// Whether the producer gave up on this attempt, after a timeout or a fatal error.
+    pub is_abandoned: bool,
     /// The current phase.
     pub step: SendPhase,
 }
@@ -155,6 +157,7 @@ impl Producer {
             count,
             is_commit,
             should_restart: false,
+            is_abandoned: false,
             step: SendPhase::Starting,
         });
         if self.jobs.len() == 1 || !fx.params().transactions {
@@ -212,7 +215,11 @@ impl Producer {
                 let partitions = touched.iter().copied().collect();
                 Message::AddPartitionsToTxn { epoch, attempt: job.attempt, partitions }
             }
-            (SendPhase::Ending, _) => Message::EndTxn { attempt: job.attempt, is_commit: job.is_commit },
+            (SendPhase::Ending, id) => {
+                let is_shared = !fx.params().is_enabled(Rule::EpochPerTransaction);
+                let shared_epoch = SharedEpoch(id.filter(|_| is_shared).map(|(_, epoch)| epoch));
+                Message::EndTxn { attempt: job.attempt, is_commit: job.is_commit, shared_epoch }
+            }
             _ => Message::InitProducerId { correlation_id: self.correlation_id(fx) },
         };
         fx.send(fx.params().controller(), body);
@@ -358,7 +365,7 @@ impl Producer {
             job.should_restart = true;
             fx.note(Note::GaveUp { client: fx.id() });
         }
-        (job.step, job.is_commit) = (SendPhase::Ending, false);
+        (job.step, job.is_commit, job.is_abandoned) = (SendPhase::Ending, false, true);
         self.unacked.clear();
         self.send_coordinator_request(fx);
     }
@@ -367,13 +374,14 @@ impl Producer {
         let Some(mut job) = self.jobs.pop_front() else { return };
         fx.cancel_timer(Timer::Request);
         fx.cancel_timer(Timer::Delivery);
+        let is_abandoned = std::mem::take(&mut job.is_abandoned);
         match self.id {
             Some((producer, old)) if epoch > old => {
                 self.id = Some((producer, epoch));
                 self.next_sequence.fill(0);
             }
             // Abandoned records may have used sequence numbers that no broker has seen.
-            _ if !is_commit => self.id = None,
+            _ if is_abandoned => self.id = None,
             _ => {}
         }
         if std::mem::take(&mut job.should_restart) {

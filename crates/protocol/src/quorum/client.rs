@@ -202,8 +202,9 @@ impl Client {
         let version = next_version(&seen, Writer { client: fx.id(), incarnation: self.incarnation }, fx);
         // The expiry travels with the tombstone, so that copying it does not extend its life.
         let lifetime_us = fx.params().tombstone_us;
-        let expiry =
-            Expiry((items.is_empty() && lifetime_us > 0).then(|| fx.now_us().saturating_add(lifetime_us)));
+        let expiry = Expiry(
+            (items.is_empty() && lifetime_us > 0).then(|| fx.now_us().saturating_add_unsigned(lifetime_us)),
+        );
         let records = vec![Record { version, items, expiry }];
         self.written.insert(key, records.clone());
         call.begin_storing(records, fx);

@@ -1,7 +1,7 @@
 //! The storage server, which replicates keys, holds hinted writes and runs anti-entropy with its peers.
 
 use faultscope_core::collections::VecMap;
-use faultscope_core::{Input, NodeId};
+use faultscope_core::{Input, NodeId, elapsed_us};
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
@@ -205,7 +205,7 @@ impl Replica {
 /// Sets the timer for the first of `records` to expire, if any does.
 fn schedule_expiry(key: u8, records: &Records, fx: &mut NodeEffects<'_>) {
     if let Some(at_us) = records.iter().filter_map(|record| record.expiry.0).min() {
-        let after_us = at_us.saturating_sub(fx.now_us()).max(1);
+        let after_us = elapsed_us(fx.now_us(), at_us).max(1);
         fx.set_timer(Timer::Tombstone(key), after_us);
     }
 }
@@ -229,7 +229,7 @@ fn hash_record(seed: u32, record: &Record) -> u32 {
     let mix_u64 = |hash, value: u64| mix(mix(hash, value as u32), (value >> 32) as u32);
     let mut hash = mix(seed, 2_166_136_261);
     let entries = match &record.version {
-        Version::Number(time, writer) => &[(*writer, *time)][..],
+        Version::Number(time, writer) => &[(*writer, time.cast_unsigned())][..],
         Version::Vector(entries) => entries,
     };
     for (writer, count) in entries {

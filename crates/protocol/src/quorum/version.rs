@@ -19,7 +19,7 @@ pub struct Writer {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub enum Version {
     /// A counter or wall-clock timestamp. Ties go to the greater writer.
-    Number(u64, Writer),
+    Number(i64, Writer),
     /// A vector clock: the number of writes seen from each writer, sorted by writer.
     Vector(Vec<(Writer, u64)>),
 }
@@ -38,10 +38,10 @@ impl Version {
     }
 
     /// Returns the counter or timestamp, or the sum of a vector clock's entries.
-    pub fn number(&self) -> u64 {
+    pub fn number(&self) -> i64 {
         match self {
             Self::Number(number, _) => *number,
-            Self::Vector(entries) => entries.iter().map(|entry| entry.1).sum(),
+            Self::Vector(entries) => entries.iter().map(|entry| entry.1.cast_signed()).sum(),
         }
     }
 }
@@ -83,7 +83,7 @@ pub struct Record {
 /// The wall-clock time in microseconds at which a tombstone expires, or `None` if it is kept forever, which does not
 /// affect a run's fingerprint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Expiry(pub Option<u64>);
+pub struct Expiry(pub Option<i64>);
 
 impl Expiry {
     fn is_never(&self) -> bool {

@@ -135,7 +135,7 @@ impl Params {
         PlacementScheme {
             algorithm: self.algorithm,
             virtual_nodes: self.virtual_nodes,
-            hashed_keys: self.hashed_keys,
+            hashed_keys: self.hashed_keys || self.algorithm == Algorithm::Jump,
             bound_percent: self.bound_percent,
             proxy: self.proxy,
         }

@@ -59,7 +59,8 @@ pub enum Algorithm {
     /// of its name. A widely used load balancer does this unless servers have explicit IDs.
     ByPosition,
     /// Jump consistent hash (Lamping and Veach, arXiv 1406.2294). Nodes are buckets numbered in list order,
-    /// so only the last can leave. The input is the key's [`Algorithm::Ring`] position.
+    /// so only the last can leave. The input is the key's [`Algorithm::Ring`] position. If the scheme does not hash
+    /// keys, a decimal `u64` or `i64` is its own input, as in Guava's `Hashing.consistentHash(long, int)`.
     ///
     /// The paper places a single copy. Here each replica has its own input, the first being the key's. If its
     /// bucket is taken, it is placed again among the lower buckets. A joining node therefore takes replicas
@@ -186,7 +187,7 @@ pub struct PlacementScheme {
     /// The number of points per node for [`Algorithm::Ring`] and related algorithms, from 1 to
     /// [`PlacementScheme::MAX_VIRTUAL_NODES`].
     pub virtual_nodes: u32,
-    /// Whether [`Algorithm::ModN`] hashes decimal keys instead of using their numeric value.
+    /// Whether [`Algorithm::ModN`] and [`Algorithm::Jump`] hash decimal keys instead of using their numeric value.
     pub hashed_keys: bool,
     /// A node's capacity under [`Algorithm::BoundedLoad`], as a percentage of the mean load; at least 100.
     pub bound_percent: u32,
@@ -204,12 +205,12 @@ impl PlacementScheme {
     /// The maximum number of points per node. Larger values are clamped.
     pub const MAX_VIRTUAL_NODES: u32 = 4096;
 
-    /// Creates a scheme with [`DEFAULT_VIRTUAL_NODES`] and unhashed decimal keys.
+    /// Creates a scheme with [`DEFAULT_VIRTUAL_NODES`] that hashes decimal keys, except for [`Algorithm::ModN`].
     pub const fn new(algorithm: Algorithm) -> Self {
         Self {
             algorithm,
             virtual_nodes: DEFAULT_VIRTUAL_NODES,
-            hashed_keys: false,
+            hashed_keys: matches!(algorithm, Algorithm::Jump),
             bound_percent: DEFAULT_BOUND_PERCENT,
             proxy: Proxy::None,
         }
@@ -229,6 +230,9 @@ impl PlacementScheme {
             return position;
         }
         match self.algorithm {
+            Algorithm::Jump if !self.hashed_keys => parse_decimal(key)
+                .or_else(|| key.parse::<i64>().ok().filter(|number| *number < 0).map(i64::cast_unsigned))
+                .unwrap_or_else(|| sha1_position(key)),
             Algorithm::Ring
             | Algorithm::Jump
             | Algorithm::Rendezvous

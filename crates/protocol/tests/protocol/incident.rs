@@ -69,7 +69,11 @@ fn dead_host_is_masked_located_and_replaced() {
         assert!(cluster.has_note(MONITOR_ID, Note::Whole));
         let IncidentMilestones { last_healthy_us, alerted_us, located_us, recovered_us, restored_us, .. } =
             monitor(&cluster).incident.clone();
-        assert!(last_healthy_us < alerted_us && alerted_us < located_us, "{:?}", monitor(&cluster).incident);
+        assert!(
+            Some(last_healthy_us) < alerted_us && alerted_us < located_us,
+            "{:?}",
+            monitor(&cluster).incident
+        );
         assert!(located_us < recovered_us && recovered_us < restored_us);
         // The restarted host resumes its replica, so the controller must stop a surplus one.
         cluster.restart(n(3));
@@ -106,7 +110,7 @@ fn replica_is_moved_if_restart_does_not_help() {
     assert_eq!(count_failed_purchases(&mut cluster, 5_000_000), 0);
     assert!(cluster.has_note(MONITOR_ID, Note::Restarted { host: n(3) }));
     assert_eq!(host(&cluster, 3).replica, None);
-    assert!(monitor(&cluster).incident.restored_us > 0);
+    assert!(monitor(&cluster).incident.restored_us.is_some());
 }
 
 #[test]
@@ -124,7 +128,7 @@ fn crash_loop_backs_off_until_rollback() {
     let op = cluster.command(c(2), Command::Order(OperatorAction::Rollback));
     cluster.advance_by(2_000_000);
     assert_eq!(cluster.replies[&op], Reply::Done);
-    assert!(monitor(&cluster).incident.restored_us > 0);
+    assert!(monitor(&cluster).incident.restored_us.is_some());
 }
 
 /// Alerts and logs reach the console, and nothing is repaired until the operator acts.
@@ -140,5 +144,5 @@ fn manual_remediation_waits_for_operator() {
     cluster.command(c(2), Command::Order(OperatorAction::Drain(n(4))));
     cluster.advance_by(1_000_000);
     assert_eq!(count_failed_purchases(&mut cluster, 1_000_000), 0);
-    assert!(monitor(&cluster).incident.restored_us > 0);
+    assert!(monitor(&cluster).incident.restored_us.is_some());
 }

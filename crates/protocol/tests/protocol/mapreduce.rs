@@ -238,3 +238,38 @@ fn every_rule_has_a_note() {
     let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
+
+fn restart_with_empty_disk(cluster: &mut Cluster, id: NodeId) {
+    cluster.crash(id);
+    cluster.nodes.get_mut(&id).expect("the node should exist").disk = Stable::default();
+    cluster.restart(id);
+    cluster.settle();
+}
+
+#[test]
+fn worker_with_an_empty_disk_rejoins_at_once() {
+    let mut cluster = new_cluster(params());
+    for life in [2, 3] {
+        for _ in 0..10 {
+            cluster.fire(n(2), Timer::Beat);
+        }
+        cluster.settle();
+        cluster.fire(n(1), Timer::Silence(n(2)));
+        restart_with_empty_disk(&mut cluster, n(2));
+        assert_eq!(master(&cluster).workers.get(&n(2)).map(|info| info.beat.0), Some(life));
+    }
+}
+
+#[test]
+fn master_with_an_empty_disk_completes_a_job() {
+    let mut cluster = new_cluster(params());
+    for _ in 0..2 {
+        cluster.command(n(1), Command::Count);
+        run_tasks(&mut cluster);
+    }
+    restart_with_empty_disk(&mut cluster, n(1));
+    let op = cluster.command(n(1), Command::Count);
+    cluster.fire_all(&Timer::Beat);
+    run_tasks(&mut cluster);
+    assert_eq!(cluster.replies.get(&op), Some(&Reply::Counted { turn: 3 }));
+}

@@ -190,9 +190,9 @@ struct TestEnvironment<'a> {
 }
 
 impl Environment for TestEnvironment<'_> {
-    fn now_us(&mut self) -> u64 {
+    fn now_us(&mut self) -> i64 {
         *self.calls += 1;
-        self.now_us
+        self.now_us.cast_signed()
     }
 
     fn delay_us(&mut self, _: &'static str, range_us: Range<u64>) -> u64 {

@@ -49,6 +49,7 @@ impl BinaryNode {
             Input::Message { src, body } => stdin = self.streams.input_line(src, &entry.start.id, body),
             Input::Timer(_) => self.wake_at_us = None,
         }
+        self.instance.shift_wall_clock(entry.clock.wall_us.saturating_sub_unsigned(entry.at_us));
         let output = self.instance.run(entry.at_us, stdin.as_bytes(), entry.fuel_before as u32);
         let stderr = String::from_utf8_lossy(&output.stderr);
         outcome.input_bytes = stdin.len();
@@ -57,7 +58,7 @@ impl BinaryNode {
             State::Blocked { wake_at_us } => wake_at_us,
             State::OutOfFuel => {
                 // `Entry::record` tells a loop from an overload, by the fuel that this input had.
-                outcome.fuel = 0;
+                outcome.fuel = -1;
                 return Err(Stop::BusyLoop);
             }
             State::Exited(status) => return Err(diagnosis::diagnose(&stderr, Some(status))),

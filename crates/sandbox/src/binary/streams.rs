@@ -85,10 +85,8 @@ fn parse_message(line: &str, id: &str) -> Result<Effect, Stop> {
     else {
         return Err(Stop::NotMessage(quote()));
     };
-    if src != id {
-        return Err(Stop::WrongSource(quote()));
-    }
     Ok(Effect::Send {
+        src: (src != id).then(|| shorten(&src, MAX_NAME_LENGTH)),
         dest: shorten(&dest, MAX_NAME_LENGTH),
         kind: shorten(&text(kind).unwrap_or_default(), MAX_NAME_LENGTH),
         is_reply: in_reply_to.is_some_and(|value| value != "null"),

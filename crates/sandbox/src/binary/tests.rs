@@ -43,7 +43,8 @@ fn streams_become_effects() {
         let start = boot(&load(&module(Behavior::Echo)), 1, 1);
         assert_eq!((start.effects(), start.failure()), (&[][..], None));
         let body = r#"{"type":"ping_ok","in_reply_to":7}"#.into();
-        let reply = Effect::Send { dest: "c1".into(), kind: "ping_ok".into(), is_reply: true, body };
+        let reply =
+            Effect::Send { src: None, dest: "c1".into(), kind: "ping_ok".into(), is_reply: true, body };
         assert_eq!(start.handle(5, &PING).effects(), [Effect::Log("handled a request".into()), reply]);
     }
 }
@@ -51,7 +52,9 @@ fn streams_become_effects() {
 #[test]
 fn a_deadline_becomes_a_timer() {
     let start = boot(&load(&modules::go(Behavior::Ticker)), 1, 1);
-    for process in [&start, &start.handle(100_000, &Event::Timer(WAKE_TIMER))] {
+    let set_back = crate::ClockReading { wall_us: 100_000 - 86_400_000_000, offset_us: -86_400_000_000 };
+    let timer = Event::Timer(WAKE_TIMER);
+    for process in [&start, &start.handle(100_000, &timer), &start.handle(set_back, &timer)] {
         assert!(
             matches!(process.effects(), [Effect::Log(_), Effect::SetTimer(_, 100_000..100_010)]),
             "{:?}",
@@ -63,8 +66,13 @@ fn a_deadline_becomes_a_timer() {
 #[test]
 fn split_lines_are_joined_and_bodies_are_unchanged() {
     let body = r#"{"id": 340282366920938463463374607431768211455, "in_reply_to":null,"a":{"type":"}"}}"#;
-    let expected =
-        Effect::Send { dest: "lin-kv".into(), kind: String::new(), is_reply: false, body: body.into() };
+    let expected = Effect::Send {
+        src: None,
+        dest: "lin-kv".into(),
+        kind: String::new(),
+        is_reply: false,
+        body: body.into(),
+    };
     assert_eq!(
         messages(&[r#" { "body" : "#, body, r#" , "src":"n0","dest":"lin-kv"}"#, "\r\n{"]),
         Ok(vec![expected])
@@ -86,7 +94,6 @@ fn invalid_lines_are_quoted() {
     ] {
         check(line, Stop::NotMessage);
     }
-    check(r#"{"src":"n1","dest":"c1","body":{}}"#, Stop::WrongSource);
     assert_eq!(messages(&[&*"x".repeat(1 << 20); 9]), Err(Stop::TooMuchOutput));
 }
 
@@ -148,6 +155,7 @@ fn the_least_recently_used_binaries_are_unloaded() {
         registry.insert(Loaded {
             digest: index.to_string(),
             file_bytes: 4 << 20,
+            services: Vec::new(),
             factory: Arc::new(|| None),
         });
         assert!(registry.get("0").is_some());

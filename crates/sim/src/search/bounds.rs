@@ -23,7 +23,7 @@ pub struct Bounds {
     pub messages: Option<u32>,
     /// The maximum number of unique states.
     pub states: u64,
-    /// The memory limit, in estimated bytes.
+    /// The memory limit, in bytes.
     pub bytes: u64,
     /// The durability model for writes.
     pub disks: DiskModel,
@@ -48,7 +48,7 @@ impl Default for Bounds {
             commands: Some(1),
             depth: None,
             messages: None,
-            states: 1_000_000,
+            states: 10_000_000,
             bytes: 1 << 29,
             disks: DiskModel::Immediate,
             stop_condition: StopCondition::FirstViolation,

@@ -1,7 +1,6 @@
 //! Converts a path found by the search into a replayable counterexample.
 
-use super::state::{State, TransitionDetails};
-use super::{ROOT, Search, SearchEdge};
+use super::Search;
 use crate::action::{Action, ActionTime, ScheduledAction};
 use crate::monitor::MonitorStatus;
 use crate::run::Run;
@@ -30,42 +29,12 @@ impl Search {
     pub fn counterexample(&self, id: &str) -> Option<Counterexample> {
         let checked = self.properties.iter().find(|checked| checked.id == id)?;
         let edge = checked.discovery.as_ref()?.edge?;
-        let actions = self.actions_to(edge);
+        let actions = [self.root_actions.clone(), self.space.actions_through(edge)].concat();
         // Time does not advance in the search. Space the actions out, unless the result then fails to
         // reproduce.
         let runs = [ACTION_INTERVAL_US, 0].map(|interval_us| self.trim(checked.id, &actions, interval_us));
         let reproduced = runs.iter().position(|run| run.is_reproduced).unwrap_or(0);
         runs.into_iter().nth(reproduced)
-    }
-
-    /// Returns the actions from the start of the search through `edge`.
-    fn actions_to(&self, edge: SearchEdge) -> Vec<(Action, u32)> {
-        let mut ordinals = vec![edge.ordinal];
-        let mut index = edge.parent;
-        while index != ROOT {
-            let parent_edge = self.edges[index as usize];
-            ordinals.push(parent_edge.ordinal);
-            index = parent_edge.parent;
-        }
-        let mut actions = self.root_actions.clone();
-        let mut scratch = TransitionDetails::default();
-        let mut state = self.root.clone();
-        for ordinal in ordinals.into_iter().rev() {
-            let Some(next) = self.successor(&state, ordinal, &mut scratch) else { break };
-            actions.append(&mut scratch.actions);
-            state = next;
-        }
-        actions
-    }
-
-    fn successor(&self, state: &State, ordinal: u32, scratch: &mut TransitionDetails) -> Option<State> {
-        let mut successors = state.expand(&self.bounds);
-        loop {
-            let (index, next) = successors.next(scratch)?;
-            if index == ordinal {
-                return Some(next);
-            }
-        }
     }
 
     /// Builds a counterexample without the actions after the triggering step, such as write completions that

@@ -24,30 +24,45 @@
 //! **Symmetry reduction.** If the config declares interchangeable nodes, only one of the states that differ
 //! by a permutation of them is explored ([`Symmetry`]). Verdicts and counterexample depths are unaffected.
 //!
+//! **Storage.** A visited state takes a hash and an edge of the search tree, and one that awaits expansion also a
+//! vector of ids, about 50 bytes in all (`components`). Successors are computed on these vectors from cached results
+//! of nodes (`outcomes`) and monitors (`monitor_cache`). For any other result, the complete state is rebuilt by
+//! replaying its path (`tree`). Nothing else is kept, so memory use is counted rather than estimated.
+//!
 //! The search uses no threads or clock and is independent of any protocol. The caller drives it incrementally
 //! with [`Search::step`].
 
 mod bounds;
+mod compact;
+mod components;
 mod counterexample;
+mod hash_table;
+mod monitor_cache;
+mod outcomes;
 mod permuted_hashes;
+mod space;
 mod state;
 mod symmetry;
-mod symmetry_check;
-mod visited;
+mod transition;
+mod tree;
+mod validation;
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 pub use bounds::{Bounds, DiskModel, IncompleteReason, StopCondition};
+use compact::{CompactState, Frontier};
 pub use counterexample::Counterexample;
-use state::{State, TransitionDetails};
+use hash_table::HashTable;
+use space::{Expansion, StateSpace, Successor};
+use state::State;
+use symmetry::Permutations;
 pub use symmetry::{Symmetry, SymmetryOffReason};
-pub use symmetry_check::{SymmetryCounts, count_symmetry_classes};
-use visited::VisitedSet;
+use tree::SearchEdge;
+pub use validation::{SymmetryCounts, count_symmetry_classes};
 
 use crate::SimConfig;
 use crate::action::{Action, ScheduledAction};
-use crate::monitor::PropertyKind;
+use crate::monitor::{MonitorStatus, Property, PropertyKind};
 use crate::names::Evidence;
 use crate::run::Run;
 
@@ -85,43 +100,26 @@ use crate::run::Run;
 /// ```
 pub struct Search {
     config: Arc<SimConfig>,
-    bounds: Arc<Bounds>,
     prefix: Vec<ScheduledAction>,
     /// The actions that turned the starting state into the root, in order.
     root_actions: Vec<(Action, u32)>,
     /// The step after which the search starts.
     start: u64,
     start_us: u64,
-    root: State,
-    visited: VisitedSet,
-    /// The incoming edge of each unique state.
-    edges: Vec<SearchEdge>,
-    frontier: VecDeque<FrontierEntry>,
+    space: StateSpace,
+    /// The hashes of the unique states.
+    visited: HashTable<()>,
+    /// The states that await expansion. They leave in the order of their indices in the search tree.
+    frontier: Frontier,
+    /// The cursor over successors, kept for its buffers.
+    expansion: Expansion,
     properties: Vec<CheckedProperty>,
     generated: u64,
-    expanded: u64,
+    expanded: u32,
     depth: u32,
-    frontier_bytes: u64,
+    peak_bytes: u64,
     limits: Vec<IncompleteReason>,
-    symmetry: Symmetry,
-    is_stopped: bool,
-    reads_clock: bool,
-    scratch: TransitionDetails,
-}
-
-/// An edge of the search tree: a parent state and the ordinal of one of its successors.
-#[derive(Clone, Copy, Debug)]
-struct SearchEdge {
-    parent: u32,
-    ordinal: u32,
-}
-
-/// A state awaiting expansion.
-struct FrontierEntry {
-    index: u32,
-    depth: u32,
-    bytes: u32,
-    state: State,
+    permutations: Result<Arc<Permutations>, SymmetryOffReason>,
 }
 
 /// A property being checked.
@@ -156,7 +154,7 @@ pub struct Progress {
     pub queued: u64,
     /// The maximum depth reached, in transitions.
     pub depth: u32,
-    /// Estimated bytes in use.
+    /// The most memory that the search has used, in bytes.
     pub bytes: u64,
     /// Whether the search has finished.
     pub is_done: bool,
@@ -197,42 +195,36 @@ pub struct SearchResult {
     pub verdict: SearchVerdict,
 }
 
-/// The index of the root state.
-const ROOT: u32 = 0;
-
 impl Search {
     /// Creates a search from the state after `step`, or after all nodes have booted if that is later.
     pub fn new(run: &Run, step: u64, bounds: Bounds) -> Self {
         let (sim_state, prefix) = run.search_start_state(step);
         let (start, start_us) = (sim_state.world.steps(), sim_state.world.now_us());
-        let mut scratch = TransitionDetails::default();
-        let (mut root, root_actions) = State::root(sim_state, &bounds, &mut scratch);
-        let symmetry = enable_symmetry(&mut root, run, &bounds);
-        let mut search = Self {
+        let (root, root_actions) = State::root(sim_state, &bounds);
+        let permutations = Permutations::new(run.config().symmetry.as_ref(), &root, &bounds).map(Arc::new);
+        let properties = checked_properties(run, &root, &bounds);
+        let (space, expansion) = StateSpace::new(root, bounds, permutations.clone().ok());
+        let (mut visited, mut frontier) = (HashTable::default(), Frontier::default());
+        visited.insert(space.components.hash(&expansion.parent), ());
+        frontier.push(&expansion.parent);
+        Self {
             config: run.config().clone(),
-            properties: checked_properties(run, &root, &bounds),
             prefix,
             root_actions,
             start,
             start_us,
-            visited: VisitedSet::default(),
-            edges: vec![SearchEdge { parent: ROOT, ordinal: 0 }],
-            frontier: VecDeque::new(),
+            space,
+            visited,
+            frontier,
+            expansion,
+            properties,
             generated: 1,
             expanded: 0,
             depth: 0,
-            frontier_bytes: 0,
+            peak_bytes: 0,
             limits: Vec::new(),
-            symmetry,
-            is_stopped: false,
-            reads_clock: false,
-            scratch,
-            root: root.clone(),
-            bounds: Arc::new(bounds),
-        };
-        search.visited.insert(root.hash(&search.bounds));
-        search.enqueue(ROOT, 0, root);
-        search
+            permutations,
+        }
     }
 
     /// Runs until at least `batch_size` more states have been generated or the search finishes.
@@ -255,23 +247,26 @@ impl Search {
     pub fn progress(&self) -> Progress {
         Progress {
             generated: self.generated,
-            unique: self.edges.len() as u64,
-            expanded: self.expanded,
-            queued: self.frontier.len() as u64,
+            unique: u64::from(self.space.tree.len()),
+            expanded: u64::from(self.expanded),
+            queued: self.frontier.len(),
             depth: self.depth,
-            bytes: self.estimated_bytes(),
+            bytes: self.peak_bytes,
             is_done: self.is_done(),
         }
     }
 
     /// Returns the bounds of the search.
     pub fn bounds(&self) -> &Bounds {
-        &self.bounds
+        &self.space.bounds
     }
 
     /// Returns whether symmetry reduction is in use.
     pub fn symmetry(&self) -> Symmetry {
-        self.symmetry
+        match &self.permutations {
+            Ok(permutations) => Symmetry::On { permutations: permutations.count() as u32 },
+            Err(reason) => Symmetry::Off(*reason),
+        }
     }
 
     /// Returns the limits hit so far that prevent the search from being exhaustive.
@@ -281,7 +276,7 @@ impl Search {
 
     /// Returns whether every state within the budgets was visited.
     pub fn is_exhausted(&self) -> bool {
-        self.frontier.is_empty() && self.limits.is_empty()
+        self.is_done() && self.limits.is_empty()
     }
 
     /// Returns the current result for each property, in the variant's order.
@@ -305,11 +300,7 @@ impl Search {
     }
 
     fn is_done(&self) -> bool {
-        self.is_stopped || self.frontier.is_empty()
-    }
-
-    fn estimated_bytes(&self) -> u64 {
-        self.frontier_bytes + self.visited.bytes() + (self.edges.capacity() * size_of::<SearchEdge>()) as u64
+        self.frontier.len() == 0
     }
 
     fn record_limit(&mut self, limit: IncompleteReason) {
@@ -320,101 +311,85 @@ impl Search {
 
     fn halt(&mut self, limit: IncompleteReason) {
         self.record_limit(limit);
-        self.is_stopped = true;
-        // Free the frontier, since the caller may keep the search for its results.
-        self.frontier = VecDeque::new();
-        self.frontier_bytes = 0;
-    }
-
-    fn enqueue(&mut self, index: u32, depth: u32, state: State) {
-        let bytes = state.unshared_bytes();
-        self.frontier_bytes += u64::from(bytes);
-        self.frontier.push_back(FrontierEntry { index, depth, bytes, state });
+        // Free both, since the caller may keep the search for its results.
+        (self.frontier, self.visited) = Default::default();
     }
 
     fn expand_next(&mut self) {
-        let Some(entry) = self.frontier.pop_front() else { return };
-        self.frontier_bytes -= u64::from(entry.bytes);
-        let mut scratch = std::mem::take(&mut self.scratch);
-        let bounds = self.bounds.clone();
-        let mut successors = entry.state.expand(&bounds);
-        while let Some((ordinal, next)) = successors.next(&mut scratch) {
-            self.visit(&entry, ordinal, next, &scratch);
-            if self.is_stopped {
-                break;
+        let mut expansion = std::mem::take(&mut self.expansion);
+        if self.frontier.pop_into(&mut expansion.parent) {
+            self.space.expand(self.expanded, &mut expansion);
+            while let Some(successor) = self.space.advance(&mut expansion) {
+                if let Err(limit) = self.visit(successor, &expansion.next) {
+                    self.halt(limit);
+                    break;
+                }
             }
+            self.expanded += 1;
         }
-        self.scratch = scratch;
-        self.expanded += 1;
+        self.expansion = expansion;
     }
 
-    /// Records a successor's property results and enqueues it if it is new.
-    fn visit(&mut self, from: &FrontierEntry, ordinal: u32, mut next: State, scratch: &TransitionDetails) {
-        let depth = from.depth + 1;
-        let edge = SearchEdge { parent: from.index, ordinal };
-        if scratch.reads_clock && !self.reads_clock {
-            self.reads_clock = true;
+    /// Records a successor's property results and enqueues it if it is new. Fails if the search must stop.
+    fn visit(&mut self, successor: Successor, state: &CompactState) -> Result<(), IncompleteReason> {
+        if self.space.reads_clock {
             self.record_limit(IncompleteReason::Clock);
         }
-        self.record_discoveries(&from.state, &next, edge, depth);
-        if self.is_stopped || scratch.is_no_op {
-            return;
+        if self.record_discoveries(successor.edge, state.depth) && self.should_stop() {
+            self.depth = self.depth.max(state.depth);
+            self.generated += 1;
+            return Err(IncompleteReason::Found);
+        }
+        if successor.is_no_op {
+            return Ok(());
         }
         self.generated += 1;
-        if self.bounds.messages.is_some_and(|max| next.message_count() > max as usize) {
-            return self.record_limit(IncompleteReason::Messages);
+        if self.bounds().messages.is_some_and(|max| state.messages.len() > max as usize) {
+            self.record_limit(IncompleteReason::Messages);
+            return Ok(());
         }
-        next.update_permuted_hashes(&from.state);
-        if !self.visited.insert(next.hash(&self.bounds)) {
-            return;
+        if !self.visited.insert(self.space.components.hash(state), ()) {
+            return Ok(());
         }
-        self.depth = self.depth.max(depth);
-        let index = self.edges.len() as u32;
-        self.edges.push(edge);
-        if self.bounds.depth.is_some_and(|max| depth >= max) {
+        self.depth = self.depth.max(state.depth);
+        self.space.tree.push(successor.edge);
+        if self.bounds().depth.is_some_and(|max| state.depth >= max) {
             self.record_limit(IncompleteReason::Depth);
         } else {
-            self.enqueue(index, depth, next);
+            self.frontier.push(state);
         }
-        self.check_limits();
+        self.check_limits()
     }
 
-    fn check_limits(&mut self) {
-        if self.edges.len() as u64 >= self.bounds.states.min(u64::from(u32::MAX)) {
-            self.halt(IncompleteReason::States);
-        } else if self.estimated_bytes() > self.bounds.bytes {
-            self.halt(IncompleteReason::Memory);
+    fn check_limits(&mut self) -> Result<(), IncompleteReason> {
+        let parts = [self.space.bytes(), self.visited.bytes(), self.frontier.bytes()];
+        self.peak_bytes = self.peak_bytes.max(parts.into_iter().map(|bytes| bytes as u64).sum());
+        if u64::from(self.space.tree.len()) >= self.bounds().states.min(u64::from(u32::MAX)) {
+            Err(IncompleteReason::States)
+        } else if self.peak_bytes > self.bounds().bytes {
+            Err(IncompleteReason::Memory)
+        } else {
+            Ok(())
         }
     }
 
-    fn record_discoveries(&mut self, before: &State, after: &State, edge: SearchEdge, depth: u32) {
-        if !after.has_property_update {
-            return;
-        }
-        for (id, evidence) in after.newly_triggered(before) {
-            let Some(checked) = self.properties.iter_mut().find(|checked| checked.id == id) else { continue };
-            if checked.discovery.is_none() {
-                checked.discovery = Some(FoundPath { edge: Some(edge), depth, evidence });
+    /// Records the results of the monitors that ran for a successor, and returns whether a property triggered for the
+    /// first time. A cached result was recorded when it was computed.
+    fn record_discoveries(&mut self, edge: SearchEdge, depth: u32) -> bool {
+        let mut has_discovery = false;
+        for monitor in &self.space.observed {
+            if let Some(checked) =
+                self.properties.iter_mut().find(|checked| checked.id == monitor.property.id)
+            {
+                has_discovery |= checked.record(&monitor.property, Some(edge), depth);
             }
         }
-        for id in after.limit_exceeded_ids() {
-            if let Some(checked) = self.properties.iter_mut().find(|checked| checked.id == id) {
-                checked.is_limit_exceeded = true;
-            }
-        }
-        for checked in self.properties.iter_mut().filter(|checked| !checked.premise_held) {
-            checked.premise_held = after.premise_held(checked.id);
-        }
-        if self.should_stop() {
-            self.depth = self.depth.max(depth);
-            self.generated += 1;
-            self.halt(IncompleteReason::Found);
-        }
+        has_discovery
     }
 
     fn should_stop(&self) -> bool {
         let is_found = |checked: &CheckedProperty| checked.discovery.is_some();
-        match self.bounds.stop_condition {
+        match self.bounds().stop_condition {
             StopCondition::FirstViolation => {
                 let is_new = |checked: &CheckedProperty| {
                     matches!(&checked.discovery, Some(FoundPath { edge: Some(_), .. }))
@@ -430,24 +405,28 @@ impl Search {
     }
 }
 
-/// Enables symmetry reduction on the root state if it is sound.
-fn enable_symmetry(root: &mut State, run: &Run, bounds: &Bounds) -> Symmetry {
-    match root.permutations(run.config().symmetry.as_ref(), bounds) {
-        Ok(permutations) => {
-            let count = permutations.count() as u32;
-            root.set_permutations(Arc::new(permutations));
-            Symmetry::On { permutations: count }
-        }
-        Err(reason) => Symmetry::Off(reason),
+impl CheckedProperty {
+    /// Records the property's status after `edge`, or at the root. Returns whether it triggered for the first time.
+    fn record(&mut self, property: &Property, edge: Option<SearchEdge>, depth: u32) -> bool {
+        self.is_limit_exceeded |= property.is_limit_exceeded();
+        self.premise_held |= property.premise_count > 0;
+        let (None, MonitorStatus::Triggered { evidence, .. }) = (&self.discovery, &property.status) else {
+            return false;
+        };
+        self.discovery = Some(FoundPath { edge, depth, evidence: evidence.clone() });
+        true
     }
 }
 
 fn checked_properties(run: &Run, root: &State, bounds: &Bounds) -> Vec<CheckedProperty> {
     let selected = run.config().properties.iter().filter(|property| bounds.includes_property(property.id));
-    let checked = |id, kind| {
-        let discovery = root.evidence(id).map(|evidence| FoundPath { edge: None, depth: 0, evidence });
-        let is_limit_exceeded = root.limit_exceeded_ids().any(|other| other == id);
-        CheckedProperty { id, kind, discovery, is_limit_exceeded, premise_held: root.premise_held(id) }
+    let checked = |&Property { id, kind, .. }: &Property| {
+        let mut checked =
+            CheckedProperty { id, kind, discovery: None, is_limit_exceeded: false, premise_held: false };
+        if let Some(monitor) = root.monitors.iter().find(|monitor| monitor.property.id == id) {
+            checked.record(&monitor.property, None, 0);
+        }
+        checked
     };
-    selected.map(|property| checked(property.id, property.kind)).collect()
+    selected.map(checked).collect()
 }

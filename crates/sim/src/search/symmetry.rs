@@ -7,12 +7,12 @@
 //! remains a valid run.
 
 use std::any::Any;
-use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use serde_json::Value;
 
 use super::bounds::Bounds;
+use super::state::State;
 use crate::hash::{StableHasher, stable_hash};
 use crate::monitor::Property;
 use crate::type_erasure::{InterchangeableNodes, SYMMETRY_SUPPORTED};
@@ -56,9 +56,6 @@ pub enum SymmetryOffReason {
     Browser,
 }
 
-/// One hash per permutation.
-pub(super) type HashPerPermutation = Arc<[u64]>;
-
 /// All permutations of the interchangeable nodes, starting with the identity.
 #[derive(Debug)]
 pub(super) struct Permutations {
@@ -70,13 +67,13 @@ pub(super) struct Permutations {
 }
 
 impl Permutations {
-    /// Returns the permutations that are valid for a search from `world`.
-    pub(super) fn new<'a>(
+    /// Returns the permutations that are valid for a search from `root`.
+    pub(super) fn new(
         declared: Option<&InterchangeableNodes>,
-        world: &World,
-        properties: impl Iterator<Item = &'a Property>,
+        root: &State,
         bounds: &Bounds,
     ) -> Result<Self, SymmetryOffReason> {
+        let (world, properties) = (&root.world, root.monitors.iter().map(|monitor| &monitor.property));
         let &InterchangeableNodes { ref groups, serialize_state } =
             declared.ok_or(SymmetryOffReason::Undeclared)?;
         let exists = |id: &NodeId| world.node(*id).is_some();
@@ -95,17 +92,12 @@ impl Permutations {
         Ok(Self { images: group_permutations(&groups)?, nodes: groups.concat(), serialize_state })
     }
 
-    /// Returns only the identity, whose hashes distinguish the same states as the ordinary hash.
-    pub(super) fn identity(&self) -> Self {
-        Self { nodes: Vec::new(), images: vec![Vec::new()], serialize_state: self.serialize_state }
-    }
-
     pub(super) fn count(&self) -> usize {
         self.images.len()
     }
 
     /// Hashes a tree under each permutation.
-    pub(super) fn hash_row(&self, tree: &PermutableHash) -> HashPerPermutation {
+    pub(super) fn hash_row(&self, tree: &PermutableHash) -> Vec<u64> {
         self.images.iter().map(|image| self.hash(tree, image)).collect()
     }
 
@@ -304,7 +296,7 @@ mod tests {
         }
     }
 
-    fn hashes(value: &Value) -> HashPerPermutation {
+    fn hashes(value: &Value) -> Vec<u64> {
         let permutations = permutations(&[servers(3)]);
         permutations.hash_row(&permutations.tree(value))
     }
@@ -326,7 +318,7 @@ mod tests {
     #[test]
     fn permuted_values_have_the_same_hash_set() {
         let (one, other) = (json!({"n1": 1, "n2": ["n3", 2]}), json!({"n3": 1, "n1": ["n2", 2]}));
-        let sorted = |row: HashPerPermutation| row.iter().copied().collect::<BTreeSet<u64>>();
+        let sorted = |row: Vec<u64>| row.into_iter().collect::<BTreeSet<u64>>();
         assert_ne!(hashes(&one)[0], hashes(&other)[0]);
         assert_eq!(sorted(hashes(&one)), sorted(hashes(&other)));
         for inequivalent in [

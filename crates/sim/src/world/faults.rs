@@ -110,8 +110,10 @@ impl World {
         if self.network != self.config.network {
             faults.push(ActiveFault::Network);
         }
+        // A search never changes the held messages, so this does not count as reading the messages in flight.
         let mut held: Vec<MessageId> = self
-            .messages_in_flight()
+            .messages_in_flight
+            .iter()
             .filter(|in_flight| in_flight.held)
             .map(InFlightMessage::message_id)
             .collect();

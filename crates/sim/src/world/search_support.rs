@@ -1,11 +1,13 @@
-//! The world's interface to the model checker: enabled actions, transitions, and hashes that ignore time and
+//! The world's interface to the model checker: transitions, and hashes that ignore time and
 //! history.
 //!
 //! During a search, scheduling is manual and time does not advance. Transitions are ordinary actions, so
 //! every path can be written as a run spec.
 
+use std::hash::{Hash, Hasher};
+
 use faultscope_core::NodeId;
-use faultscope_core::collections::sort;
+use faultscope_core::collections::sort_by_key;
 
 use super::{Step, World};
 use crate::action::Action;
@@ -14,12 +16,20 @@ use crate::network::{DeliveryOutcome, InFlightMessage, MessageId};
 use crate::node::{ChoiceLog, EffectList, HeldOutput, Node, Status};
 use crate::type_erasure::Payload;
 
-/// The cached hash of the in-flight message in one slot.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct MessageDigest {
-    id: u64,
-    /// The hash of the sender, receiver and body.
-    hash: u64,
+/// The content of a message, without its ids and times.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct MessageKey {
+    from: NodeId,
+    pub(crate) to: NodeId,
+    /// The hash of the body.
+    body: u64,
+}
+
+impl MessageKey {
+    /// Returns the sender and the receiver.
+    pub(crate) const fn link(self) -> (NodeId, NodeId) {
+        (self.from, self.to)
+    }
 }
 
 impl World {
@@ -68,36 +78,28 @@ impl World {
         self.node(id).is_some_and(|node| !node.writes.is_empty())
     }
 
-    /// Returns each distinct deliverable message and whether its receiver is up. On FIFO links, returns only
-    /// the head of each link.
-    pub(crate) fn deliverable_messages(&self, digests: &[MessageDigest]) -> Vec<(MessageId, bool)> {
-        let fifo = self.network.fifo;
-        let mut heads: Vec<(u64, &InFlightMessage)> = Vec::new();
-        for (message, digest) in self.messages_in_flight.slots().zip(digests) {
-            let Some(message) = message.filter(|message| message.is_deliverable()) else { continue };
-            let same = |head: &&mut (u64, &InFlightMessage)| {
-                if fifo {
-                    (head.1.from, head.1.to) == (message.from, message.to)
-                } else {
-                    head.0 == digest.hash
-                }
-            };
-            match heads.iter_mut().find(same) {
-                Some(head) if message.ordinal < head.1.ordinal => *head = (digest.hash, message),
-                Some(_) => {}
-                None => heads.push((digest.hash, message)),
-            }
-        }
-        // Sort by id so that the order does not depend on slot assignment.
-        let mut deliverable: Vec<(MessageId, bool)> = heads
-            .into_iter()
-            .map(|(_, message)| {
-                let id = MessageId { from: message.from, to: message.to, ordinal: message.ordinal };
-                (id, self.status(message.to) == Status::Up)
-            })
-            .collect();
-        sort(&mut deliverable);
-        deliverable
+    /// Returns the id of the oldest deliverable message with this content.
+    pub(crate) fn oldest_message(&self, key: MessageKey) -> Option<MessageId> {
+        let on_link =
+            self.messages_in_flight.iter().filter(|message| (message.from, message.to) == key.link());
+        let equal = on_link.filter(|message| message.is_deliverable() && message.key() == key);
+        equal.map(InFlightMessage::message_id).min()
+    }
+
+    /// Returns the messages in flight, except for the run's first `count`, sorted by sender, receiver and ordinal.
+    pub(crate) fn messages_after(&self, count: u64) -> Vec<&InFlightMessage> {
+        let mut messages: Vec<_> =
+            self.messages_in_flight.iter().filter(|message| message.id > count).collect();
+        sort_by_key(&mut messages, |message| message.message_id());
+        messages
+    }
+
+    /// Returns whether only some copies of a duplicated message are deliverable, or only some are in an inbox.
+    pub(crate) fn has_unequal_duplicates(&self) -> bool {
+        let flags = |message: &InFlightMessage| (message.is_deliverable(), message.waiting);
+        self.messages_after(0)
+            .windows(2)
+            .any(|pair| pair[0].id == pair[1].id && flags(pair[0]) != flags(pair[1]))
     }
 
     /// Returns whether the node is a client that is ready for its next workload command.
@@ -107,9 +109,6 @@ impl World {
             && node.workload_op.is_none()
             && self.config.factory.workload_delay_us(node.workload_issued).is_some()
     }
-
-    /// The size of one message slot, in bytes.
-    pub(crate) const MESSAGE_SLOT_BYTES: usize = size_of::<Option<InFlightMessage>>();
 
     /// Returns whether links deliver messages in order.
     pub(crate) fn is_fifo(&self) -> bool {
@@ -132,60 +131,6 @@ impl World {
         self.nodes().any(|node| node.id.is_client() && next_delay(node).is_some())
     }
 
-    /// Iterates over all message slots, including empty ones.
-    pub(crate) fn message_slots(&self) -> impl Iterator<Item = Option<&InFlightMessage>> {
-        self.messages_in_flight.slots()
-    }
-
-    pub(crate) fn in_flight_count(&self) -> usize {
-        self.messages_in_flight.iter().count()
-    }
-
-    /// Returns the number of message slots, including empty ones.
-    pub(crate) fn message_slot_count(&self) -> usize {
-        self.messages_in_flight.slots().count()
-    }
-
-    /// Computes the digests of new messages and returns how many it computed.
-    pub(crate) fn update_message_digests(&self, digests: &mut Vec<MessageDigest>) -> u32 {
-        let mut computed = 0;
-        digests.resize(self.message_slot_count(), MessageDigest::default());
-        for (message, digest) in self.messages_in_flight.slots().zip(digests) {
-            match message {
-                Some(message) if digest.id != message.id => {
-                    *digest = MessageDigest { id: message.id, hash: message_hash(message) };
-                    computed += 1;
-                }
-                Some(_) => {}
-                None => digest.id = 0,
-            }
-        }
-        computed
-    }
-
-    /// Hashes the deliverable messages as a multiset, or as per-link queues if links are FIFO.
-    pub(crate) fn messages_hash(&self, digests: &[MessageDigest]) -> u64 {
-        let mut sum = 0_u64;
-        for (message, digest) in self.messages_in_flight.slots().zip(digests) {
-            let Some(message) = message.filter(|message| message.is_deliverable()) else { continue };
-            let position = if self.network.fifo { self.position_on_link(message) } else { 0 };
-            let mut hasher = StableHasher::new(digest.hash);
-            hasher.write_word(position << 1 | u64::from(message.waiting));
-            // A sum, because a multiset has no order.
-            sum = sum.wrapping_add(std::hash::Hasher::finish(&hasher));
-        }
-        sum
-    }
-
-    fn position_on_link(&self, message: &InFlightMessage) -> u64 {
-        let is_before = |other: &&InFlightMessage| {
-            other.is_deliverable()
-                && (other.from, other.to) == (message.from, message.to)
-                && other.ordinal < message.ordinal
-        };
-        self.messages_in_flight.iter().filter(is_before).count() as u64
-    }
-
     /// Hashes the pending commands.
     pub(crate) fn hash_commands(&self, hasher: &mut StableHasher) {
         for (&op, pending) in &self.pending_commands {
@@ -196,42 +141,26 @@ impl World {
         hasher.write_word(self.pending_commands.len() as u64);
     }
 
-    /// Returns the nodes' `Arc`s, servers first.
-    pub(crate) fn node_arcs(&self) -> impl ExactSizeIterator<Item = &std::sync::Arc<Node>> {
-        NodeIter { servers: self.servers.iter(), clients: self.clients.iter() }
+    /// Hashes what [`World::hash_commands`] leaves out, but a transition or a monitor can depend on.
+    pub(crate) fn hash_command_details(&self, hasher: &mut StableHasher) {
+        (self.next_op, self.last_reply_us).hash(hasher);
+        for pending in self.pending_commands.values() {
+            (pending.called_us, pending.progress_us, pending.incarnation).hash(hasher);
+        }
     }
 }
-
-/// An iterator over servers and then clients. Unlike `std::iter::Chain`, it implements `ExactSizeIterator`.
-struct NodeIter<'a> {
-    servers: std::slice::Iter<'a, std::sync::Arc<Node>>,
-    clients: std::slice::Iter<'a, std::sync::Arc<Node>>,
-}
-
-impl<'a> Iterator for NodeIter<'a> {
-    type Item = &'a std::sync::Arc<Node>;
-    fn next(&mut self) -> Option<Self::Item> {
-        self.servers.next().or_else(|| self.clients.next())
-    }
-    fn size_hint(&self) -> (usize, Option<usize>) {
-        let length = self.servers.len() + self.clients.len();
-        (length, Some(length))
-    }
-}
-
-impl ExactSizeIterator for NodeIter<'_> {}
 
 impl InFlightMessage {
     /// Returns whether the message is neither held nor due to be dropped.
     pub(crate) fn is_deliverable(&self) -> bool {
         self.outcome == DeliveryOutcome::Arrive && !self.held
     }
-}
 
-fn message_hash(message: &InFlightMessage) -> u64 {
-    let mut hasher = StableHasher::new(u64::from(message.from.code()) << 16 | u64::from(message.to.code()));
-    message.body.hash_into(&mut hasher);
-    std::hash::Hasher::finish(&hasher)
+    pub(crate) fn key(&self) -> MessageKey {
+        let mut hasher = StableHasher::new(0);
+        self.body.hash_into(&mut hasher);
+        MessageKey { from: self.from, to: self.to, body: hasher.finish() }
+    }
 }
 
 impl Node {
@@ -258,6 +187,19 @@ impl Node {
             hasher.write_word(u64::from(*pick));
         }
         hasher.write_word(self.workload_issued << 1 | u64::from(self.workload_op.is_some()));
+    }
+
+    /// Hashes what [`Node::hash_canonical`] leaves out, but a transition or a monitor can depend on. The other fields
+    /// are constant during a search, follow from these, or affect only the ids and times of messages.
+    pub(crate) fn hash_details(&self, hasher: &mut StableHasher) {
+        (self.since_us, self.incarnation, self.next_write, self.inbox.len(), self.workload_op).hash(hasher);
+        for timer in &self.timers {
+            (timer.slot, timer.set_us, timer.fires_us).hash(hasher);
+        }
+        for write in &self.writes {
+            (write.issued_us, write.durable_at_us).hash(hasher);
+        }
+        self.machine.hash_details(hasher);
     }
 }
 

@@ -187,6 +187,7 @@ fn clock_drifts_from_set_time_and_steps() {
         3_193_500
     );
     assert_eq!(wall_us(vec![at(1_000_000, "clock.n1.500.100000"), at(2_000_000, "clock.n1.0")]), 3_000_000);
+    assert_eq!(wall_us(vec![at(1_000_000, "step.n1.-86400000000")]), 3_000_000 - 86_400_000_000);
 }
 
 #[test]

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_sim::{
     Action, Bounds, Counterexample, DiskModel, Evidence, FnMonitor, IncompleteReason, InterchangeableNodes,
-    KeyedRandom, MonitorStatus, Observation, Property, PropertyId, PropertyKind, Run, Search, SearchVerdict,
-    SimConfig, Status, Step, StepKind, StopCondition, Symmetry, SymmetryOffReason, TypedFactory, World,
-    count_symmetry_classes,
+    KeyedRandom, MonitorStatus, Node, Observation, Progress, Property, PropertyId, PropertyKind, Run, Search,
+    SearchVerdict, SimConfig, Status, Step, StepKind, StopCondition, Symmetry, SymmetryOffReason,
+    TypedFactory, World, count_symmetry_classes,
 };
 
 use super::{IGNORES_HIGHER_IDS, READS_CLOCK, Toy, ToyCommand, ToyMessage, at, toy_config};
@@ -262,6 +262,102 @@ fn time_dependent_example_replays_at_one_instant() {
     let late: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Reply);
     let (_, run) = expect_example(&run_search(&run_with_target(late, &[]), 0, small_bounds()));
     assert!(run.actions.last().is_some_and(|scheduled| scheduled.time.at_us > 2_000));
+}
+
+/// Asserts that a search finds the same with and without its caches.
+#[track_caller]
+fn assert_cache_is_exact(run: &Run, step: u64, bounds: &Bounds) {
+    let searches =
+        [Search::new(run, step, bounds.clone()), Search::new(run, step, bounds.clone()).without_cache()];
+    let [cached, uncached] = searches.map(|mut search| {
+        let progress = Progress { bytes: 0, ..search.step(u64::MAX) };
+        (progress, search.results(), search.counterexample("seen"))
+    });
+    assert_eq!(cached, uncached);
+    assert!(cached.0.unique > 500, "{cached:?}");
+}
+
+fn faulty_bounds() -> Bounds {
+    let one = Some(1);
+    Bounds {
+        crashes: one,
+        drops: one,
+        duplicates: one,
+        pauses: one,
+        timers: Some(2),
+        states: 3_000,
+        ..small_bounds()
+    }
+}
+
+/// Each monitor stores something that the step's own node does not determine.
+#[test]
+fn cached_monitors_may_read_anything() {
+    // Skip most steps, or else the last value and the step would determine a counter's next value.
+    fn store(state: &mut u64, step: &Step, value: u64) -> Observation {
+        if step.kind == StepKind::Timer || step.kind == StepKind::Deliver && step.node == Some(N1) {
+            *state = value;
+        }
+        Observation::NotApplicable
+    }
+    fn count(node: Option<&Node>) -> u64 {
+        node.and_then(Node::machine::<Toy>).map_or(0, |toy| toy.count)
+    }
+    let monitors: [fn(&mut u64, &World, &Step) -> Observation; 12] = [
+        |state, world, step| store(state, step, count(world.node(N3))),
+        |state, world, step| store(state, step, count(world.servers().find(|node| count(Some(node)) > 0))),
+        |state, world, step| {
+            store(state, step, world.clients().map(|node| node.timers().len() as u64).sum::<u64>())
+        },
+        |state, world, step| store(state, step, world.active_faults().len() as u64),
+        |state, world, step| store(state, step, world.live_commands().count() as u64),
+        |state, world, step| store(state, step, world.messages_in_flight().count() as u64),
+        |state, world, step| store(state, step, world.messages_sent()),
+        |state, world, step| store(state, step, world.messages_lost()),
+        |state, world, step| store(state, step, world.steps()),
+        |state, _, step| store(state, step, step.number),
+        |state, _, step| store(state, step, step.message.unwrap_or(0)),
+        |state, _, step| store(state, step, step.sent.first().map_or(*state, |sent| sent.id)),
+    ];
+    for (index, observe) in monitors.into_iter().enumerate() {
+        println!("monitor {index}");
+        let monitor = FnMonitor::boxed(0, observe);
+        let properties = vec![Property::new(PropertyId::unchecked("seen"), PropertyKind::Sometimes, monitor)];
+        let run = Run::new(Arc::new(SimConfig { properties, ..toy_config(1, 3, 0..0) }), Vec::new());
+        assert_cache_is_exact(&run, 0, &faulty_bounds());
+    }
+}
+
+#[test]
+fn cached_transitions_match_executed_ones() {
+    let starts: [&[(u64, &str)]; 4] = [
+        &[],
+        &[(10_000, "oneway.n1.n3")],
+        // Messages wait in an inbox, which a crash empties.
+        &[(10_000, "pause.n2")],
+        // Only one copy of a message is held.
+        &[(1, "manual"), (2, "fire.n1.0"), (3, "finish.n1"), (4, "duplicate.n1-n2.1"), (5, "hold.n1-n2.1")],
+    ];
+    for (actions, fifo) in starts.into_iter().flat_map(|actions| [(actions, false), (actions, true)]) {
+        let mut config = SimConfig { properties: Vec::new(), ..toy_config(1, 3, 1_000..3_000) };
+        config.network.fifo = fifo;
+        let mut run =
+            Run::new(Arc::new(config), actions.iter().map(|&(at_us, action)| at(at_us, action)).collect());
+        run.play_until(40_000, u64::MAX);
+        for disks in [DiskModel::Immediate, DiskModel::Pending] {
+            assert_cache_is_exact(&run, run.len(), &Bounds { disks, ..faulty_bounds() });
+        }
+    }
+}
+
+/// The cursor can be between a `pick` and the action whose choice it fixes.
+#[test]
+fn choice_fixed_before_the_search_is_not_branched_on() {
+    let asks: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Reply);
+    let mut run = run_with_target(asks, &[(1, "manual"), (2, "pick.c1.1")]);
+    run.play_until(2, u64::MAX);
+    let (_, found) = expect_example(&run_search(&run, run.len(), small_bounds()));
+    assert_eq!(action_strings(&found)[1..4], ["pick.c1.1", "load.c1", "deliver.c1-n2.1"]);
 }
 
 /// Returns a toy run that declares its servers interchangeable.

@@ -8,7 +8,7 @@ use super::strings;
 pub(super) const SKILL: Skill =
     Skill { id: "two-generals", title: strings::GENERALS, lesson: "two-generals", propose };
 
-const ROUNDS: u64 = 3;
+const ROUNDS: i64 = 3;
 /// More than the longest round, in microseconds.
 const ROUND_US: u64 = 200_000;
 
@@ -55,7 +55,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
 /// Plays a round in which the message with the index `captured` is lost, and returns the generals who attack.
 fn play_round(
     run: &mut Simulation<General>,
-    round: u64,
+    round: i64,
     captured: Option<u8>,
 ) -> Result<Vec<NodeId>, Rejection> {
     if let Some(index) = captured {

@@ -82,11 +82,13 @@ fn stamp(
 }
 
 fn clock(run: &Simulation<Process>, node: NodeId) -> Result<Pair, Rejection> {
-    run.world().node(node).and_then(|node| node.machine()?.clock.hybrid()).or_reject()
+    let (time_ms, counter) =
+        run.world().node(node).and_then(|node| node.machine()?.clock.hybrid()).or_reject()?;
+    Ok((u64::try_from(time_ms).ok().or_reject()?, counter))
 }
 
 fn label((time_ms, counter): Pair) -> String {
-    Timestamp::Hybrid { time_ms, counter }.to_string()
+    Timestamp::Hybrid { time_ms: time_ms.cast_signed(), counter }.to_string()
 }
 
 fn figure(wall_ms: u64, own: Pair, sent: Pair) -> Figure {

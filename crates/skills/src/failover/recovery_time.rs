@@ -55,7 +55,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     })?;
     // The start-up and the cached address each decide half of the questions.
     let (outage, redirected_s) = (&second_site(&simulation)?.outage, redirected_s.or_reject()?);
-    let started_s = outage.started_us / SECOND_US;
+    let started_s = outage.started_us.unsigned_abs() / SECOND_US;
     require(if generator.case(2) == 0 { started_s > redirected_s } else { started_s < redirected_s })?;
     Ok(Question {
         prompt: text!(strings::RECOVERY_PROMPT),
@@ -93,7 +93,7 @@ impl Situation {
         let Self { crash_s, detect_s, decide_s, start_s, ttl_s, .. } = *self;
         let [detected_s, decided_s, started_s, served_s] =
             [outage.detected_us, outage.decided_us, outage.started_us, outage.served_us]
-                .map(|at_us| at_us / SECOND_US);
+                .map(|at_us| at_us.unsigned_abs() / SECOND_US);
         let since_crash = |at_s: u64| at_s.saturating_sub(crash_s);
         let value = since_crash(served_s);
         let mistakes = vec![

@@ -112,12 +112,12 @@ fn graph(execution: &Execution) -> Graph {
             Some(Note::Read { versions, .. }) => {
                 history.read(
                     id,
-                    versions[0].key as u8,
+                    versions[0].key.index,
                     versions[0].writer.map(|txn| txn.session.into()),
                     step,
                 );
             }
-            Some(Note::Wrote { version, .. }) => history.write(id, version.key as u8, step),
+            Some(Note::Wrote { version, .. }) => history.write(id, version.key.index, step),
             Some(Note::Committed { .. }) => history.commit(id),
             _ => {}
         }

@@ -68,7 +68,12 @@ pub(super) fn propose(generator: &mut Generator) -> Result<Question, Rejection> 
 impl Replica {
     fn observe(simulation: &Simulation<Quorum>, id: NodeId) -> Option<Self> {
         let record = simulation.world().node(id)?.durable()?.store.get(&1)?.first()?;
-        Some(Self { id, value: *record.items.first()?, version: record.version.number(), response_ms: None })
+        Some(Self {
+            id,
+            value: *record.items.first()?,
+            version: record.version.number().try_into().ok()?,
+            response_ms: None,
+        })
     }
 }
 

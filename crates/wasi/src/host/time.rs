@@ -55,7 +55,7 @@ impl Host {
     /// Returns a clock's value at time 0.
     pub(super) fn origin_ns(&self, clock: u32) -> Result<u64, Failure> {
         match clock {
-            0 => Ok(WALL_ORIGIN_NS + self.wall_offset_ns),
+            0 => Ok((WALL_ORIGIN_NS + self.wall_offset_ns).saturating_add_signed(self.wall_shift_ns)),
             // The two CPU-time clocks are monotonic too.
             1..=3 => Ok(MONOTONIC_ORIGIN_NS),
             _ => Err(errno::INVAL),

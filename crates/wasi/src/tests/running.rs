@@ -95,6 +95,17 @@ fn clocks_follow_virtual_time_and_randomness_follows_the_seed() {
 }
 
 #[test]
+fn setting_the_wall_clock_back_leaves_the_monotonic_clock() {
+    let step = "(call $print_clock (i32.const 1)) (call $print_clock (i32.const 0))";
+    for module in load_on_each_engine(&go(step)) {
+        let mut instance = Instance::new(&module, 1).unwrap();
+        instance.shift_wall_clock(-86_400_000_000);
+        let times = printed(&instance.run(7_000, b"", FUEL));
+        assert_eq!((times[0], times[1] / 1_000_000), (1_007_001_000, 1_767_139_200_007));
+    }
+}
+
+#[test]
 fn bad_arguments_and_missing_features_give_error_numbers() {
     let cases = [
         ("$write (i32.const 1) (i32.const 131071) (i32.const 2)", 21),

@@ -16,7 +16,7 @@ use crate::worker::JobWorker;
 
 /// What is checked, and the state of that check.
 pub(super) enum Progress {
-    Bugs(BugSearch),
+    Bugs(Box<BugSearch>),
     Efficiency(EfficiencyCheck),
 }
 
@@ -46,6 +46,11 @@ impl Check {
         let check =
             Rc::new(Self { subject, progress: progress.into(), worker: Some(JobWorker::spawn()).into() });
         if let Some(previous) = LATEST.replace(Some(check.clone())) {
+            if let (Progress::Bugs(search), Progress::Bugs(previous)) =
+                (&mut *check.progress.borrow_mut(), &*previous.progress.borrow())
+            {
+                search.continue_from(previous);
+            }
             previous.stop();
         }
         spawn_local(async move {
@@ -151,6 +156,7 @@ fn search_view(search: &BugSearch, lang: Lang) -> Html {
                 <p class={classes!(search.failure().map(|_| "found"))}>{ search.describe(lang) }</p>
             </div>
             if search.is_shrinking() { <progress aria-label={search.describe(lang)} /> }
+            { for search.remarks().map(|remark| html! { <p class="muted">{ remark }</p> }) }
             <p class="muted">{ search.describe_cost(lang) }</p>
         </>
     }

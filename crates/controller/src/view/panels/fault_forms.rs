@@ -352,6 +352,12 @@ mod tests {
             "step.n1.-1500",
         );
         assert_action(
+            NodeFault::ClockJump
+                .action(FaultTarget::Node(N1), &form_inputs("-86400000", ""))
+                .and_then(validate),
+            "step.n1.-86400000000",
+        );
+        assert_action(
             NodeFault::ClockDrift.action(FaultTarget::Node(N1), &form_inputs("−10", "")),
             "clock.n1.0.-100000",
         );

@@ -2,7 +2,7 @@
 
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{Setting, SettingKind, Unit};
-use faultscope_framework::lab::text_setting::MAX_WORD_LEN;
+use faultscope_framework::lab::text_setting::max_word_len;
 use faultscope_framework::lab::units::{format_scaled, parse_scaled};
 
 use crate::strings;
@@ -80,8 +80,9 @@ pub fn describe_valid_values(setting: &Setting, lang: Lang) -> String {
         SettingKind::Number { min, max, .. } => format_bounds(strings::EXPECTED_NUMBER, bounds(min, max)),
         SettingKind::Range { min, max, .. } => format_bounds(strings::EXPECTED_RANGE, bounds(min, max)),
         SettingKind::Choice { .. } | SettingKind::Rules { .. } | SettingKind::Code => setting.expected(lang),
-        SettingKind::FreeText { max_words, .. } => {
-            let args = [("max", &*max_words.to_string()), ("letters", &*MAX_WORD_LEN.to_string())];
+        SettingKind::FreeText { max_words, is_verbatim, .. } => {
+            let letters = max_word_len(max_words, is_verbatim);
+            let args = [("max", &*max_words.to_string()), ("letters", &*letters.to_string())];
             strings::EXPECTED_PASSAGE.fill(lang, &args)
         }
     }

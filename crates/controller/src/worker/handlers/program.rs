@@ -17,7 +17,7 @@ thread_local! {
 pub(super) fn check(run: &str, level: usize, seed: u64, shrinks: bool, lang: Lang) -> Result<Value, String> {
     let session = catalogue::open_at_start(run).map_err(|error| error.message(lang))?;
     let level = FaultLevel::ALL.get(level).ok_or("unknown fault level")?;
-    let run = level.check(trials(&session, DEFAULT_DURATION_US)(seed));
+    let run = level.check(trials(&session, DEFAULT_DURATION_US)(*level, seed));
     let failure = run.violation.as_ref().filter(|_| shrinks).map(|violation| {
         let shrunk = violation.shrink();
         let report = FailureReport::new(session.lab(), violation.property_id(), &shrunk, lang);
@@ -26,9 +26,14 @@ pub(super) fn check(run: &str, level: usize, seed: u64, shrinks: bool, lang: Lan
     });
     let OperationCost { operations, successes, messages, total_latency_us, max_latency_us } = run.cost;
     let cost = [operations, successes, messages, total_latency_us, max_latency_us];
-    Ok(
-        json!({"cost": cost, "undecided": run.is_undecided, "violated": run.violation.is_some(), "failure": failure}),
-    )
+    let remarks: Value = run.remarks.iter().map(|it| json!([it.property_id(), it.describe(lang)])).collect();
+    Ok(json!({
+        "cost": cost,
+        "undecided": run.is_undecided,
+        "violated": run.violation.is_some(),
+        "failure": failure,
+        "remarks": remarks,
+    }))
 }
 
 pub(super) fn open_measurement(run: &str) -> Result<Value, String> {

@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 
 use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
+use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, seek_scenario_start};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{Bounds, DiskModel, PropertyKind, SearchVerdict, StopCondition};
@@ -26,9 +26,8 @@ pub(super) fn open(options: &SearchOptions) -> Result<Value, String> {
         set_bound(&mut bounds, key, value)?;
     }
     let mut session = super::open(&options.run)?;
-    if options.near_violation {
-        let start = counterexample_lessons::run_before_violation(session.lab(), session.variant());
-        session = super::open(&start.ok_or("this variant has no stored counterexample")?.to_string())?;
+    if options.from_preset {
+        session = open_preset(&session)?;
     }
     bounds.properties =
         options.property.iter().map(|id| find_property(&session, id)).collect::<Result<_, _>>()?;
@@ -37,6 +36,19 @@ pub(super) fn open(options: &SearchOptions) -> Result<Value, String> {
     let response = progress(&search);
     SEARCH.set(Some(search));
     Ok(response)
+}
+
+/// Opens the variant's scenario or, if it has none, its stored counterexample shortly before the violation.
+fn open_preset(current: &Session) -> Result<Session, String> {
+    let (lab, variant) = (current.lab(), current.variant());
+    let Some(scenario) = variant.search_scenario() else {
+        let start = counterexample_lessons::run_before_violation(lab, variant);
+        return super::open(&start.ok_or("this variant has no stored counterexample")?.to_string());
+    };
+    let spec = scenario.spec(lab.id, variant.info().id).map_err(|error| error.to_string())?;
+    let mut session = super::open(&spec.to_string())?;
+    seek_scenario_start(&mut session);
+    Ok(session)
 }
 
 pub(super) fn run(id: u64, states: u64) -> Result<Value, String> {

@@ -1,94 +1,136 @@
 //! The faults of a [`FaultLevel`], chosen while the user's program runs.
 //!
-//! The adversary waits until requests succeed, so that a program cannot sit out the faults. A seed then selects random
-//! faults, one lasting fault, or a series of short [`episodes`] around the leader. It knows nothing of the program but
-//! the names and routes of its messages, and the result is an ordinary list of actions.
+//! The adversary waits until requests succeed, so that a program cannot sit out the faults. A few seeds then select a
+//! [`lasting`] fault, or faults at random times. The others explore: they play [`terms`] if the program has a leader and
+//! [`races`] if not, with [`interference`] throughout. The adversary knows nothing of the program but the names and
+//! routes of its messages, and the result is an ordinary list of actions.
 
-mod episodes;
+mod interference;
+mod lasting;
 mod maelstrom;
+mod races;
+mod requests;
+mod terms;
 mod traffic;
 
 use std::ops::Range;
 
 use faultscope_core::NodeId;
-use faultscope_sim::{Action, LinkSelector, Nemesis, Step};
+use faultscope_core::collections::sort_by_key;
+use faultscope_sim::{Action, Latency, LinkSelector, MessageId, Nemesis, ScheduledAction};
 
-use self::traffic::Traffic;
+use self::interference::Interference;
+use self::requests::Item;
+use self::traffic::{Event, Traffic};
 use crate::analysis::check::{RunningTrial, Trial};
 use crate::analysis::program::{CheckPlan, FaultLevel};
 use crate::analysis::random_stream::RandomStream;
-use crate::analysis::targeted_faults::{self, FaultTiming};
-use crate::lab::coding_task::Probe;
+use crate::lab::coding_task::{CodingTask, ProbeKind};
 use crate::lab::config_builder::{at, nemesis};
 use crate::lab::liveness_timeout_us;
 
-/// The length of lasting message loss, in microseconds. It exceeds any reasonable timeout and a few retries.
-const LASTING_LOSS_US: u64 = 7_000_000;
 const LASTING_LOSS_PPM: u32 = 300_000;
-/// The length of a lasting partition or crash, in microseconds. Every fifth such partition is twice as long.
-const OUTAGE_US: u64 = 16_000_000;
-/// The times into an outage at which every server gets an update, in microseconds. A majority has recovered by then.
-const OUTAGE_PROBES_US: [u64; 2] = [11_000_000, 13_000_000];
-/// The time that a healthy cluster gets to handle a request, in microseconds.
-const REQUEST_US: u64 = 200_000;
-/// The time between two attempts at a request, in microseconds.
-const RETRY_US: u64 = 1_000_000;
-/// The time that selects the data of probes that the workload must not overwrite, in microseconds. It is the same for
-/// every seed, so that some outage hits a server that owns this data.
-const RESERVED_DATA_US: u64 = 198_000_000;
+/// The bounds of the wait for a new leader, in microseconds.
+const PATIENCE_US: Range<u64> = 1_500_000..8_000_000;
+/// The shortest round trip that the adversary reckons with, in microseconds. It bounds the number of actions.
+const MIN_ROUND_TRIP_US: u64 = 30_000;
 
 struct Adversary<'a> {
     level: FaultLevel,
     trial: &'a Trial,
     execution: &'a mut RunningTrial,
     servers: Vec<NodeId>,
+    /// The servers on the larger side of the latest partition, or all of them.
+    quorum: Vec<NodeId>,
     draws: RandomStream,
     traffic: Traffic,
+    interference: Interference,
+    /// The data that requests have used, oldest first. Never empty.
+    items: Vec<Item>,
+    /// The mean number of updates before the next item is used.
+    updates_per_item: u64,
+    /// Whether the run consists of [`terms`].
+    has_leader: bool,
     /// The time up to which the run has been simulated, in microseconds.
     now_us: u64,
+    round_trip_us: u64,
     /// The longest wait for a new leader, in microseconds.
     patience_us: u64,
 }
 
 /// Injects the faults of `level` into a trial that has not started, and schedules all their repairs. The trial may
-/// have been simulated up to the last of them. Consecutive seeds cycle through the strategies.
+/// have been simulated beyond the last of them. Consecutive seeds cycle through the strategies.
 pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTrial) {
+    let Some(task) = trial.variant.coding_task() else { return };
+    let servers = execution.run.config().servers.to_vec();
     let mut adversary = Adversary {
         level,
         trial,
-        servers: execution.run.config().servers.to_vec(),
         execution,
+        quorum: servers.clone(),
+        servers,
         draws: RandomStream::new(trial.seed, "adversary"),
         traffic: Traffic::default(),
+        interference: Interference::default(),
+        items: vec![Item::default()],
+        updates_per_item: 1,
+        has_leader: false,
         now_us: 0,
+        round_trip_us: trial.settings.round_trip_us().max(MIN_ROUND_TRIP_US),
         patience_us: 0,
     };
-    adversary.await_service();
     if CheckPlan::new(trial.variant, &trial.settings).is_finite {
+        adversary.await_service();
         return adversary.play_maelstrom_faults();
     }
-    // A program that was slow to start has long timeouts.
-    adversary.patience_us = (adversary.now_us * 3 / 2).clamp(1_500_000, 8_000_000);
-    if trial.variant.coding_task().is_some_and(|task| task.needs_simultaneous_requests) {
+    adversary.request_until(&|adversary| adversary.traffic.is_serving());
+    if task.search.needs_simultaneous_requests {
         adversary.simultaneous_requests();
     }
-    let (round, window_us) = (trial.seed / 8, trial.until_us - trial.until_us / 4);
+    let window_us = trial.until_us - trial.until_us / 4;
     match (trial.seed % 8, level) {
-        (0 | 4, FaultLevel::Loss) => adversary.lasting_loss(),
-        (0, _) => adversary.outage(round),
+        (0, FaultLevel::Loss) => adversary.lasting_loss(),
+        (0, _) => adversary.outage(trial.seed / 8),
         (4, FaultLevel::Crashes) => adversary.crash_all(),
-        (1 | 5, FaultLevel::Loss) | (4, _) => adversary.random_faults(None, window_us),
-        (3, FaultLevel::Loss) => adversary.random_faults(Some(FaultTiming::AfterEvent), window_us),
-        (1, _) => {
-            adversary.random_faults(round.is_multiple_of(2).then_some(FaultTiming::AfterEvent), window_us);
-        }
-        _ => adversary.play_episodes(window_us),
+        (4, _) => adversary.random_faults(window_us),
+        _ => adversary.explore(task, window_us),
+    }
+    if task.search.has_keys {
+        let repaired_us = adversary.pending_actions().last().map_or(0, |last| last.time.at_us);
+        adversary.wait(repaired_us.saturating_sub(adversary.now_us) + 2 * adversary.round_trip_us);
+        adversary.request_until(&|adversary| !trial.is_pending(adversary.execution, &[]));
+        adversary.audit();
     }
 }
 
 impl Adversary<'_> {
-    /// Schedules faults that ignore the servers' roles: at random times, or as `timing` says.
-    fn random_faults(&mut self, timing: Option<FaultTiming>, window_us: u64) {
+    /// Plays terms or races for about `window_us`, and repairs their faults.
+    fn explore(&mut self, task: &CodingTask, window_us: u64) {
+        if task.search.is_election {
+            self.wait_for(PATIENCE_US.end, &mut |adversary, _| adversary.traffic.has_leader().is_some());
+        }
+        // A program that was slow to start has long timeouts.
+        self.patience_us = (self.now_us * 3 / 2).clamp(PATIENCE_US.start, PATIENCE_US.end);
+        self.has_leader = self.level >= FaultLevel::Partitions && self.traffic.has_leader() == Some(true);
+        // Races send more requests than terms, and so use up their share of the work sooner.
+        let (divisor, spacing, updates_per_item) = match (self.has_leader, self.level) {
+            (true, _) => (1, 8..128, if self.draws.one_in(4) { 4 } else { 1 }),
+            (false, FaultLevel::Loss) => (5, 2..8, 3),
+            (false, _) => (2, 2..32, 3),
+        };
+        self.updates_per_item = updates_per_item;
+        self.begin_interference(spacing);
+        let (end_us, mut former) = (self.now_us + window_us / divisor, None);
+        while self.now_us < end_us && !self.is_over() {
+            self.traffic.age_behaviors();
+            if self.has_leader { former = Some(self.play_term(former)) } else { self.play_race() }
+        }
+        self.end_interference();
+        self.heal();
+    }
+
+    /// Schedules faults at random times, which also hit the links to clients.
+    fn random_faults(&mut self, window_us: u64) {
         let Trial { variant, settings, seed, until_us, .. } = self.trial;
         let config = self.execution.run.config();
         let nemesis = Nemesis {
@@ -96,146 +138,114 @@ impl Adversary<'_> {
             window_us: self.now_us + 1..self.now_us + 2 + window_us,
             ..nemesis(*variant, settings, config, *seed, *until_us)
         };
-        let actions = targeted_faults::generate(
-            timing,
-            (*variant, settings),
-            config,
-            &nemesis,
-            self.execution.max_steps,
-        );
-        self.execution.schedule(actions);
+        self.execution.schedule(nemesis.actions(config));
     }
 
     /// Makes two requests reach a server in the same microsecond.
     fn simultaneous_requests(&mut self) {
-        let Some(&client) = self.execution.run.config().clients.first() else { return };
-        let server = self.servers[(self.trial.seed % self.servers.len() as u64) as usize];
+        let Some(&from) = self.execution.run.config().clients.first() else { return };
+        let to = self.servers[(self.trial.seed % self.servers.len() as u64) as usize];
         // Each action takes a microsecond, so the second request leaves two microseconds after the first.
-        for latency_us in [REQUEST_US, REQUEST_US - 2] {
-            self.slow_link(client, server, latency_us..latency_us + 1);
-            self.probe(server, self.now_us, Probe::Update);
+        for latency_us in [self.round_trip_us, self.round_trip_us - 2] {
+            let latency = Latency::uniform(latency_us..latency_us + 1);
+            self.act(Action::Latency { links: LinkSelector::One { from, to }, latency });
+            self.request(to, ProbeKind::Update);
         }
         self.act(Action::Restore);
-        self.wait(2 * REQUEST_US);
+        self.wait(2 * self.round_trip_us);
     }
 
-    fn lasting_loss(&mut self) {
-        let loss = |probability_ppm| Action::Loss { links: LinkSelector::All, probability_ppm };
-        self.wait_between(0..1_000_000);
-        self.act(loss(LASTING_LOSS_PPM));
-        self.wait(LASTING_LOSS_US);
-        self.act(loss(0));
+    /// Cuts a server and just enough others for a majority off from the rest.
+    fn connect(&mut self, server: NodeId) {
+        let mut quorum = self.rank_peers(server);
+        quorum.truncate(self.servers.len() / 2);
+        quorum.push(server);
+        self.separate(quorum);
     }
 
-    /// Removes one server for long. The victim rotates, so that some round hits a fixed leader.
-    fn outage(&mut self, round: u64) {
-        let victim = self.servers[(round % self.servers.len() as u64) as usize];
-        self.wait_between(0..1_000_000);
-        let start_us = self.now_us;
-        let repair = self.remove(victim);
-        for probe in [Probe::Update, Probe::Query] {
-            self.probe_until_served(&self.peers(victim), probe);
+    /// Returns a server's peers in random order, but usually those outside the current quorum first. A protocol is
+    /// under most strain when successive quorums have only one member in common.
+    fn rank_peers(&mut self, server: NodeId) -> Vec<NodeId> {
+        let mut peers = self.shuffle(self.peers(server));
+        if !self.draws.one_in(4) {
+            sort_by_key(&mut peers, |peer| self.quorum.contains(peer));
         }
-        for after_us in OUTAGE_PROBES_US {
-            self.wait((start_us + after_us).saturating_sub(self.now_us));
-            self.probe_all(self.now_us, Probe::Update);
-        }
-        let is_doubled = self.level == FaultLevel::Partitions && round % 5 == 4;
-        self.wait((start_us + (OUTAGE_US << u8::from(is_doubled))).saturating_sub(self.now_us));
-        self.act(repair);
+        peers
     }
 
-    /// Crashes every server soon after an update, and reads that update however long they take to recover. A server
-    /// that sends a message ahead of a write crashes before that write is durable.
-    fn crash_all(&mut self) {
-        self.wait_between(0..2_000_000);
-        self.probe_all(RESERVED_DATA_US, Probe::Update);
-        let end_us = self.now_us + self.draws.in_range(REQUEST_US / 4..2 * REQUEST_US);
-        let mut running = self.servers.clone();
-        while let Some(&first) = running.first() {
-            let max_us = end_us.saturating_sub(self.now_us);
-            let step = self.wait_for(max_us, &|_, step| step.writes > 0 && !step.sent.is_empty());
-            let node = step.and_then(|step| step.node).unwrap_or(first);
-            running.retain(|&other| other != node);
-            self.act(Action::Crash { node, keep: 0 });
-        }
-        self.wait_between(1_000..500_000);
-        for node in self.servers.clone() {
-            self.act(Action::Restart(node));
-        }
-        self.traffic = Traffic::default();
-        self.await_service();
-        self.probe_all(RESERVED_DATA_US, Probe::Query);
-        self.probe_until_served(&self.servers.clone(), Probe::Query);
+    /// Replaces any partition with one between `quorum` and the other servers. Clients still reach every server.
+    fn separate(&mut self, quorum: Vec<NodeId>) {
+        let (inside, outside) = self.servers.iter().partition(|server| quorum.contains(server));
+        self.heal();
+        self.partition(outside, inside);
+        self.quorum = quorum;
     }
 
-    /// Crashes a server, or isolates it if the level has no crashes. Returns the repair.
-    fn remove(&mut self, node: NodeId) -> Action {
-        if self.level == FaultLevel::Crashes {
-            self.act(Action::Crash { node, keep: 0 });
-            return Action::Restart(node);
-        }
-        self.isolate(node);
-        Action::Heal
-    }
-
-    /// Cuts a server off from the others. Clients still reach it, so it accepts requests that it cannot pass on.
-    fn isolate(&mut self, node: NodeId) {
-        self.partition(vec![node], self.peers(node));
-    }
-
+    /// Partitions two groups, if the level allows.
     fn partition(&mut self, from: Vec<NodeId>, to: Vec<NodeId>) {
-        if !from.is_empty() && !to.is_empty() {
+        if self.level >= FaultLevel::Partitions && !from.is_empty() && !to.is_empty() {
             self.act(Action::Partition { from, to, one_way: false });
         }
+    }
+
+    fn heal(&mut self) {
+        if !self.execution.run.head().world.partitions().is_empty() {
+            self.act(Action::Heal);
+        }
+        self.quorum.clone_from(&self.servers);
     }
 
     fn peers(&self, node: NodeId) -> Vec<NodeId> {
         self.servers.iter().copied().filter(|&other| other != node).collect()
     }
 
-    /// Sends a request about the data of `at_us`. The workload's clients are often waiting for a failed server.
-    fn probe(&mut self, server: NodeId, at_us: u64, probe: Probe) {
-        let client = self.execution.run.config().clients.first().copied();
-        if let (Some(task), Some(node)) = (self.trial.variant.coding_task(), client) {
-            self.act(Action::Command { node, tokens: (task.probe)(server, at_us, probe) });
+    fn is_between_servers(&self, message: MessageId) -> bool {
+        self.servers.contains(&message.from) && self.servers.contains(&message.to)
+    }
+
+    fn any_server(&mut self) -> NodeId {
+        self.servers[self.draws.in_range(0..self.servers.len() as u64) as usize]
+    }
+
+    fn shuffle(&mut self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+        for last in 1..nodes.len() {
+            nodes.swap(last, self.draws.in_range(0..last as u64 + 1) as usize);
+        }
+        nodes
+    }
+
+    /// Returns whether the program has failed, or the run has reached its step limit.
+    fn is_over(&self) -> bool {
+        self.execution.has_violation() || self.execution.run.len() >= self.execution.max_steps
+    }
+
+    fn pending_actions(&self) -> &[ScheduledAction] {
+        let run = &self.execution.run;
+        &run.actions()[run.head().actions_applied()..]
+    }
+
+    /// Schedules an action `delay_us` after the next microsecond, unless the run is over.
+    fn schedule(&mut self, delay_us: u64, action: Action) {
+        if !self.is_over() {
+            let mut actions = self.pending_actions().to_vec();
+            actions.push(at(self.now_us + 1 + delay_us, action));
+            self.execution.schedule(actions);
         }
     }
 
-    fn probe_all(&mut self, at_us: u64, probe: Probe) {
-        for server in self.servers.clone() {
-            self.probe(server, at_us, probe);
-        }
-    }
-
-    /// Sends one request to `servers` in turn until it succeeds, or each has failed it after a majority should have
-    /// recovered. The workload moves on to other data, so it does not notice data that stays unavailable.
-    fn probe_until_served(&mut self, servers: &[NodeId], probe: Probe) {
-        let attempts = (OUTAGE_PROBES_US[0] / RETRY_US) as usize + servers.len();
-        for &server in servers.iter().cycle().take(attempts) {
-            self.probe(server, RESERVED_DATA_US, probe);
-            let op = self.traffic.latest_request;
-            if self.wait_for(RETRY_US, &|traffic, _| traffic.latest_success == op).is_some() {
-                break;
-            }
-        }
-    }
-
-    /// Applies an action in the next microsecond, unless the program has already failed.
+    /// Applies an action in the next microsecond.
     fn act(&mut self, action: Action) {
-        if !self.execution.has_violation() {
-            self.execution.schedule(vec![at(self.now_us + 1, action)]);
-            self.wait(1);
-        }
+        self.schedule(0, action);
+        self.wait(1);
     }
 
     fn await_service(&mut self) {
         let timeout_us = liveness_timeout_us(self.trial.variant, &self.trial.settings);
-        self.wait_for(timeout_us, &|traffic, _| traffic.is_serving());
+        self.wait_for(timeout_us, &mut |adversary, _| adversary.traffic.is_serving());
     }
 
     fn wait(&mut self, duration_us: u64) {
-        self.wait_for(duration_us, &|_, _| false);
+        self.wait_for(duration_us, &mut |_, _| false);
     }
 
     fn wait_between(&mut self, range_us: Range<u64>) {
@@ -243,23 +253,26 @@ impl Adversary<'_> {
         self.wait(duration_us);
     }
 
-    /// Simulates until a step that `is_awaited`, and returns it, or else for `max_us`.
-    fn wait_for(&mut self, max_us: u64, is_awaited: &dyn Fn(&Traffic, &Step) -> bool) -> Option<Step> {
-        let (deadline_us, mut found) = (self.now_us + max_us, None);
-        let config = self.execution.run.config().clone();
-        while found.is_none() && !self.execution.has_violation() {
-            let has_played = self.execution.observe(deadline_us, 1, &mut |step| {
-                // Services never fail, so their messages are hidden from the strategies.
-                let mut step = step.clone();
-                step.sent.retain(|sent| config.may_fail(sent.from) && config.may_fail(sent.to));
-                self.traffic.record(&step);
-                found = is_awaited(&self.traffic, &step).then_some(step);
-            });
-            if !has_played {
-                break;
+    /// Simulates until a step that `is_awaited`, and returns it, or else for `max_us`. The function may schedule
+    /// actions, but must not wait.
+    fn wait_for(
+        &mut self,
+        max_us: u64,
+        is_awaited: &mut dyn FnMut(&mut Self, &Event) -> bool,
+    ) -> Option<Event> {
+        let (deadline_us, config) = (self.now_us + max_us, self.execution.run.config().clone());
+        while !self.execution.has_violation() {
+            let mut event = None;
+            self.execution
+                .observe(deadline_us, 1, &mut |step| event = Some(self.traffic.record(step, &config)));
+            let Some(event) = event else { break };
+            self.now_us = self.now_us.max(event.at_us);
+            self.interfere(&event);
+            if is_awaited(self, &event) {
+                return Some(event);
             }
         }
-        self.now_us = found.as_ref().map_or(deadline_us, |step| step.at_us);
-        found
+        self.now_us = deadline_us;
+        None
     }
 }

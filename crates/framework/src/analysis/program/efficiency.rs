@@ -3,6 +3,7 @@
 use faultscope_sim::{RunSpec, Step, StepKind};
 use serde_json::{Value, json};
 
+use super::remark::{Remark, describe_result};
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial};
 use crate::analysis::verdict::PropertyResult;
 use crate::lab::coding_task::{EfficiencyGoal, EfficiencyTest};
@@ -10,7 +11,7 @@ use crate::lab::i18n::{Lang, fill};
 use crate::lab::operation_cost::OperationCost;
 use crate::lab::schema::{Settings, with_presets};
 use crate::lab::{Lab, code_setting};
-use crate::run::session::{Session, with_display_ids};
+use crate::run::session::Session;
 use crate::strings;
 
 /// A measurement in progress.
@@ -51,14 +52,16 @@ impl Measurement {
     pub fn report(&self) -> EfficiencyReport {
         let latencies_ms = (self.test.stable_latencies_ms)(&self.replies);
         let properties = self.trial.evaluate_properties(&self.execution.run);
-        let violated = properties.iter().find(|it| it.is_violated());
+        let claimed = || properties.iter().filter(|it| it.is_claimed);
+        let (violated, run) = (claimed().find(|it| it.is_violated()), self.trial.spec());
         EfficiencyReport {
             lab: self.trial.lab,
             test: self.test,
-            run: self.trial.spec(),
+            remarks: Remark::all(self.trial.lab, &run, &properties),
+            run,
             cost: self.execution.cost,
             latency_ms: latencies_ms.last().map(|&max| [latencies_ms[latencies_ms.len() / 2], max]),
-            failure: violated.or_else(|| properties.iter().find(|it| it.verdict.is_undecided())).cloned(),
+            failure: violated.or_else(|| claimed().find(|it| it.verdict.is_undecided())).cloned(),
         }
     }
 }
@@ -74,6 +77,7 @@ pub struct EfficiencyReport {
     latency_ms: Option<[u64; 2]>,
     /// A property that the run violated or did not decide.
     failure: Option<PropertyResult>,
+    remarks: Vec<Remark>,
 }
 
 impl EfficiencyReport {
@@ -90,13 +94,10 @@ impl EfficiencyReport {
     }
 
     fn describe_failure(&self, lang: Lang) -> Option<String> {
-        let failure = self.failure.as_ref()?;
-        let evidence =
-            failure.reportable_evidence().map(|it| self.lab.describe_evidence(failure.id, it, lang));
-        Some(with_display_ids(self.lab, &self.run, &evidence.or_else(|| failure.reason(lang))?))
+        Some(describe_result(self.lab, &self.run, self.failure.as_ref()?, lang))
     }
 
-    /// Returns a line each for the conditions, the result and every goal.
+    /// Returns a line each for the conditions, the result, every goal and every remark.
     pub fn describe(&self, lang: Lang) -> Vec<String> {
         let figures = |messages: String, [median, max]: [String; 2]| {
             fill!(strings::EFFICIENCY_FIGURES, lang, messages, median, max)
@@ -115,7 +116,8 @@ impl EfficiencyReport {
             let text = if self.meets(goal) { strings::EFFICIENCY_MET } else { strings::EFFICIENCY_MISSED };
             fill!(text, lang, goal = goal.id, figures = figures(below(goal.messages_per_operation), latency))
         });
-        [self.test.conditions.get(lang).to_owned(), result].into_iter().chain(goals).collect()
+        let remarks = self.remarks.iter().map(|remark| remark.describe(lang));
+        [self.test.conditions.get(lang).to_owned(), result].into_iter().chain(goals).chain(remarks).collect()
     }
 
     /// Returns the report as `faultscope check --efficiency --json` prints it.
@@ -136,6 +138,7 @@ impl EfficiencyReport {
             "median_stable_latency_ms": self.latency_ms.map(|[median, _]| median),
             "max_stable_latency_ms": self.latency_ms.map(|[_, max]| max),
             "failure": self.describe_failure(Lang::En),
+            "beyond_challenge": self.remarks.iter().map(|it| it.describe(Lang::En)).collect::<Value>(),
             "goals": goals.collect::<Value>(),
         })
     }

@@ -53,6 +53,8 @@ pub enum Stage {
     Paused,
     /// The outcome is true.
     Outcome,
+    /// The outcome is true, and the user has already chosen the next move, so needs no suggestion.
+    NextMoveQueued,
 }
 
 /// How playback makes time for the two sentences about a move.
@@ -156,6 +158,7 @@ impl Commentary {
             Stage::Playing => (interim, Some(strings::NARRATOR_WATCH.get(lang))),
             Stage::Paused => (interim, Some(strings::NARRATOR_RESUME.get(lang))),
             Stage::Outcome => (&self.outcome, self.suggestion.as_ref().map(|it| it.text.get(lang))),
+            Stage::NextMoveQueued => (&self.outcome, None),
         };
         let template =
             if advice.is_some() { strings::NARRATOR_WITH_ADVICE } else { strings::NARRATOR_SENTENCE };
@@ -209,7 +212,7 @@ fn outcome(script: &Script, forecast: &Forecast<'_>, latest: Option<&Move>) -> R
         None => Role::Opening,
         Some(MoveKind::Actions(..) | MoveKind::Change(..)) => Role::Outcome,
         Some(MoveKind::Unavailable(_)) => Role::Refusal,
-        Some(MoveKind::Reschedule | MoveKind::Undo | MoveKind::Queued(_)) => {
+        Some(MoveKind::Reschedule | MoveKind::Undo(_) | MoveKind::Queued(_)) => {
             return fallback::outcome(forecast);
         }
     };

@@ -33,6 +33,7 @@ fn statuses(source: Source<'_>, world: &World) -> Vec<u64> {
     let console = source.variant.console(world, Lang::En).unwrap_or_default();
     let gauges =
         console.gauges.iter().map(|it| stable_hash(&(&it.name, letters(&it.value), it.severity as u8)));
-    let alerts = console.lines.iter().filter(|line| line.is_alert).map(|line| line.received_us);
+    let alerts =
+        console.lines.iter().filter(|line| line.is_alert).map(|line| line.received_us.cast_unsigned());
     gauges.chain(alerts).collect()
 }

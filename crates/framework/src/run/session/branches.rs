@@ -14,7 +14,8 @@
 mod rewrite;
 
 use faultscope_sim::{
-    Action, MAX_POSITIONS, MonitorStatus, NodePosition, PropertyKind, Run, RunSpec, ScheduledAction, StepKind,
+    Action, MAX_POSITIONS, MonitorStatus, NodePosition, Property, PropertyKind, Run, RunSpec,
+    ScheduledAction, StepKind,
 };
 pub use rewrite::SavedBranch;
 
@@ -24,6 +25,8 @@ use super::{
     EventRow, MAX_LINK_CURSOR, MAX_LOOKAHEAD_STEPS, OpenError, Session, SessionEvent, validate_action,
 };
 use crate::lab::i18n::{self, Lang};
+use crate::lab::liveness_timeout_us;
+use crate::lab::obligation::stalled_since_us;
 use crate::lab::units::format_scaled;
 use crate::strings;
 
@@ -141,6 +144,8 @@ enum Edit {
     MovedNodes(Vec<NodePosition>),
     /// An action that extended a branch, with the version to restore.
     Extended { branch: BranchId, other: BranchVersion },
+    /// An action from before the run was reopened, with the actions and the time in microseconds to return to.
+    Inherited { branch: BranchId, actions: Vec<ScheduledAction>, now_us: u64 },
     /// An action that forked. Holds the new branch while the action is undone.
     Forked { from: BranchId, position: CursorPosition, branch: BranchId, detached: Option<DetachedBranch> },
     /// A deletion. Holds the deleted branch until undone, and every branch's previous parent.
@@ -156,7 +161,9 @@ impl Edit {
     fn affects(&self, id: BranchId) -> bool {
         match self {
             Self::MovedNodes(_) => false,
-            Self::Extended { branch, .. } | Self::Deleted { branch, .. } => *branch == id,
+            Self::Extended { branch, .. } | Self::Inherited { branch, .. } | Self::Deleted { branch, .. } => {
+                *branch == id
+            }
             Self::Forked { from, branch, .. } => *from == id || *branch == id,
         }
     }
@@ -385,6 +392,7 @@ impl Session {
         let redo = match edit {
             Edit::MovedNodes(before) => Edit::MovedNodes(std::mem::replace(&mut self.node_positions, before)),
             Edit::Extended { branch, other } => self.swap_version(branch, other),
+            Edit::Inherited { branch, actions, now_us } => self.revert_inherited(branch, actions, now_us),
             Edit::Forked { from, position, branch, .. } => {
                 self.activate(from);
                 self.active.set_position(position);
@@ -414,6 +422,7 @@ impl Session {
         let undo = match edit {
             Edit::MovedNodes(after) => Edit::MovedNodes(std::mem::replace(&mut self.node_positions, after)),
             Edit::Extended { branch, other } => self.swap_version(branch, other),
+            Edit::Inherited { branch, actions, now_us } => self.revert_inherited(branch, actions, now_us),
             Edit::Forked { from, position, branch, detached } => {
                 detached.into_iter().for_each(|detached| self.reattach(detached));
                 self.activate(branch);
@@ -576,19 +585,28 @@ impl Session {
         let states = [self.branch_state(self.tree.get(first)?), self.branch_state(self.tree.get(second)?)];
         let divergence = Divergence::between(&states[0].run, &states[1].run);
         let until_us = states[0].end_us().min(states[1].end_us());
+        let timeout_us = liveness_timeout_us(self.variant(), self.settings());
         let side = |branch, run: &Run| {
             let last = run.steps_until(until_us);
             let entries = run.index().range(0..last as usize);
             let count = |kind| entries.iter().filter(|entry| entry.kind == kind).count() as u64;
             let has_diverged = divergence.actions_differ && divergence.step < run.len();
-            let properties = run.state_after(last).properties;
+            let state = run.state_after(last);
+            let status = |property: &Property| match property.status {
+                MonitorStatus::Satisfied { .. }
+                    if stalled_since_us(property, &state.world, until_us, timeout_us).is_some() =>
+                {
+                    MonitorStatus::Undecided
+                }
+                _ => property.status.clone(),
+            };
             ComparedBranch {
                 branch,
                 first_step: has_diverged.then_some(divergence.step + 1),
                 messages: count(StepKind::Deliver),
                 lost: count(StepKind::Lost),
                 replies: count(StepKind::Reply),
-                verdicts: properties.into_iter().map(|it| (it.id, it.kind, it.status)).collect(),
+                verdicts: state.properties.iter().map(|it| (it.id, it.kind, status(it))).collect(),
             }
         };
         Some(BranchComparison {

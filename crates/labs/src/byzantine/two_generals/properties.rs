@@ -7,16 +7,17 @@ use super::{Step, World};
 use crate::byzantine::strings::{evidence, property};
 
 pub(super) fn all() -> Vec<Property> {
-    vec![property::COORDINATED_ATTACK.always([(0, false); 2], coordinated_attack)]
+    vec![property::COORDINATED_ATTACK.always([None; 2], coordinated_attack)]
 }
 
 /// Compares the generals' `latest` decisions, each a round and whether he attacked, if they are for the same round.
-fn coordinated_attack(latest: &mut [(u64, bool); 2], _: World<'_>, step: Step<'_>) -> Observation {
+fn coordinated_attack(latest: &mut [Option<(i64, bool)>; 2], _: World<'_>, step: Step<'_>) -> Observation {
     let Some(&Note::Decided { round, attacks }) = step.notes().next() else {
         return Observation::NotApplicable;
     };
-    latest[usize::from(step.node == Some(sender(1)))] = (round, attacks);
-    match *latest {
+    latest[usize::from(step.node == Some(sender(1)))] = Some((round, attacks));
+    let [Some(first), Some(second)] = *latest else { return Observation::NotApplicable };
+    match [first, second] {
         [(first, _), (second, _)] if first != second => Observation::NotApplicable,
         [first, second] if first == second => Observation::Held,
         [_, (_, is_second)] => Observation::violated(evidence::CoordinatedAttack {

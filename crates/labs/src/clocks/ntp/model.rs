@@ -39,4 +39,8 @@ impl LabModel for NtpModel {
     fn properties(&self, _: &Settings) -> Vec<Property> {
         properties::all()
     }
+
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        Some(Box::new(properties::ClockMeter))
+    }
 }

@@ -1,5 +1,7 @@
-//! The monitors, which judge each completed exchange.
+//! The monitors, which judge each completed exchange, and the meter of the clocks' errors.
 
+use faultscope_core::signed_us;
+use faultscope_framework::lab::impact::ImpactCount;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::SERVER;
 
@@ -37,4 +39,23 @@ fn nonnegative_duration((): &mut (), _: World<'_>, step: Step<'_>) -> Observatio
         return Observation::Held;
     }
     Observation::violated(evidence::NonnegativeDuration { node: &node, duration: &millis(found.duration_us) })
+}
+
+/// Reports how far each wall clock is from true time at the end of a run.
+pub(super) struct ClockMeter;
+
+impl ImpactMeter for ClockMeter {
+    fn observe(&mut self, _: &faultscope_sim::World, _: &faultscope_sim::Step) {}
+
+    fn figures(&self, _: &faultscope_sim::World) -> Vec<ImpactCount> {
+        Vec::new()
+    }
+
+    fn clock_errors_us(&self, world: &faultscope_sim::World) -> Vec<(NodeId, i64)> {
+        let (world, now_us) = (World::from(world), world.now_us());
+        world
+            .servers()
+            .map(|node| (node.id, query::wall_us(world, node.id, now_us) - signed_us(now_us)))
+            .collect()
+    }
 }

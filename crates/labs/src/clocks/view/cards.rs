@@ -132,7 +132,7 @@ pub(super) fn draw_receipt(
         ("process", process_name(entry.event.process)),
         ("timestamp", &*sent.to_string()),
         ("own", &*own.to_string()),
-        ("time", &*(entry.wall_us / 1000).to_string()),
+        ("time", &*entry.wall_ms().to_string()),
     ];
     let [upper, lower] = frame(diagram, rect, &title.fill(lang, &values), outline);
     let (merges, increments) = (params.is_enabled(Rule::Maximum), params.is_enabled(Rule::Increment));
@@ -143,7 +143,7 @@ pub(super) fn draw_receipt(
     if result.lamport().is_none() {
         let reason = match result.hybrid() {
             _ if entry.rejection.is_some() => strings::BEYOND_LIMIT,
-            Some(pair) if pair != (entry.wall_us / 1000, 0) => strings::ADVANCES_COUNTER,
+            Some(pair) if pair != (entry.wall_ms(), 0) => strings::ADVANCES_COUNTER,
             _ => strings::TAKES_PHYSICAL_TIME,
         };
         row(diagram, upper, strings::BEFORE_RECEIPT, &[Text(&strings::CLOCK_INPUTS.fill(lang, &values))]);

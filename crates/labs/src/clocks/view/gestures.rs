@@ -95,7 +95,7 @@ fn predict(world: World<'_>, history: &EventHistory, slot: &Slot, kind: EventKin
     let (&Slot { process, at_us, .. }, node) = (slot, world.node(slot.process)?);
     let next = history.entries.iter().find(|entry| entry.event.process == process && entry.at_us > at_us);
     let (previous, wall_us) = match next {
-        Some(next) => (next.previous, next.wall_us.saturating_sub(next.at_us - at_us)),
+        Some(next) => (next.previous, next.wall_us.saturating_sub_unsigned(next.at_us - at_us)),
         None => (node.machine()?.clock, node.clock.wall_us(at_us)),
     };
     let result = node.params()?.next_timestamp(process, previous, kind.received(), wall_us);

@@ -20,13 +20,18 @@ pub(super) struct Entry {
     pub(super) previous: Timestamp,
     pub(super) at_us: u64,
     /// The reading of the process's physical clock.
-    pub(super) wall_us: u64,
+    pub(super) wall_us: i64,
 }
 
 impl Entry {
     /// Returns a name such as `B2`, for the second event of B.
     pub(super) fn name(&self) -> String {
         format!("{}{}", strings::process_name(self.event.process), self.event.number())
+    }
+
+    /// Returns the physical clock's reading in whole milliseconds, as a hybrid clock uses it.
+    pub(super) const fn wall_ms(&self) -> i64 {
+        self.wall_us.div_euclid(1000)
     }
 
     pub(super) fn happened_before(&self, other: &Self) -> bool {

@@ -52,7 +52,10 @@ pub(super) fn draw_processes(
             NodeStyle { tint, reserves_timer_arc: false, ..diagram.node_style(node.id, NodeShape::Disc) };
         diagram.node(node.id, Rect::from_center(center, size, size), &style);
         if shows_time {
-            let text = format!("{} ms", node.clock.wall_us(diagram.now_us()) / 1000);
+            let text = match node.clock.wall_us(diagram.now_us()).div_euclid(1000) {
+                wall_ms @ -999_999..=999_999 => format!("{wall_ms} ms"),
+                wall_ms => format!("{} s", wall_ms.div_euclid(1000)),
+            };
             let rect = Rect::from_center(center + Point::new(0.0, size / 2.0 + 8.0), 66.0, 14.0);
             diagram.widgets(node.id).exact().text(rect, &text, font::CAPTION.middle(), ColorToken::InkSoft);
         }
@@ -197,7 +200,7 @@ fn draw_event(
             vector,
         );
     } else if timestamp.hybrid().is_some() {
-        let text = fill!(strings::CLOCK_READING, lang, time = entry.wall_us / 1000);
+        let text = fill!(strings::CLOCK_READING, lang, time = entry.wall_ms());
         widgets.text(
             Rect::from_center(center, 70.0, 14.0),
             &text,

@@ -40,7 +40,9 @@ pub(super) fn all(settings: &Settings, params: &Params) -> Vec<Property> {
             property::MONEY_CONSERVED,
             TypedMonitor::serializable(MoneyConservation::default(), money_conserved),
         ),
-        property::AC5.eventually_on_request(termination, everyone_decides),
+        property::AC5.eventually_on_request(termination, everyone_decides, |termination, _| {
+            termination.open.values().min().copied()
+        }),
     ];
     if params.variant == Variant::ThreePhase {
         let state =

@@ -125,6 +125,8 @@ pub(in crate::commit) struct TransferHistory {
     transfers: Vec<Transfer>,
     /// A transfer that violated atomicity. It stays in focus until the followed client starts another.
     violated: Option<TransactionId>,
+    /// The transfer that the user requested last. It stays in focus while the workload starts others beside it.
+    requested: Option<TransactionId>,
     /// Committed transactions, including all that some bank is still in doubt about.
     pub(super) committed: VecSet<TransactionId>,
 }
@@ -159,15 +161,21 @@ impl TransferHistory {
     }
 
     /// Returns the transfer to show: one that violated atomicity, one that a failed coordinator has left
-    /// blocked, or the followed client's latest.
+    /// blocked, or the followed client's latest that did not start during the user's.
     pub(super) fn focus(&self, world: World<'_>) -> Option<&Transfer> {
         let has_coordinator = world.servers().next().is_some_and(|node| node.status == Status::Up);
-        let blocked = || self.oldest_blocked(world).filter(|_| !has_coordinator);
+        // Once every fault has healed, the blocked transfer is about to be resolved, which is worth watching.
+        let blocked =
+            || self.oldest_blocked(world).filter(|_| !has_coordinator || world.active_faults().is_empty());
         if let Some(transfer) = self.violated.and_then(|id| self.transfer(id)).or_else(blocked) {
             return Some(transfer);
         }
         let client = followed_client(world);
-        let mut own = self.transfers.iter().rev().filter(|transfer| Some(transfer.id.client) == client);
+        let overlaps = |id: TransactionId| {
+            self.requested.is_some_and(|it| it.client == id.client && it.serial < id.serial)
+        };
+        let mut own =
+            self.transfers.iter().rev().filter(|it| Some(it.id.client) == client && !overlaps(it.id));
         let Some(latest) = own.next() else { return self.transfers.last() };
         // A client may start its next transfer while the previous one is still in phase 2.
         let is_finishing = |transfer: &&Transfer| {
@@ -193,6 +201,8 @@ impl TransferHistory {
         if followed_client(world) == Some(id.client) {
             self.violated = None;
         }
+        self.requested
+            .take_if(|requested| open_transfers(world, requested.client).all(|open| open != *requested));
         self.transfers.push(Transfer::new(world, id, parts));
     }
 
@@ -265,6 +275,9 @@ impl TransferHistory {
 impl History<Commit> for TransferHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
+        if node.id.is_client() && matches!(step.action, Some(Action::Command { .. })) {
+            self.requested = open_transfers(world, node.id).last();
+        }
         for sent in step.sent() {
             if let Message::Begin { transaction, parts, .. } = sent.body {
                 self.begin(world, *transaction, parts);
@@ -295,6 +308,12 @@ impl History<Commit> for TransferHistory {
             }
         }
     }
+}
+
+/// Returns the transfers whose outcome a client is waiting for, oldest first.
+fn open_transfers(world: World<'_>, client: NodeId) -> impl Iterator<Item = TransactionId> {
+    let client = world.node(client).and_then(|node| node.machine()?.as_client());
+    client.into_iter().flat_map(|client| client.open.values().map(|open| open.transaction))
 }
 
 /// Returns the client whose transfers the diagram follows: the first running one that has made any.

@@ -301,7 +301,12 @@ impl LabView for CommitModel {
         let refuse =
             if self.protocol == Variant::OnePhase { strings::CONTROL_FAIL } else { strings::CONTROL_VOTE_NO };
         // The diagram follows one transfer, and a second one would only find the accounts locked.
-        let is_busy = world.clients().len() == 1 && world.live_commands().next().is_some();
+        // The client has its answer before the banks unlock, unless a fault keeps them from doing so at all.
+        let has_locks = |node: Node<'_>| {
+            node.machine().and_then(Commit::as_participant).is_some_and(|bank| !bank.locks.is_empty())
+        };
+        let is_unlocking = world.active_faults().is_empty() && world.servers().any(has_locks);
+        let is_busy = world.clients().len() == 1 && (is_unlocking || world.live_commands().next().is_some());
         vec![
             Control::command(
                 strings::CONTROL_TRANSFER,

@@ -24,8 +24,11 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         property::LAST_WRITER_WINS.always(state(Specification::LastWriterWins), intent),
         property::KEEPS_CONCURRENT_WRITES.always(state(Specification::MultiValue), intent),
         property::NO_INTERLEAVING.always(VecMap::new(), no_interleaving),
-        property::EVENTUAL_DELIVERY
-            .eventually_on_request((round_us(settings), Batch::default()), eventual_delivery),
+        property::EVENTUAL_DELIVERY.eventually_on_request(
+            (round_us(settings), Batch::default()),
+            eventual_delivery,
+            |(_, batch), _| (batch.missing > 0).then_some(batch.due_us),
+        ),
     ]
 }
 

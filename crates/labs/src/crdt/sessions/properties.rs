@@ -24,7 +24,11 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         property::WRITES_FOLLOW_READS
             .always(Past::default(), |past, _, step| past.check_order(Guarantee::Monotonic, step)),
         property::FRESH_READS.always(Freshness::default(), fresh_reads),
-        property::REQUESTS_FINISH.eventually_on_request((overdue_us, [None; 3]), requests_finish),
+        property::REQUESTS_FINISH.eventually_on_request(
+            (overdue_us, [None; 3]),
+            requests_finish,
+            |(_, pending), _| pending.iter().flatten().map(|&(since_us, _)| since_us).min(),
+        ),
     ]
 }
 

@@ -31,9 +31,7 @@ pub(super) fn site_appearance(world: World<'_>, node: Node<'_>, site: &Site, lan
         Some(_) if is_blocked => about_peer(strings::WAITS),
         Some(_) if site.view.is_alone => (strings::ALONE.get(lang).to_owned(), Severity::Normal),
         None if site.synced != site.view.epoch => (strings::OUT_OF_DATE.get(lang).to_owned(), Severity::Warn),
-        _ if site.outage.detected_us > site.heard_us && site.outage.decided_us == 0 => {
-            about_peer(strings::SUSPECTS)
-        }
+        _ if site.has_detected_silence() && site.outage.decided_us == 0 => about_peer(strings::SUSPECTS),
         _ => (String::new(), Severity::Normal),
     };
     NodeAppearance {

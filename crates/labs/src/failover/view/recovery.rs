@@ -1,5 +1,6 @@
 //! The latest disaster in virtual time: its cause, the phases of the outage, and the orders around it.
 
+use faultscope_core::elapsed_us;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{FailoverMilestones, Note, Rule, SITES, Site, peer_of};
 use faultscope_protocol::replication::Write;
@@ -42,7 +43,7 @@ pub(super) struct Disaster {
     pub(super) cause: Cause,
     pub(super) at_us: u64,
     /// The site that records the outage and, on its clock, its last contact with its peer. `None` if no site is up.
-    pub(super) observer: Option<(NodeId, u64)>,
+    pub(super) observer: Option<(NodeId, i64)>,
     /// The ends of the completed phases: detection, decision, start-up and redirection.
     pub(super) ends_us: Vec<u64>,
     pub(super) orders: Vec<Order>,
@@ -126,9 +127,9 @@ impl Recovery {
         let (observer, start, ends_us) = match relevant_outage(world) {
             Some((node, outage)) => {
                 let local_now_us = node.clock.wall_us(now_us);
-                let virtual_us = |local_us: u64| now_us.saturating_sub(local_now_us.saturating_sub(local_us));
+                let virtual_us = |local_us: i64| now_us.saturating_sub(elapsed_us(local_us, local_now_us));
                 let ends = [outage.detected_us, outage.decided_us, outage.started_us, outage.served_us];
-                let ends_us: Vec<u64> = ends.into_iter().take_while(|&us| us > 0).map(virtual_us).collect();
+                let ends_us: Vec<u64> = ends.into_iter().take_while(|&us| us != 0).map(virtual_us).collect();
                 let detected_us = ends_us.first().copied().unwrap_or(now_us);
                 let fault = self.faults.iter().copied().rfind(|&(_, at_us)| at_us <= detected_us);
                 let start = match fault {
@@ -180,7 +181,7 @@ fn relevant_outage(world: World<'_>) -> Option<(Node<'_>, FailoverMilestones)> {
             // Nor does one that the standby ended before it stepped down.
             Some((id, other))
                 if id != node.id
-                    && (other.view.is_alone || site.leading.is_none() && outage.decided_us > 0) =>
+                    && (other.view.is_alone || site.leading.is_none() && outage.decided_us != 0) =>
             {
                 false
             }
@@ -196,9 +197,9 @@ fn relevant_outage(world: World<'_>) -> Option<(Node<'_>, FailoverMilestones)> {
 fn current_outage(world: World<'_>, node: Node<'_>, site: &Site) -> Option<FailoverMilestones> {
     let peer = world.node(peer_of(node.id))?;
     let is_silent = has_failed(peer) || world.is_partitioned(peer.id, node.id);
-    let is_known = site.outage.detected_us > site.heard_us || (site.leading.is_some() && site.view.is_alone);
+    let is_known = site.has_detected_silence() || (site.leading.is_some() && site.view.is_alone);
     if is_silent && !is_known {
         return Some(FailoverMilestones { heard_us: site.heard_us, ..FailoverMilestones::default() });
     }
-    (site.outage.detected_us > 0).then_some(site.outage)
+    (site.outage.detected_us != 0).then_some(site.outage)
 }

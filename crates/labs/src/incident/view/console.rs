@@ -2,6 +2,7 @@
 //!
 //! Its log says that a call failed, but not to which host. Finding that out from the metrics is the exercise.
 
+use faultscope_core::{elapsed_us, signed_us};
 use faultscope_framework::lab::on_call_console::MetricReading;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{self, ConsoleEvent, IncidentNode, Replica, ReplicaPhase};
@@ -25,8 +26,10 @@ pub(super) fn failed_calls(
     console: &incident::Console,
     now_us: u64,
 ) -> impl Iterator<Item = (NodeId, NodeId)> {
-    let recent =
-        console.lines.iter().filter(move |line| now_us.saturating_sub(line.written_us) <= FAILURE_WINDOW_US);
+    let recent = console
+        .lines
+        .iter()
+        .filter(move |line| elapsed_us(line.written_us, signed_us(now_us)) <= FAILURE_WINDOW_US);
     recent.filter_map(|line| match line.event {
         ConsoleEvent::CallFailed(callee) => Some((line.from, callee)),
         _ => None,

@@ -3,6 +3,7 @@
 //! Everything here comes from the console's own state and from messages that have reached it. No other node is
 //! read, so the dashboard cannot reveal a fault that the operator could not observe.
 
+use faultscope_core::{elapsed_us, signed_us};
 use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
@@ -29,7 +30,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory,
     draw_charts(&mut widgets, charts, axis, history, console, lang);
     let mut inside = widgets.zone(map, "", Tint::Neutral);
     let mut header = inside.take_top(18.0);
-    let age = format_seconds(now_us.saturating_sub(report.written_us) / 100_000 * 100_000);
+    let age = format_seconds(elapsed_us(report.written_us, signed_us(now_us)) / 100_000 * 100_000);
     let age = fill!(strings::DATA_AGE, lang, time = age);
     let used = widgets.text(header, &age, font::CAPTION.end(), ColorToken::InkSoft);
     header.take_right(used);
@@ -51,7 +52,7 @@ fn draw_charts(
     console: &Console,
     lang: Lang,
 ) {
-    let mut events: Vec<(u64, String)> = console
+    let mut events: Vec<(i64, String)> = console
         .entered
         .iter()
         .map(|(at_us, action)| (*at_us, strings::operator_action(action, lang)))
@@ -63,7 +64,10 @@ fn draw_charts(
             (*at_us, label.get(lang).to_owned()),
         );
     }
-    let events: Vec<(u64, &str)> = events.iter().map(|(at_us, label)| (*at_us, label.as_str())).collect();
+    // A negative time, from a clock that was set back, is before the start of the axis.
+    let on_axis = |at_us: i64| u64::try_from(at_us).ok();
+    let events: Vec<(u64, &str)> =
+        events.iter().filter_map(|(at_us, label)| Some((on_axis(*at_us)?, label.as_str()))).collect();
     let mut draw = |rect, title, (tint, min_top), points: Vec<(u64, u64)>, events| {
         let series = [Series { label: "", tint, points: &points }];
         widgets.chart(rect, &Chart { title, axis, series: &series, min_top, threshold: None, events });
@@ -71,7 +75,10 @@ fn draw_charts(
     if rect.width >= 480.0 {
         let side = rect.take_right(0.36 * rect.width);
         rect.take_right(16.0);
-        let healthy = history.reports.iter().map(|sample| (sample.written_us, sample.healthy_hosts.into()));
+        let healthy = history
+            .reports
+            .iter()
+            .filter_map(|sample| Some((on_axis(sample.written_us)?, sample.healthy_hosts.into())));
         draw(
             side,
             strings::HOSTS_HEALTHY.get(lang),
@@ -84,7 +91,7 @@ fn draw_charts(
     let error_rates = history.reports.windows(2).filter_map(|pair| {
         let failed = u64::from(pair[0].failed) + u64::from(pair[1].failed);
         let all = failed + u64::from(pair[0].ok) + u64::from(pair[1].ok);
-        Some((pair[1].written_us, (100 * failed).checked_div(all)?))
+        Some((on_axis(pair[1].written_us)?, (100 * failed).checked_div(all)?))
     });
     draw(rect, strings::ERROR_RATE.get(lang), (Tint::Danger, 100), error_rates.collect(), &events);
 }

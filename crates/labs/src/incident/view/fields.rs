@@ -79,10 +79,10 @@ fn host_state(host: &Host) -> Value {
 /// Returns the name of the stage that an incident has reached.
 const fn stage_name(incident: &IncidentMilestones) -> &'static str {
     match incident {
-        IncidentMilestones { alerted_us: 0, .. } => "healthy",
-        IncidentMilestones { located_us: 0, .. } => "alerted",
-        IncidentMilestones { recovered_us: 0, .. } => "located",
-        IncidentMilestones { restored_us: 0, .. } => "recovered",
+        IncidentMilestones { alerted_us: None, .. } => "healthy",
+        IncidentMilestones { located_us: None, .. } => "alerted",
+        IncidentMilestones { recovered_us: None, .. } => "located",
+        IncidentMilestones { restored_us: None, .. } => "recovered",
         _ => "restored",
     }
 }

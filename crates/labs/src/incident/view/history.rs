@@ -31,7 +31,7 @@ pub(super) struct RecentCalls {
 /// One report as the console received it.
 #[derive(Clone, Copy)]
 pub(super) struct ReportSample {
-    pub(super) written_us: u64,
+    pub(super) written_us: i64,
     pub(super) ok: u32,
     pub(super) failed: u32,
     pub(super) healthy_hosts: u32,
@@ -55,11 +55,11 @@ pub(in crate::incident) struct IncidentHistory {
     /// The reports that have reached the console, in the order in which they were written.
     pub(super) reports: Vec<ReportSample>,
     /// The alerts and deployments that have reached the console, with the times at which they were written.
-    pub(super) events: Vec<(u64, ConsoleEvent)>,
+    pub(super) events: Vec<(i64, ConsoleEvent)>,
 }
 
 /// Inserts a sample in time order, since messages may arrive out of order. Drops the oldest if the list is full.
-fn insert_sample<T>(samples: &mut Vec<T>, sample: T, time_us: fn(&T) -> u64) {
+fn insert_sample<T>(samples: &mut Vec<T>, sample: T, time_us: fn(&T) -> i64) {
     let index = samples.partition_point(|other| time_us(other) <= time_us(&sample));
     samples.insert(index, sample);
     if samples.len() > MAX_SAMPLES {

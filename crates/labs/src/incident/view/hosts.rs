@@ -154,7 +154,7 @@ fn diagnosis(
     }
     let monitor = query::monitor(world)?;
     if monitor.incident.is_open() && monitor.incident.host == Some(node.id) {
-        let is_repaired = monitor.incident.recovered_us > 0
+        let is_repaired = monitor.incident.recovered_us.is_some()
             && query::host(node).is_some_and(|host| !host.hangs && host.fault.is_none())
             && monitor.hosts.get(&node.id).is_some_and(|status| status.missed == 0);
         let verdict = match names_host(evidence::right_one::HOST) {

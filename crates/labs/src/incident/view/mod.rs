@@ -60,7 +60,8 @@ impl LabView for IncidentModel {
         });
         let mut lines: Vec<OnCallLogEntry> = received.chain(entered).collect();
         sort_by_key(&mut lines, |line| line.received_us);
-        Some(OnCallConsole { gauges: gauges(world, console, lang), lines })
+        let now_us = world.node(id)?.clock.wall_us(world.now_us());
+        Some(OnCallConsole { now_us, gauges: gauges(world, console, lang), lines })
     }
 
     fn summary(&self, world: World<'_>, _: &IncidentHistory, _: &Settings) -> Map<String, Value> {

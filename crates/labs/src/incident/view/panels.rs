@@ -1,6 +1,7 @@
 //! The panels around the request flow: the customers, the monitor's four stages, the replica counts and the request
 //! chart.
 
+use faultscope_core::elapsed_us;
 use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{CONSOLE, IncidentMilestones, MONITOR_ID, Monitor, Params, Service};
@@ -19,12 +20,12 @@ fn format_duration(us: u64) -> String {
 }
 
 /// Returns the duration of each completed stage, followed by the time spent in the current one.
-fn durations_so_far(incident: &IncidentMilestones, now_us: u64) -> Vec<u64> {
+fn durations_so_far(incident: &IncidentMilestones, now_us: i64) -> Vec<u64> {
     let mut durations: Vec<u64> =
         query::stage_durations(incident).into_iter().map_while(|duration| duration).collect();
     if incident.is_open() {
-        let until_us = incident.last_healthy_us + durations.iter().sum::<u64>();
-        durations.push(now_us.saturating_sub(until_us));
+        let latest_us = incident.recovered_us.or(incident.located_us).or(incident.alerted_us);
+        durations.extend(latest_us.map(|since_us| elapsed_us(since_us, now_us)));
     }
     durations
 }
@@ -42,9 +43,9 @@ pub(super) fn draw_monitor(world: World<'_>, params: &Params, diagram: &mut Diag
     };
     let incident = &monitor.incident;
     let is_detecting = !incident.is_open() && monitor.bad_checks > 0;
-    let clock_us = world.node(MONITOR_ID).map_or(now_us, |node| node.clock.wall_us(now_us));
+    let clock_us = world.node(MONITOR_ID).map(|node| node.clock).unwrap_or_default().wall_us(now_us);
     let durations = match is_detecting {
-        true => vec![clock_us.saturating_sub(monitor.last_healthy_us)],
+        true => vec![elapsed_us(monitor.last_healthy_us, clock_us)],
         false => durations_so_far(incident, clock_us),
     };
     let total = format_duration(durations.iter().sum());

@@ -20,7 +20,11 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         property::CONSISTENT_SNAPSHOTS.always((), consistent_snapshots),
         property::ATOMIC_COMMIT.always((), atomic_commit),
         property::FIRST_COMMITTER_WINS.always((), first_committer_wins),
-        property::TRANSACTIONS_FINISH.eventually_on_request((overdue_us, [None; 2]), transactions_finish),
+        property::TRANSACTIONS_FINISH.eventually_on_request(
+            (overdue_us, [None; 2]),
+            transactions_finish,
+            |(_, since_us), _| since_us.iter().flatten().min().copied(),
+        ),
     ]
 }
 

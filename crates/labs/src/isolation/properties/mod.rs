@@ -1,5 +1,6 @@
 //! Monitors for the guarantees of the isolation levels, for durability, and for termination.
 
+pub(super) mod schedule;
 mod tracker;
 
 use faultscope_framework::lab::prelude::*;
@@ -21,8 +22,13 @@ pub(super) fn select(checked: &[PropertyId], timeout_us: u64) -> Vec<Property> {
         property::SNAPSHOT_ISOLATION.always(Tracker::default(), snapshot_isolation),
         property::NO_DIRTY_READS.always(Vec::new(), no_dirty_reads),
         property::DURABLE.always(LastWrites::default(), durable),
-        property::TRANSACTIONS_FINISH
-            .eventually_on_request(Deadlines { timeout_us, open: Vec::new() }, transactions_finish),
+        property::TRANSACTIONS_FINISH.eventually_on_request(
+            Deadlines { timeout_us, open: Vec::new() },
+            transactions_finish,
+            |deadlines, _| {
+                deadlines.open.iter().map(|open| open.1.saturating_sub(deadlines.timeout_us)).min()
+            },
+        ),
     ];
     properties.retain(|property| checked.iter().any(|id| id.as_str() == property.id));
     if !checked.contains(&property::SERIALIZABLE) {
@@ -118,16 +124,16 @@ fn no_dirty_reads(active: &mut Vec<TxnId>, _: World<'_>, step: Step<'_>) -> Obse
 }
 
 /// For each row, the last transaction to write it, and the last to commit a write, with its timestamp.
-type LastWrites = [(Option<TxnId>, Option<(TxnId, u64)>); Key::ALL.len()];
+type LastWrites = VecMap<Key, (Option<TxnId>, Option<(TxnId, u64)>)>;
 
 /// Checks after each commit and recovery that no row is older than its last reported commit.
 fn durable(rows: &mut LastWrites, world: World<'_>, step: Step<'_>) -> Observation {
     let mut is_due = false;
     for note in step.notes() {
         match *note {
-            Note::Wrote { txn, version } => rows[version.key as usize].0 = Some(txn),
+            Note::Wrote { txn, version } => rows.entry(version.key).or_default().0 = Some(txn),
             Note::Committed { txn, commit_ts } => {
-                for row in rows.iter_mut().filter(|row| row.0 == Some(txn)) {
+                for row in rows.values_mut().filter(|row| row.0 == Some(txn)) {
                     *row = (None, Some((txn, commit_ts)));
                 }
                 is_due = true;
@@ -139,8 +145,8 @@ fn durable(rows: &mut LastWrites, world: World<'_>, step: Step<'_>) -> Observati
     let Some(engine) = is_due.then(|| query::engine(world)).flatten() else {
         return Observation::NotApplicable;
     };
-    for key in Key::ALL {
-        if let Some((txn, commit_ts)) = rows[key as usize].1
+    for (&key, &(_, committed)) in &*rows {
+        if let Some((txn, commit_ts)) = committed
             && engine.committed(key).commit_ts < Some(commit_ts)
         {
             return Observation::violated(evidence::Durable { txn: &txn, key: &key });

@@ -28,11 +28,11 @@ impl Tracker {
             Note::Read { txn, versions } => {
                 for version in versions {
                     let writer = version.writer.map(checker_id);
-                    self.history.read(checker_id(*txn), version.key as u8, writer, self.step);
+                    self.history.read(checker_id(*txn), version.key.index, writer, self.step);
                 }
             }
             Note::Wrote { txn, version } => {
-                self.history.write(checker_id(*txn), version.key as u8, self.step);
+                self.history.write(checker_id(*txn), version.key.index, self.step);
             }
             Note::Committed { txn, .. } => return self.end(&[checker_id(*txn)], &|_| true),
             Note::Aborted { txn, .. } => return self.end(&[checker_id(*txn)], &|_| false),

@@ -1,13 +1,13 @@
 //! Node state as JSON fields, for traces and the inspector.
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::isolation::{Engine, Isolation, Key, Response, Session};
+use faultscope_protocol::isolation::{Engine, Isolation, Key, Params, Response, Session};
 
 use crate::isolation::Node;
 
 /// Serialises a node's state, from disk if it is down.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
-    let keys = node.params().map_or(&[][..], |params| params.scenario.keys());
+    let keys = node.params().map_or(&[][..], Params::keys);
     let value = match (node.machine(), node.durable()) {
         (Some(Isolation::Session(session)), _) => session_state(session),
         (Some(Isolation::Database(database)), _) | (None, Some(Some(database))) => {

@@ -93,10 +93,10 @@ impl Round {
             match &entry.outcome {
                 Outcome::Read(versions) => {
                     for version in versions {
-                        history.read(id, version.key as u8, version.writer.map(checker_id), step);
+                        history.read(id, version.key.index, version.writer.map(checker_id), step);
                     }
                 }
-                Outcome::Wrote(version) => history.write(id, version.key as u8, step),
+                Outcome::Wrote(version) => history.write(id, version.key.index, step),
                 Outcome::WaitsFor(_) => {}
                 Outcome::Committed => history.commit(id),
                 Outcome::Aborted(_) => history.abort(id),

@@ -13,7 +13,7 @@ mod verdict;
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{
-    Command, DATABASE, Isolation, Message, Response, Scenario, Statement, TxnId,
+    Command, DATABASE, Isolation, Message, Response, Scenario, Schedule, TxnId,
 };
 
 use self::frame::Frame;
@@ -22,6 +22,7 @@ use self::history::{Numbering, Round};
 use self::story::Story;
 use self::verdict::Verdict;
 use super::model::IsolationModel;
+use super::properties::schedule;
 use super::strings::{self, setting, view as text};
 use super::{Node, World, experiments, query};
 
@@ -80,6 +81,12 @@ impl LabView for IsolationModel {
             area.take_top(if diagram.is_short() { 12.0 } else { 24.0 });
             (draw_tabs(diagram, bar.take_left(136.0).take_left(128.0), panel, &graph), bar)
         };
+        if !params.schedule.operations.is_empty() {
+            let line = area.take_bottom(20.0);
+            if !graph.hides_verdict {
+                draw_as_written(diagram, line, &params.schedule);
+            }
+        }
         columns::draw(diagram, area, database, frame);
         if params.scenario == Scenario::Schedule && params.schedule.operations.is_empty() {
             draw_schedule_help(diagram, area.centered(area.width - 80.0, 110.0));
@@ -98,10 +105,7 @@ impl LabView for IsolationModel {
     fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
         let session = query::session(node)?;
         // A command waits for a pending statement, so what counts is the state after that.
-        let is_ending = session
-            .steps
-            .last()
-            .is_some_and(|step| matches!(step.statement, Statement::Commit | Statement::Abort));
+        let is_ending = session.steps.last().is_some_and(|step| step.statement.ends_transaction());
         match (command, is_ending || session.has_ended()) {
             (Command::Next | Command::Abort, true) => Some(text::HAS_ENDED),
             (Command::Retry, false) => Some(text::STILL_RUNNING),
@@ -118,7 +122,9 @@ impl LabView for IsolationModel {
 fn draw_side_panel(diagram: &mut Diagram<'_>, mut rect: Rect, graph: &Graph<'_>) -> Rect {
     let (frame, is_short) = (graph.frame, diagram.is_short());
     let mut top = rect.take_top(if is_short { 24.0 } else { 36.0 });
-    if let Some(headline) = frame.engine.map(|engine| frame.story.headline(engine, frame.round)) {
+    if let Some(headline) =
+        frame.engine.map(|engine| frame.story.headline(engine, frame.params.keys(), frame.round))
+    {
         let color =
             if headline.is_wrong && !graph.hides_verdict { ColorToken::Danger } else { ColorToken::Ink };
         diagram.part("headline", |diagram| {
@@ -163,7 +169,7 @@ fn draw_tabs(diagram: &mut Diagram<'_>, bar: Rect, mut rect: Rect, graph: &Graph
     });
     diagram.part("graph", |diagram| diagram.segmented(None, bar, tabs.into(), shows_graph.into()));
     draw_summary(diagram, rect.take_top(if diagram.is_short() { 18.0 } else { 24.0 }), graph);
-    let headline = frame.engine.map(|engine| frame.story.headline(engine, frame.round));
+    let headline = frame.engine.map(|engine| frame.story.headline(engine, frame.params.keys(), frame.round));
     let (status, tint) = headline.map_or_else(Default::default, |headline| {
         if headline.is_wrong && !graph.hides_verdict {
             (format!("{} · {}", headline.figure, headline.caption), Tint::Danger)
@@ -197,6 +203,26 @@ fn draw_summary(diagram: &mut Diagram<'_>, rect: Rect, graph: &Graph<'_>) {
         let mut widgets = diagram.widgets(None);
         if widgets.first_fitting(rect, &[&line], font::BODY.bold(), color) == 0.0 {
             widgets.first_fitting(rect, &[&line, title], font::CAPTION, color);
+        }
+    });
+}
+
+/// Draws one line that says whether the typed schedule is conflict-serializable, with its serial order or cycle.
+fn draw_as_written(diagram: &mut Diagram<'_>, rect: Rect, typed: &Schedule) {
+    let lang = diagram.lang();
+    let (verdict, detail, color) = match schedule::judge_as_written(typed) {
+        Ok(order) => (text::CONFLICT_SERIALIZABLE, schedule::format_order(&order), ColorToken::InkSoft),
+        Err(edges) => {
+            let cycle = Vec::from_iter(edges.iter().map(|edge| query::txn_id(edge.from)));
+            (text::NOT_CONFLICT_SERIALIZABLE, strings::closed_path(&cycle), ColorToken::Danger)
+        }
+    };
+    let short = fill!(text::AS_WRITTEN, lang, verdict = verdict.get(lang));
+    let full = if detail.is_empty() { short.clone() } else { format!("{short} · {detail}") };
+    diagram.part("graph", |diagram| {
+        let mut widgets = diagram.widgets(None);
+        if widgets.first_fitting(rect, &[&full], font::BODY.bold().middle(), color) == 0.0 {
+            widgets.first_fitting(rect, &[&full, &short], font::CAPTION.middle(), color);
         }
     });
 }

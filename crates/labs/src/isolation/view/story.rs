@@ -63,13 +63,13 @@ impl Story {
         .get(self.lang)
     }
 
-    pub(super) fn row(self, key: Key) -> &'static str {
-        self.person(key as u16 + 1).unwrap_or(key.name())
+    pub(super) fn row(self, key: Key) -> String {
+        self.person(u16::from(key.index) + 1).unwrap_or(key.name()).to_owned()
     }
 
     /// Returns how a sentence refers to a row.
     pub(super) fn row_phrase(self, key: Key) -> String {
-        let person = self.person(key as u16 + 1);
+        let person = self.person(u16::from(key.index) + 1);
         person.map_or_else(|| key.to_string(), |name| fill!(text::ROW_OF, self.lang, name))
     }
 
@@ -119,8 +119,8 @@ impl Story {
         [fill!(full, lang, detail = brief), brief]
     }
 
-    pub(super) fn headline(self, engine: &Engine, round: &Round) -> Headline {
-        let rows: Vec<_> = self.scenario.keys().iter().map(|&key| engine.committed(key)).collect();
+    pub(super) fn headline(self, engine: &Engine, keys: &[Key], round: &Round) -> Headline {
+        let rows: Vec<_> = keys.iter().map(|&key| engine.committed(key)).collect();
         let sum: i64 = rows.iter().map(|row| i64::from(row.value)).sum();
         let (figure, caption, reference, is_wrong) = match self.scenario {
             Scenario::Doctors => {

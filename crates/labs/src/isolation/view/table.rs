@@ -8,16 +8,18 @@ use super::story::tint;
 use crate::isolation::strings::view as text;
 
 const VERSION_GAP: f64 = 14.0;
+const MIN_ROW_HEIGHT: f64 = 18.0;
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_>) {
     let durable = frame.world.node(DATABASE).and_then(|node| node.durable()?.as_ref());
     let Some(engine) = frame.engine.or(durable.map(|database| &database.engine)) else { return };
-    let keys = frame.params.scenario.keys();
+    let keys = visible_keys(frame, rect.height);
+    let name_width = keys.iter().map(|key| font::TITLE.width_of(key.name()) + 4.0).fold(18.0, f64::max);
     for (index, &key) in keys.iter().enumerate() {
         let mut row = rect.row(index, keys.len(), 2.0);
         let has_names = frame.story.person(1).is_some();
-        let name = row.take_left(if has_names { 40.0 } else { 18.0 });
-        diagram.widgets(DATABASE).named(key).text(name, frame.story.row(key), font::TITLE, ColorToken::Ink);
+        let name = row.take_left(if has_names { 40.0 } else { name_width.min(64.0) });
+        diagram.widgets(DATABASE).named(key).text(name, &frame.story.row(key), font::TITLE, ColorToken::Ink);
         let locks = row.take_right(if rect.width >= 290.0 { 98.0 } else { 62.0 });
         if frame.engine.is_some() {
             diagram.part("locks", |diagram| {
@@ -49,6 +51,15 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_>) {
             );
         }
     }
+}
+
+/// Returns as many rows as fit in `height`, including the one that was accessed last.
+fn visible_keys<'a>(frame: &Frame<'a>, height: f64) -> &'a [Key] {
+    let keys = frame.params.keys();
+    let count = ((height / MIN_ROW_HEIGHT) as usize).max(Key::ALL.len()).min(keys.len());
+    let latest = frame.round.entries.iter().rev().find_map(|entry| entry.statement.keys().last());
+    let end = latest.map_or(0, |key| usize::from(key.index) + 1).clamp(count, keys.len());
+    &keys[end - count..end]
 }
 
 fn draw_version(

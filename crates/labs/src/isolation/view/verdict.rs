@@ -1,11 +1,11 @@
 //! What the graph shows and what follows from it: dependencies and serializability, or waits and deadlock.
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::isolation::{Key, Level, Note, Statement, TxnId};
+use faultscope_protocol::isolation::{Level, Note, Statement, TxnId};
 
 use super::frame::Frame;
-use super::story::Story;
 use crate::isolation::checker::{Dependency, Edge, Scope};
+use crate::isolation::properties::schedule::Completion;
 use crate::isolation::query::{self, checker_id, txn_id};
 use crate::isolation::strings::{self, view as text};
 
@@ -63,9 +63,14 @@ impl Verdict {
 
     fn of_dependencies(frame: &Frame<'_>) -> Self {
         let (round, lang) = (frame.round, frame.story.lang);
-        let operations = round.operations();
-        let graph = operations.graph(Scope::Tentative);
+        let mut operations = round.operations();
         let committed = operations.graph(Scope::Committed).verdict();
+        // The statements of a typed schedule count even if they are still blocked when it ends.
+        let completion = Completion::new(frame.world);
+        if let Some(completion) = &completion {
+            completion.extend_history(&mut operations, round.entries.len() as u64);
+        }
+        let graph = operations.graph(Scope::Tentative);
         let is_final =
             committed.is_err() || round.transactions.iter().all(|&txn| round.end_of(txn).is_some());
         let (cycle, title, detail, tint) = match committed.and_then(|_| graph.verdict()) {
@@ -77,9 +82,17 @@ impl Verdict {
                     (true, _) => (text::NO_RECENT_CYCLE, Tint::Neutral),
                     (false, true) if round.was_altered() => (text::SERIALIZABLE_AS_RUN, Tint::Ok),
                     (false, true) => (text::SERIALIZABLE, Tint::Ok),
+                    (false, false) if completion.is_some() => (text::SERIALIZABLE_IF_FINISHED, Tint::Neutral),
                     (false, false) => (text::NO_CYCLE, Tint::Neutral),
                 };
-                (Vec::new(), title.get(lang).to_owned(), fill!(text::ORDER, lang, order), tint)
+                let failing = completion.as_ref().and_then(|completion| {
+                    completion.failures().map(|(txn, _)| txn).chain(completion.blocked.iter().copied()).next()
+                });
+                let (title, tint) = match failing {
+                    Some(txn) => (fill!(text::CANNOT_COMMIT, lang, txn = frame.story.name(txn)), Tint::Warn),
+                    None => (title.get(lang).to_owned(), tint),
+                };
+                (Vec::new(), title, fill!(text::ORDER, lang, order), tint)
             }
             Err(finding) => {
                 let title = if finding.edges.len() > 1 { text::CYCLE } else { text::ANOMALY };
@@ -93,7 +106,7 @@ impl Verdict {
             }
         };
         let arrows =
-            cycle.iter().chain(&graph.edges).map(|edge| dependency(frame.story, edge, cycle.contains(edge)));
+            cycle.iter().chain(&graph.edges).map(|edge| dependency(frame, edge, cycle.contains(edge)));
         Self { is_wait_for: false, arrows: arrows.collect(), title, detail, tint }
     }
 }
@@ -104,7 +117,8 @@ fn wait(frame: &Frame<'_>, from: TxnId, to: TxnId, is_in_cycle: bool) -> Arrow {
     Arrow { from, to, kind: "", meaning, cause: String::new(), is_in_cycle }
 }
 
-fn dependency(story: Story, edge: &Edge, is_in_cycle: bool) -> Arrow {
+fn dependency(frame: &Frame<'_>, edge: &Edge, is_in_cycle: bool) -> Arrow {
+    let story = frame.story;
     let (from, to, kind) = (txn_id(edge.from), txn_id(edge.to), edge.kind.abbreviation());
     let meaning = fill!(text::BEFORE, story.lang, from = story.name(from), to = story.name(to));
     let cause = match edge.kind {
@@ -112,7 +126,7 @@ fn dependency(story: Story, edge: &Edge, is_in_cycle: bool) -> Arrow {
         Dependency::WriteRead => text::WRITE_READ,
         Dependency::ReadWrite => text::READ_WRITE,
     };
-    let row = story.row_phrase(Key::ALL[usize::from(edge.key)]);
+    let row = story.row_phrase(frame.params.schedule.keys()[usize::from(edge.key)]);
     let cause = fill!(cause, story.lang, from = edge.from_step, to = edge.to_step, row);
     Arrow { from, to, kind, meaning, cause, is_in_cycle }
 }

@@ -24,7 +24,7 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
         property::SERVICE_EXCLUSIVE.always(GrantTracker::default(), service_exclusive),
         counter,
         property::NO_STALE_WRITE.always(StaleWriteState::default(), no_stale_write),
-        property::LOCK_GRANTED.eventually_on_request(waiting, lock_granted),
+        property::LOCK_GRANTED.eventually_on_request(waiting, lock_granted, |waiting, _| waiting.since_us),
         property::TWO_BELIEVE.sometimes((), two_claim_lock),
     ];
     let has_tokens = matches!(protocol, Variant::Store | Variant::Znode | Variant::Chubby);

@@ -1,6 +1,7 @@
 //! The lock service in each of its forms: Redis servers and mutexes, each with a padlock, or a coordination
 //! service with its queue of znodes.
 
+use faultscope_core::elapsed_us;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::Timer as ServiceTimer;
 use faultscope_protocol::lock::{LOCK_ROOT, Lock, Params, RESOURCE, Timer, Variant};
@@ -48,7 +49,7 @@ fn draw_lock(params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, mut rec
     let holder = key.map(|key| key.owner).or_else(|| query::holder_at(node)).map(|owner| owner.client);
     let tint = holder.map_or(Tint::Neutral, client_tint);
     // The server judges expiry by its own wall clock, so the bar empties when that clock jumps.
-    let left_us = key.and_then(|key| key.expires_us).map(|expires_us| expires_us.saturating_sub(wall_us));
+    let left_us = key.and_then(|key| key.expires_us).map(|expires_us| elapsed_us(wall_us, expires_us));
     let fraction = left_us.map(|left_us| left_us as f64 / params.ttl_us.max(1) as f64);
     let mut widgets = diagram.widgets(node.id);
     if rect.width < 170.0 {

@@ -20,7 +20,9 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         property::VALIDITY.always(ValidityState::default(), validity),
         property::LEARNED_IS_CHOSEN.always(AcceptanceTracker::default(), learned_is_chosen),
         property::PROMISE_KEPT.always(HighestPromises::default(), promise_kept),
-        property::VALUE_LEARNED.eventually_on_request(progress, value_learned),
+        property::VALUE_LEARNED.eventually_on_request(progress, value_learned, |progress, _| {
+            progress.start_times.iter().map(|&(.., since_us)| since_us).min()
+        }),
         property::DUEL.sometimes(Preemptions::default(), duel),
         property::VALUE_SURVIVES.sometimes((), value_survives),
     ]

@@ -12,12 +12,14 @@ mod strings {
 pub(in crate::playground) fn describe(failure: &Failure, lang: Lang) -> String {
     match &failure.kind {
         FailureKind::Binary(stop) => describe_stop(stop, lang),
-        FailureKind::Overloaded => strings::OVERLOADED.get(lang).to_owned(),
+        FailureKind::TooManyEvents => strings::TOO_MANY_EVENTS.get(lang).to_owned(),
+        FailureKind::TooMuchWork => strings::TOO_MUCH_WORK.get(lang).to_owned(),
         FailureKind::TooMuchRetained => strings::TOO_MUCH_RETAINED.get(lang).to_owned(),
         FailureKind::UnknownDestination(dest) if faultscope_sandbox::SERVICE_IDS.contains(&dest.as_str()) => {
             fill!(strings::UNKNOWN_SERVICE, lang, dest)
         }
         FailureKind::UnknownDestination(dest) => fill!(strings::UNKNOWN_DESTINATION, lang, dest),
+        FailureKind::UnknownSource(src) => fill!(strings::UNKNOWN_SOURCE, lang, src),
         FailureKind::SetupTimeout(request) => fill!(strings::SETUP_TIMEOUT, lang, request),
         FailureKind::SetupRefused(request, reply) => {
             fill!(strings::SETUP_REFUSED, lang, request, reply)
@@ -39,7 +41,6 @@ fn describe_stop(stop: &Stop, lang: Lang) -> String {
         Stop::FileOrNetwork(message) => (strings::FILE_OR_NETWORK, message),
         Stop::NotJson(line) => (strings::NOT_JSON, line),
         Stop::NotMessage(line) => (strings::NOT_MESSAGE, line),
-        Stop::WrongSource(line) => (strings::WRONG_SOURCE, line),
         Stop::BusyLoop => (strings::BUSY_LOOP, ""),
         Stop::Spinning => (strings::SPINNING, ""),
         Stop::OutOfMemory => (strings::OUT_OF_MEMORY, &(MAX_MEMORY_BYTES >> 20).to_string()),

@@ -5,7 +5,11 @@ use faultscope_framework::lab::prelude::*;
 
 use super::stable_latency::stable_latencies_ms;
 use crate::playground::protocol::Challenge;
-use crate::playground::strings::{self, setting};
+use crate::playground::strings::{self, property, setting};
+
+/// The properties that are checked under Maelstrom's conventions, although Maelstrom accepts their violation.
+const BEYOND_CHALLENGE: &[PropertyId] =
+    &[property::VALID_READS, property::EVERY_FINAL_READ, property::OFFSETS_LISTED, property::OWN_SOURCE];
 
 /// Returns whether a run follows Maelstrom's conventions.
 pub(in crate::playground) fn is_maelstrom(settings: &Settings) -> bool {
@@ -46,6 +50,7 @@ pub(in crate::playground) const fn maelstrom_test(challenge: Challenge) -> Maels
         presets,
         has_partitions,
         is_finite: challenge.is_gossip_glomers(),
+        stricter: BEYOND_CHALLENGE,
     }
 }
 

@@ -3,12 +3,12 @@
 use faultscope_core::Reply as _;
 use faultscope_framework::lab::prelude::*;
 use faultscope_history::Outcome;
-use faultscope_history::workload::kafka::{self, Anomaly, Poll, Record, Send};
+use faultscope_history::workload::kafka::{self, Anomaly, AnomalyKind, Poll, Record, Send};
 
-use super::{Goal, eventually, history_outcome};
+use super::{Goal, eventually, history_outcome, translations};
 use crate::playground::protocol::kafka::Offsets;
 use crate::playground::protocol::{Answer, Operation, PlaygroundNode, Reply, Request, message_id};
-use crate::playground::strings::{evidence, property};
+use crate::playground::strings::{self, evidence, property};
 use crate::playground::{Step, World};
 
 pub(super) fn all() -> Vec<Property> {
@@ -73,10 +73,28 @@ fn valid_logs(logs: &mut Logs, _: World<'_>, step: Step<'_>) -> Observation {
     if !logs.record(step) {
         return Observation::NotApplicable;
     }
-    let Some(Anomaly { record: Record { key, offset, message, .. }, kind }) = &logs.anomaly() else {
-        return Observation::Held;
+    let Some(anomaly) = logs.anomaly() else { return Observation::Held };
+    let [detail, detail_zh] = &describe(anomaly);
+    Observation::violated(evidence::ValidLogs { anomaly: &anomaly.kind.name(), detail, detail_zh })
+}
+
+/// Names an anomaly's record and what it conflicts with, in both [`translations`].
+fn describe(Anomaly { record, kind }: Anomaly) -> [String; 2] {
+    let (text, other) = match kind {
+        AnomalyKind::GarbageRead => (strings::LOG_GARBAGE, record),
+        AnomalyKind::AbortedRead(_) => (strings::LOG_ABORTED, record),
+        AnomalyKind::InconsistentOffsets(other) => (strings::LOG_INCONSISTENT, other),
+        AnomalyKind::Duplicate(other) => (strings::LOG_DUPLICATE, other),
+        AnomalyKind::NonmonotonicSend(other) => (strings::LOG_SEND_ORDER, other),
+        AnomalyKind::NonmonotonicPoll(offset) => (strings::LOG_POLL_ORDER, Record { offset, ..record }),
+        AnomalyKind::PollSkip(other) => (strings::LOG_SKIP, other),
+        AnomalyKind::LostWrite(other) => (strings::LOG_LOST, other),
+        AnomalyKind::Unseen => (strings::LOG_UNSEEN, record),
     };
-    Observation::violated(evidence::ValidLogs { anomaly: &kind.name(), key, offset, message })
+    let Record { key, offset, message, .. } = record;
+    translations(&|lang| {
+        fill!(text, lang, key, offset, message, other_offset = other.offset, other_message = other.message)
+    })
 }
 
 /// Checks that a consumer that resumed at the listed offsets would miss nothing that it has not processed.
@@ -151,9 +169,12 @@ impl Goal for NoLossGoal {
     }
 
     fn obligation(&self, _: World<'_>) -> Option<Evidence> {
-        let Anomaly { record: Record { key, offset, message, .. }, kind } =
-            &kafka::missing(&self.0.sends, &self.0.polls)?;
-        Some(evidence::NoLostWrites { anomaly: &kind.name(), key, offset, message }.into_evidence())
+        let missing = kafka::missing(&self.0.sends, &self.0.polls)?;
+        let (message, [detail, detail_zh]) = (&missing.record.message, &describe(missing));
+        Some(
+            evidence::NoLostWrites { message, anomaly: &missing.kind.name(), detail, detail_zh }
+                .into_evidence(),
+        )
     }
 }
 
@@ -185,9 +206,11 @@ impl Goal for CommitGoal {
         let is_behind =
             |listed: &Offsets| listed.0.iter().zip(&committed.0).any(|(listed, least)| listed < least);
         let behind = world.servers().find(|server| self.listed.get(&server.id).is_none_or(is_behind));
-        match *committed == Offsets::default() {
-            true => Some(Evidence::default()),
-            false => Some(evidence::CommitsKept { node: &behind?.id, committed }.into_evidence()),
+        if *committed == Offsets::default() {
+            return Some(Evidence::default());
         }
+        let node = &behind?.id;
+        let listed = &self.listed.get(node).map_or_else(|| "?".to_owned(), Offsets::to_string);
+        Some(evidence::CommitsKept { committed, node, listed }.into_evidence())
     }
 }

@@ -1,4 +1,5 @@
-//! The properties under Maelstrom's conventions, which demand no more than the original challenge does.
+//! The properties under Maelstrom's conventions. Those that demand more than the original challenge are not claimed, so
+//! their violation is reported without ending a check.
 
 use faultscope_core::Reply as _;
 use faultscope_framework::lab::prelude::*;
@@ -7,15 +8,15 @@ use faultscope_history::workload::set::SetChecker;
 use faultscope_history::workload::transactions::Model;
 
 use super::kafka::NoLossGoal;
-use super::{Goal, eventually};
-use crate::playground::protocol::client::{expected_reply, request_body};
+use super::{Goal, describe_response, eventually, totally_available, transactions};
+use crate::playground::protocol::client::expected_reply;
 use crate::playground::protocol::maelstrom::QUIET_US;
 use crate::playground::protocol::{Answer, Challenge, Operation, Params, Reply};
 use crate::playground::strings::{evidence, property};
 use crate::playground::{Step, World};
 
-/// The playground's properties that Maelstrom lacks, or judges by the final reads alone.
-const STRICTER: &[PropertyId] = &[
+/// The playground's properties that Maelstrom lacks, or judges more leniently.
+const REPLACED: &[PropertyId] = &[
     property::AVAILABLE,
     property::RESPONSIVE,
     property::MAJORITY_SERVES,
@@ -23,11 +24,13 @@ const STRICTER: &[PropertyId] = &[
     property::NO_OVERCOUNT,
     property::MONOTONIC_MESSAGES,
     property::MONOTONIC_VALUE,
+    property::MONOTONIC_OFFSETS,
     property::DELIVERED,
     property::CONVERGES,
     property::POLLED,
     property::VALID_COMMITS,
     property::COMMITS_KEPT,
+    property::ISOLATED,
     property::REPLICATED,
 ];
 
@@ -40,44 +43,40 @@ pub(in crate::playground) fn all(params: &Params, clients: u16, model: Option<Mo
     let is_total = properties.iter().any(|it| it.id == property::TOTAL_AVAILABILITY.as_str());
     // A malformed reply is a request of unknown outcome, which only total availability forbids.
     let replies = (params.is_finite() && !is_total).then_some(&property::VALID_REPLIES);
-    properties.retain(|it| !STRICTER.iter().chain(replies).any(|id| id.as_str() == it.id));
+    properties.retain(|it| !REPLACED.iter().chain(replies).any(|id| id.as_str() == it.id));
     properties.extend(match params.challenge {
         Challenge::Broadcast => Some(property::DELIVERED.always(Default::default(), delivered)),
         Challenge::Counter => Some(property::CONVERGES.always(Default::default(), converges)),
         Challenge::Kafka => Some(eventually(property::NO_LOST_WRITES, NoLossGoal::default())),
         _ => None,
     });
+    properties.extend(model.into_iter().flat_map(transactions::split_isolation));
+    let remaining = u64::from(clients) * params.update_window;
+    let success = |is_listing| SuccessGoal { is_listing, remaining, failures: VecMap::new() };
     if params.is_finite() {
-        let remaining = u64::from(clients) * params.update_window;
-        properties.push(eventually(property::SUCCEEDS, SuccessGoal { remaining, ..SuccessGoal::default() }));
+        properties.push(eventually(property::SUCCEEDS, success(false)));
+    }
+    if params.challenge == Challenge::Kafka {
+        properties.push(eventually(property::OFFSETS_LISTED, success(true)));
     }
     if params.final_read().is_some() {
         properties.push(eventually(property::FINAL_READS, FinalReadGoal::default()));
+        let every = FinalReadGoal { needs_every_server: true, ..FinalReadGoal::default() };
+        properties.push(eventually(property::EVERY_FINAL_READ, every));
+    }
+    if params.program.is_binary() {
+        properties.push(property::OWN_SOURCE.always((), own_source));
     }
     properties
 }
 
-/// Checks that every request succeeds, until a fault other than a partition between servers.
-pub(super) fn totally_available(is_excused: &mut bool, world: World<'_>, step: Step<'_>) -> Observation {
-    *is_excused |= match &step.action {
-        Some(Action::Partition { from, to, .. }) => {
-            to.is_empty() || !from.iter().chain(to).all(|id| world.config().servers.contains(id))
-        }
-        Some(Action::Heal | Action::HealPartition(_)) => false,
-        _ => super::is_fault(step),
-    };
-    match step.reply().filter(|_| !*is_excused && !world.is_manual()) {
-        Some(reply) if reply.is_ok() => Observation::Held,
-        Some(reply)
-            if reply.answer != Answer::Malformed && !world.active_faults().contains(&ActiveFault::Lossy) =>
-        {
-            Observation::violated(evidence::TotalAvailability {
-                node: &reply.request.server,
-                request: &request_body(reply.request.operation, reply.msg_id),
-            })
-        }
-        _ => Observation::NotApplicable,
-    }
+/// Checks that a server sends messages only under its own id.
+fn own_source((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    let Some(node) = step.node.filter(|node| !node.is_client()) else { return Observation::NotApplicable };
+    Observation::most_severe(step.sent().map(|sent| match &sent.body.origin {
+        Some(origin) => Observation::violated(evidence::OwnSource { node: &node, to: &sent.to, origin }),
+        None => Observation::Held,
+    }))
 }
 
 /// The time of the latest update or fault, in microseconds.
@@ -150,8 +149,11 @@ fn converges(
 }
 
 /// The goal that each kind of request has succeeded once by the end of the workload, as in Jepsen's `stats` checker.
-#[derive(Clone, Default, Hash)]
+#[derive(Clone, Hash)]
 struct SuccessGoal {
+    /// Whether this concerns the requests for committed offsets, or all others. Maelstrom counts those as `assign`
+    /// operations, of which the final ones succeed without a request.
+    is_listing: bool,
     /// The number of requests before the final reads that have yet to end.
     remaining: u64,
     /// The latest reply to each kind of request, or `None` once one has succeeded.
@@ -164,7 +166,8 @@ impl Goal for SuccessGoal {
     fn record(&mut self, step: Step<'_>) -> bool {
         let Some(reply) = step.reply() else { return false };
         let kind = reply.request.operation.kind();
-        if self.failures.get(&kind) != Some(&None) {
+        let is_counted = (reply.request.operation == Operation::ListOffsets) == self.is_listing;
+        if is_counted && self.failures.get(&kind) != Some(&None) {
             self.failures.insert(kind, (!reply.is_ok()).then(|| reply.clone()));
         }
         let is_running = self.remaining > 0;
@@ -173,23 +176,27 @@ impl Goal for SuccessGoal {
     }
 
     fn obligation(&self, _: World<'_>) -> Option<Evidence> {
-        let failure =
-            self.failures.values().flatten().next().map(|Reply { request, msg_id, excerpt, .. }| {
-                evidence::Succeeds {
-                    operation: &request.operation.kind(),
-                    node: &request.server,
-                    reply: &if excerpt.is_empty() { "∅" } else { excerpt },
-                    expected: &expected_reply(request.operation, *msg_id),
+        let failure = self.failures.values().flatten().next().map(|reply| {
+            let (node, operation) = (&reply.request.server, &reply.request.operation.kind());
+            let expected = &expected_reply(reply.request.operation, reply.msg_id);
+            let [outcome, outcome_zh] = &describe_response(reply);
+            match self.is_listing {
+                true => {
+                    evidence::OffsetsListed { operation, node, outcome, outcome_zh, expected }.into_evidence()
                 }
-                .into_evidence()
-            });
+                false => {
+                    evidence::Succeeds { operation, node, outcome, outcome_zh, expected }.into_evidence()
+                }
+            }
+        });
         failure.or((self.remaining > 0).then(Evidence::default))
     }
 }
 
-/// The goal that every server has answered a final read.
+/// The goal that some or every server has answered a final read.
 #[derive(Clone, Default, Hash)]
 struct FinalReadGoal {
+    needs_every_server: bool,
     quiet: Quiet,
     answered: VecSet<NodeId>,
 }
@@ -210,7 +217,12 @@ impl Goal for FinalReadGoal {
 
     fn obligation(&self, world: World<'_>) -> Option<Evidence> {
         let unread = world.servers().find(|server| !self.answered.contains(&server.id));
-        let evidence = unread.map(|server| evidence::FinalReads { node: &server.id }.into_evidence());
+        let evidence = unread.and_then(|server| match self.needs_every_server {
+            true => Some(evidence::EveryFinalRead { node: &server.id }.into_evidence()),
+            false => {
+                self.answered.is_empty().then(|| evidence::FinalReads { node: &server.id }.into_evidence())
+            }
+        });
         // Reads are not judged while a fault lasts.
         evidence.or_else(|| (!is_healed(world)).then(Evidence::default))
     }

@@ -41,6 +41,10 @@ fn stable_group(world: World<'_>, step: Step<'_>, server: NodeId, quiet_us: u64)
     (is_closed && has_services && group.contains(&server)).then_some(group)
 }
 
+fn list(group: &[NodeId]) -> String {
+    group.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ")
+}
+
 fn is_majority(world: World<'_>, group: &[NodeId]) -> bool {
     2 * group.len() > world.servers().len()
 }
@@ -53,9 +57,11 @@ pub(super) fn failover((): &mut (), world: World<'_>, step: Step<'_>) -> Observa
     match stable_group(world, step, request.server, FAILOVER_US).filter(|group| is_majority(world, group)) {
         None => Observation::NotApplicable,
         Some(group) if leader.is_some_and(|leader| group.contains(&leader)) => Observation::Held,
-        Some(_) => {
-            Observation::violated(evidence::Failover { node: &request.server, leader: &leader_name(leader) })
-        }
+        Some(group) => Observation::violated(evidence::Failover {
+            servers: &list(&group),
+            node: &request.server,
+            leader: &leader_name(leader),
+        }),
     }
 }
 
@@ -130,10 +136,9 @@ pub(super) fn serves(service: &mut Service, world: World<'_>, step: Step<'_>) ->
             service.failures.insert((class, server));
         }
         if group.iter().all(|&member| service.failures.contains(&(class, member))) {
-            let servers = group.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");
             let operation = class.1.map_or_else(|| kind.to_owned(), |key| format!("“{kind} k{key}”"));
             return Observation::violated(evidence::MajorityServes {
-                servers: &servers,
+                servers: &list(&group),
                 operation: &operation,
             });
         }

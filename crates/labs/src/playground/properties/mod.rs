@@ -26,7 +26,7 @@ use super::protocol::client::{expected_reply, request_body};
 use super::protocol::{
     Answer, Challenge, Note, Operation, PlaygroundNode, Reply, Request, abbreviate, is_same_json, message_id,
 };
-use super::strings::{evidence, property};
+use super::strings::{self, evidence, property};
 use super::{Step, World};
 
 /// The time without a success after which a server or a kind of operation counts as stalled, in microseconds.
@@ -86,7 +86,9 @@ pub(super) fn all(challenge: Challenge, model: Option<Model>) -> Vec<Property> {
     }
     let monotonic = |id: PropertyId| id.always(monotonic::Answers::default(), monotonic::advances);
     properties.extend(match challenge {
-        Challenge::Echo | Challenge::UniqueIds | Challenge::Kafka | Challenge::Transactions => None,
+        // Payloads and ids have no order, and the consistency model decides what a transaction may read.
+        Challenge::Echo | Challenge::UniqueIds | Challenge::Transactions => None,
+        Challenge::Kafka => Some(monotonic(property::MONOTONIC_OFFSETS)),
         Challenge::Broadcast => Some(monotonic(property::MONOTONIC_MESSAGES)),
         Challenge::Counter => Some(monotonic(property::MONOTONIC_VALUE)),
         Challenge::LeaderElection => Some(monotonic(property::MONOTONIC_TERM)),
@@ -109,9 +111,9 @@ fn same_entries(
                 return Observation::violated(evidence::SameEntries {
                     index,
                     first,
-                    other: &abbreviate(other, 80),
+                    other: &differing_part(other, value),
                     node: &node,
-                    value: &abbreviate(value, 80),
+                    value: &differing_part(value, other),
                 });
             }
             Some(_) => observation = Observation::Held,
@@ -119,6 +121,52 @@ fn same_entries(
         }
     }
     observation
+}
+
+/// Checks that every request succeeds, until a fault other than a partition between servers.
+fn totally_available(is_excused: &mut bool, world: World<'_>, step: Step<'_>) -> Observation {
+    *is_excused |= match &step.action {
+        Some(Action::Partition { from, to, .. }) => {
+            to.is_empty() || !from.iter().chain(to).all(|id| world.config().servers.contains(id))
+        }
+        Some(Action::Heal | Action::HealPartition(_)) => false,
+        _ => is_fault(step),
+    };
+    match step.reply().filter(|_| !*is_excused && !world.is_manual()) {
+        Some(reply) if reply.is_ok() => Observation::Held,
+        Some(reply)
+            if reply.answer != Answer::Malformed && !world.active_faults().contains(&ActiveFault::Lossy) =>
+        {
+            let [outcome, outcome_zh] = &describe_response(reply);
+            Observation::violated(evidence::TotalAvailability {
+                outcome,
+                outcome_zh,
+                node: &reply.request.server,
+                request: &request_body(reply.request.operation, reply.msg_id),
+            })
+        }
+        _ => Observation::NotApplicable,
+    }
+}
+
+/// Shortens `text`, but keeps the place where it first differs from `other`.
+fn differing_part(text: &str, other: &str) -> String {
+    const MAX_CHARS: usize = 80;
+    let common = text.chars().zip(other.chars()).take_while(|(one, other)| one == other).count();
+    let skipped = if common < MAX_CHARS - 10 { 0 } else { common - MAX_CHARS / 2 };
+    let rest: String = text.chars().skip(skipped).collect();
+    format!("{}{}", if skipped > 0 { "…" } else { "" }, abbreviate(&rest, MAX_CHARS))
+}
+
+/// Returns a part of some evidence in English and in Chinese, because a monitor does not know the reader's language.
+fn translations(describe: &dyn Fn(Lang) -> String) -> [String; 2] {
+    [Lang::En, Lang::Zh].map(describe)
+}
+
+/// Says how a server responded to a request that did not succeed, in both [`translations`].
+fn describe_response(reply: &Reply) -> [String; 2] {
+    let text = if reply.answer == Answer::Timeout { strings::NO_REPLY } else { strings::REPLIED };
+    translations(&|lang| fill!(text, lang, reply = reply.excerpt))
 }
 
 fn key_operation(request: &Request) -> Option<(String, KeyOperation)> {
@@ -196,7 +244,10 @@ fn available(had_fault: &mut bool, world: World<'_>, step: Step<'_>) -> Observat
     match reply.answer {
         // The settings may lose messages too.
         Answer::Timeout | Answer::Error(_) if world.active_faults().is_empty() => {
+            let [outcome, outcome_zh] = &describe_response(reply);
             Observation::violated(evidence::Available {
+                outcome,
+                outcome_zh,
                 node: &reply.request.server,
                 request: &request_body(reply.request.operation, reply.msg_id),
             })
@@ -228,12 +279,17 @@ fn integrity(set: &mut SetChecker<NodeId>, _: World<'_>, step: Step<'_>) -> Obse
     let Some(Reply { request, answer: Answer::Messages(messages), .. }) = step.reply() else {
         return Observation::NotApplicable;
     };
-    match &set.check_read(messages) {
-        Some(ReadAnomaly::Unexpected(message) | ReadAnomaly::Duplicate(message)) => {
-            Observation::violated(evidence::Integrity { node: &request.server, message })
-        }
-        None => Observation::Held,
-    }
+    let (message, flaw) = match set.check_read(messages) {
+        Some(ReadAnomaly::Unexpected(message)) => (message, strings::READ_UNEXPECTED),
+        Some(ReadAnomaly::Duplicate(message)) => (message, strings::READ_DUPLICATE),
+        None => return Observation::Held,
+    };
+    Observation::violated(evidence::Integrity {
+        node: &request.server,
+        message: &message,
+        flaw: &flaw.get(Lang::En),
+        flaw_zh: &flaw.get(Lang::Zh),
+    })
 }
 
 /// Records the invocation or completion of an addition. Returns whether the step invokes one.

@@ -3,24 +3,42 @@
 use faultscope_core::Reply as _;
 use faultscope_framework::lab::prelude::*;
 use faultscope_history::Outcome;
-use faultscope_history::workload::transactions::{Access, MAX_DEPENDENCIES, Model, Transaction, check};
+use faultscope_history::isolation::Anomaly as Isolation;
+use faultscope_history::workload::transactions::{
+    Access, Anomaly, AnomalyKind, MAX_DEPENDENCIES, Model, Transaction, check, contradicted_access,
+};
 
-use super::{Goal, eventually, history_outcome, maelstrom};
+use super::{Goal, eventually, history_outcome, totally_available, translations};
 use crate::playground::protocol::transactions::{Accesses, Plan};
 use crate::playground::protocol::{Answer, Operation, Reply, Request, message_id};
-use crate::playground::strings::{evidence, property};
+use crate::playground::strings::{self, evidence, property};
 use crate::playground::{Step, World};
 
 pub(super) fn all(model: Model) -> Vec<Property> {
     let mut properties = vec![
-        property::ISOLATED.always((Transactions::default(), model), isolated),
+        property::ISOLATED.always((Transactions::default(), model, Scope::All), isolated),
         eventually(property::REPLICATED, ReplicationGoal::default()),
     ];
     // No stronger model can be totally available (Bailis et al. 2013).
     if model <= Model::ReadCommitted {
-        properties.push(property::TOTAL_AVAILABILITY.always(false, maelstrom::totally_available));
+        properties.push(property::TOTAL_AVAILABILITY.always(false, totally_available));
     }
     properties
+}
+
+/// Returns the properties that replace `isolated` under Maelstrom's conventions: one for the anomalies that Maelstrom
+/// rejects, and one for the others.
+pub(super) fn split_isolation(model: Model) -> [Property; 2] {
+    [(property::ISOLATED, Scope::Maelstrom), (property::VALID_READS, Scope::BeyondMaelstrom)]
+        .map(|(id, scope)| id.always((Transactions::default(), model, scope), isolated))
+}
+
+/// The anomalies that a property reports.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Scope {
+    All,
+    Maelstrom,
+    BeyondMaelstrom,
 }
 
 /// The transactions of a run, by operation id. Of equal read-only ones, only the first and the latest are kept, so the
@@ -58,24 +76,60 @@ impl Transactions {
         accesses.retain(|access| access.is_write || outcome == Outcome::Ok);
         Some(format!("[{}]", Accesses(accesses)))
     }
+
+    /// Returns the access that the read of an `internal` anomaly contradicts: the one before it, or a later write.
+    fn contradicted(&self, anomaly: &Anomaly) -> Option<Access> {
+        let transaction = self.0.iter().find(|it| Some(&it.id) == anomaly.transactions.last())?;
+        contradicted_access(&transaction.accesses, anomaly.read?)
+    }
+
+    /// Says what is wrong with the transactions of an anomaly.
+    fn explain(&self, anomaly: &Anomaly, lang: Lang) -> String {
+        let text = match anomaly.kind {
+            AnomalyKind::GarbageRead => strings::TXN_GARBAGE,
+            AnomalyKind::InternalRead => strings::TXN_INTERNAL,
+            AnomalyKind::Isolation(Isolation::AbortedRead) => strings::TXN_ABORTED,
+            AnomalyKind::Isolation(Isolation::IntermediateRead) => strings::TXN_INTERMEDIATE,
+            AnomalyKind::Isolation(Isolation::LostUpdate) if anomaly.read.is_some() => {
+                strings::TXN_LOST_UPDATE
+            }
+            AnomalyKind::Isolation(_) | AnomalyKind::RealTime => strings::TXN_CYCLE,
+        };
+        let edges = anomaly.cycle.iter().map(|edge| match edge.key {
+            Some(key) => format!("{}({key})", edge.kind.abbreviation()),
+            None => strings::TXN_REAL_TIME.get(lang).to_owned(),
+        });
+        let [read, other] = [anomaly.read, self.contradicted(anomaly)].map(|it| Accesses(Vec::from_iter(it)));
+        fill!(text, lang, read, other, edges = edges.collect::<Vec<_>>().join(", "))
+    }
 }
 
-fn isolated((history, model): &mut (Transactions, Model), _: World<'_>, step: Step<'_>) -> Observation {
+fn isolated(
+    (history, model, scope): &mut (Transactions, Model, Scope),
+    _: World<'_>,
+    step: Step<'_>,
+) -> Observation {
     if !history.record(step) {
         return Observation::NotApplicable;
     }
-    match check(&history.0, *model) {
-        Ok(None) => Observation::Held,
-        Ok(Some(anomaly)) => {
-            let involved: Vec<_> =
-                anomaly.transactions.iter().filter_map(|&id| history.describe(id)).collect();
-            Observation::violated(evidence::Isolated {
-                anomaly: &anomaly.kind.name(),
-                model: &model.id(),
-                transactions: &involved.join(", "),
-            })
+    let Ok(found) = check(&history.0, *model) else {
+        return Observation::LimitExceeded(MAX_DEPENDENCIES as u32);
+    };
+    // The checker prefers the anomalies that Maelstrom rejects, so another one cannot hide them.
+    let is_reported = |found: &Anomaly| {
+        *scope == Scope::All || found.is_checked_by_maelstrom(*model) == (*scope == Scope::Maelstrom)
+    };
+    let Some(found) = found.filter(is_reported) else { return Observation::Held };
+    let involved: Vec<_> = found.transactions.iter().filter_map(|&id| history.describe(id)).collect();
+    let (anomaly, model, transactions) = (&found.kind.name(), &model.id(), &involved.join(", "));
+    let [detail, detail_zh] = &translations(&|lang| history.explain(&found, lang));
+    match scope {
+        Scope::BeyondMaelstrom => {
+            Observation::violated(evidence::ValidReads { anomaly, model, transactions, detail, detail_zh })
         }
-        Err(_) => Observation::LimitExceeded(MAX_DEPENDENCIES as u32),
+        Scope::All | Scope::Maelstrom => {
+            Observation::violated(evidence::Isolated { anomaly, model, transactions, detail, detail_zh })
+        }
     }
 }
 
@@ -120,6 +174,16 @@ impl Goal for ReplicationGoal {
         let describe =
             |id| format!("{id}: {}", self.reads.get(&id).map_or_else(|| "?".to_owned(), Accesses::to_string));
         let reads = world.servers().map(|server| describe(server.id)).collect::<Vec<_>>().join(", ");
-        Some(evidence::Replicated { reads: &reads }.into_evidence())
+        let cause = world.servers().find_map(|server| match self.reads.get(&server.id) {
+            Some(read) => {
+                let outdated = read.0.iter().find(|access| self.outdated.contains(access))?;
+                Some((strings::TXN_OUTDATED, server.id.to_string(), vec![*outdated]))
+            }
+            None => Some((strings::TXN_UNREAD, server.id.to_string(), Vec::new())),
+        });
+        let (text, node, read) = cause.unwrap_or((strings::TXN_DIVERGED, String::new(), Vec::new()));
+        let read = Accesses(read);
+        let [detail, detail_zh] = &translations(&|lang| fill!(text, lang, node, read));
+        Some(evidence::Replicated { detail, detail_zh, reads: &reads }.into_evidence())
     }
 }

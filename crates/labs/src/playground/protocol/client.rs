@@ -16,7 +16,7 @@ const KEY_DOES_NOT_EXIST: u64 = 20;
 const PRECONDITION_FAILED: u64 = 22;
 /// The time for which one key is written, in microseconds. Changing keys limits the writes of unknown outcome that
 /// the linearizability checker must order.
-pub(in crate::playground) const KEY_LIFETIME_US: u64 = 2_000_000;
+const KEY_LIFETIME_US: u64 = 2_000_000;
 /// The largest value that is written. It is small so that a compare-and-set often succeeds.
 pub(in crate::playground) const MAX_VALUE: u32 = 5;
 pub(in crate::playground) const MAX_DELTA: u32 = 9;
@@ -44,7 +44,7 @@ impl Client {
                 let json = request_body(request.operation, request.operation.message_id(op)).into();
                 fx.send(
                     request.server,
-                    Message { kind: request.operation.kind().into(), is_reply: false, json },
+                    Message { kind: request.operation.kind().into(), is_reply: false, json, origin: None },
                 );
                 fx.set_timer(Timer::Request(op), fx.params().timeout_us);
                 self.pending.insert(op, request);
@@ -215,7 +215,7 @@ pub(in crate::playground) fn next_request(
 ) -> Request {
     let servers = u64::from(params.servers);
     let in_turn = (number + u64::from(client.number() - 1) * servers.div_ceil(2)) % servers;
-    let current_key = env.now_us() / KEY_LIFETIME_US;
+    let current_key = env.now_us().unsigned_abs() / KEY_LIFETIME_US;
     let mut draw = |label, count: u32| if count > 1 { u64::from(env.choose(label, count)) } else { 0 };
     let is_update = number < params.update_window && draw("update", 5) < 3;
     let operation = match params.challenge {

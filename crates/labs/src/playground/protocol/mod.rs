@@ -10,6 +10,7 @@ pub(super) mod service;
 pub(super) mod setup;
 pub(super) mod transactions;
 
+use std::hash::{Hash, Hasher};
 use std::ops::Bound;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -124,7 +125,7 @@ pub(super) struct Params {
 }
 
 /// A Maelstrom message body.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Message {
     /// The body's `type`, or an empty string.
     pub(super) kind: Arc<str>,
@@ -132,6 +133,18 @@ pub(super) struct Message {
     pub(super) is_reply: bool,
     /// The body as JSON text.
     pub(super) json: Arc<str>,
+    /// The node that the message names as its `src`, if that is not the sender.
+    pub(super) origin: Option<NodeId>,
+}
+
+impl Hash for Message {
+    /// Omits a missing `origin`, so that older links keep their fingerprints.
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (&self.kind, self.is_reply, &self.json).hash(hasher);
+        if let Some(origin) = self.origin {
+            origin.hash(hasher);
+        }
+    }
 }
 
 impl faultscope_core::Message for Message {

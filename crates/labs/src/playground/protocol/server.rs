@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultscope_core::{Effects, Input, NodeId};
-use faultscope_sandbox::{BootParams, Effect, Event, Failure, FailureKind, Process};
+use faultscope_sandbox::{BootParams, ClockReading, Effect, Event, Failure, FailureKind, Process};
 use serde::{Serialize, Serializer};
 
 use super::setup::{SETUP_CLIENT, SETUP_TIMEOUT_US, Setup, SetupRequest, grid_topology, server_names};
@@ -64,6 +64,10 @@ impl Call {
     }
 }
 
+fn read_clock(fx: &mut Effects<'_, PlaygroundNode>) -> ClockReading {
+    ClockReading { wall_us: fx.now_us(), offset_us: fx.clock_offset_us() }
+}
+
 impl Server {
     pub(in crate::playground) fn boot(
         stored: Option<&str>,
@@ -71,9 +75,9 @@ impl Server {
         fx: &mut Effects<'_, PlaygroundNode>,
     ) -> Self {
         let seed = fx.delay_us("program seed", 0..1 << 32) as u32;
-        let (now_us, params) = (fx.now_us(), fx.params());
+        let (clock, params) = (read_clock(fx), fx.params());
         let (id, node_ids) = (&params.name_of(fx.id()), &server_names(params));
-        let process = params.program.boot(now_us, &BootParams { id, node_ids, stored, seed, retained_bytes });
+        let process = params.program.boot(clock, &BootParams { id, node_ids, stored, seed, retained_bytes });
         let setup = params.program.is_binary().then(|| Setup {
             request: SetupRequest::Init,
             needs_peers: !fx.is_restart(),
@@ -149,6 +153,7 @@ impl Server {
     }
 
     fn receive(&mut self, from: NodeId, message: &Message, fx: &mut Effects<'_, PlaygroundNode>) {
+        let from = message.origin.unwrap_or(from);
         let event = Event::Message { src: &fx.params().name_of(from), body: &message.json };
         self.run(&event, Call::OnMessage(from, message.json.clone()), fx);
     }
@@ -156,7 +161,7 @@ impl Server {
     /// Passes an event to the program, unless it has stopped.
     fn run(&mut self, event: &Event<'_>, call: Call, fx: &mut Effects<'_, PlaygroundNode>) {
         if self.failure().is_none() {
-            (self.process, self.call) = (self.process.handle(fx.now_us(), event), call);
+            (self.process, self.call) = (self.process.handle(read_clock(fx), event), call);
             self.apply_effects(fx);
             self.continue_setup(fx);
         }
@@ -196,10 +201,22 @@ impl Server {
         }
     }
 
-    /// Sends a message. Maelstrom stops reading the output of a node that names an unknown recipient.
-    fn send(&mut self, dest: &str, message: Message, fx: &mut Effects<'_, PlaygroundNode>) {
+    /// Sends a message. Maelstrom stops reading the output of a node that names an unknown sender or recipient.
+    fn send(
+        &mut self,
+        src: Option<&str>,
+        dest: &str,
+        mut message: Message,
+        fx: &mut Effects<'_, PlaygroundNode>,
+    ) {
         let (config, params) = (fx.node_config(), fx.params());
-        match params.node_named(dest).filter(|id| !id.is_client() || config.clients.contains(id)) {
+        let node_named =
+            |name: &str| params.node_named(name).filter(|id| !id.is_client() || config.clients.contains(id));
+        message.origin = src.and_then(node_named);
+        if let Some(src) = src.filter(|_| message.origin.is_none() && self.breach.is_none()) {
+            return self.stop(FailureKind::UnknownSource(abbreviate(src, 40)), fx);
+        }
+        match node_named(dest) {
             _ if dest == SETUP_CLIENT || self.breach.is_some() => {}
             Some(to) => {
                 if let Some(setup) = &mut self.setup {
@@ -229,10 +246,12 @@ impl Server {
         }
         for effect in self.process.clone().effects() {
             match effect {
-                Effect::Send { dest, kind, is_reply, body } => {
+                Effect::Send { src, dest, kind, is_reply, body } => {
+                    let (kind, json) = (kind.as_str().into(), body.clone());
                     self.send(
+                        src.as_deref(),
                         dest,
-                        Message { kind: kind.as_str().into(), is_reply: *is_reply, json: body.clone() },
+                        Message { kind, is_reply: *is_reply, json, origin: None },
                         fx,
                     );
                 }

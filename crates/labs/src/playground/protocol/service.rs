@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Effects, Input, NodeId};
+use faultscope_sandbox::Program;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -37,24 +38,20 @@ impl ServiceKind {
         ["seq-kv", "lin-kv", "lww-kv"][self as usize]
     }
 
-    /// Returns the services of a run. A binary, which has no `source`, gets all. JavaScript gets those whose name it
-    /// has as a string literal, because starting any other would change the steps and fingerprints of older links.
-    pub(in crate::playground) fn offered(challenge: Challenge, source: Option<&str>) -> Vec<Self> {
-        let is_named = |kind: &Self| {
-            let literals = ['\'', '"'].map(|quote| format!("{quote}{}{quote}", kind.name()));
-            source.is_none_or(|source| literals.iter().any(|literal| source.contains(literal)))
-        };
-        Self::ALL.into_iter().filter(|kind| challenge.has_services() && is_named(kind)).collect()
-    }
-}
-
-impl Challenge {
-    /// Returns whether programs may use the services, which would make the other challenges trivial.
-    pub(in crate::playground) const fn has_services(self) -> bool {
-        !matches!(
-            self,
-            Self::Echo | Self::UniqueIds | Self::Broadcast | Self::LeaderElection | Self::KeyValue
-        )
+    /// Returns the services of a run. In a challenge that is meant for them, a binary gets all. Otherwise a program gets
+    /// those that it names, because starting any other would change the steps and fingerprints of older links.
+    pub(in crate::playground) fn offered(
+        challenge: Challenge,
+        program: &Program,
+        is_maelstrom: bool,
+    ) -> Vec<Self> {
+        let is_intended =
+            matches!(challenge, Challenge::Counter | Challenge::Kafka | Challenge::Transactions);
+        // Services make the other challenges trivial, but Maelstrom always offers them.
+        let is_allowed = is_intended || (is_maelstrom && challenge.is_gossip_glomers());
+        let is_offered =
+            |kind: &Self| (is_intended && program.is_binary()) || program.names_service(kind.name());
+        Self::ALL.into_iter().filter(|kind| is_allowed && is_offered(kind)).collect()
     }
 }
 
@@ -94,6 +91,7 @@ impl Service {
 
     pub(super) fn handle(&mut self, input: Input<PlaygroundNode>, fx: &mut Effects<'_, PlaygroundNode>) {
         let Input::Message { from, body: message } = input else { return };
+        let from = message.origin.unwrap_or(from);
         let body: Value = serde_json::from_str(&message.json).unwrap_or_default();
         let Some(request) = StoreRequest::parse(&body) else { return fx.note(Note::Unsupported { from }) };
         let newest = self.newest().get(&request.key).cloned();
@@ -113,7 +111,7 @@ impl Service {
         }
         reply["in_reply_to"] = body["msg_id"].clone();
         let kind = reply["type"].as_str().unwrap_or_default().into();
-        fx.send(from, Message { kind, is_reply: true, json: reply.to_string().into() });
+        fx.send(from, Message { kind, is_reply: true, json: reply.to_string().into(), origin: None });
     }
 
     /// Returns the newest version, or the merged replicas.

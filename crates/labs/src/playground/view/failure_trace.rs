@@ -12,7 +12,7 @@ use faultscope_sim::MonitorStatus;
 
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
 use super::{describe_answer, describe_message};
-use crate::playground::properties::monotonic::regression;
+use crate::playground::properties::monotonic::Progress;
 use crate::playground::protocol::{Answer, Note, Operation, abbreviate, is_same_json, message_id};
 use crate::playground::strings::{self, property};
 
@@ -41,12 +41,18 @@ pub(in crate::playground) fn trace_failure(
     let node = evidence("node").and_then(|node| node.parse().ok());
     let message = evidence("message").and_then(|message| message.parse().ok());
     let is_any = |ids: &[PropertyId]| ids.iter().any(|id| property.id == id.as_str());
-    let is_monotonic =
-        is_any(&[property::MONOTONIC_MESSAGES, property::MONOTONIC_VALUE, property::MONOTONIC_TERM]);
+    let is_monotonic = is_any(&[
+        property::MONOTONIC_MESSAGES,
+        property::MONOTONIC_VALUE,
+        property::MONOTONIC_TERM,
+        property::MONOTONIC_OFFSETS,
+    ]);
     match (transcript.latest(&|exchange| exchange.end() == last), node.zip(message)) {
         _ if property.id == property::SAME_ENTRIES.as_str() => tracer.different_entries(),
         _ if property.id == property::VALID_LOGS.as_str() => tracer.invalid_log(),
-        _ if property.id == property::ISOLATED.as_str() => tracer.isolation_anomaly(evidence("model")),
+        _ if is_any(&[property::ISOLATED, property::VALID_READS]) => {
+            tracer.isolation_anomaly(evidence("model"));
+        }
         _ if is_any(&[property::POLLED, property::NO_LOST_WRITES]) => tracer.unpolled_message(node, message),
         _ if is_any(&[property::VALID_COMMITS, property::COMMITS_KEPT]) => tracer.wrong_commits(node),
         (Some(exchange), _) if is_monotonic => tracer.regressed_reply(exchange),
@@ -200,8 +206,12 @@ impl Tracer<'_> {
     fn regressed_reply(&mut self, wrong: &Exchange) {
         let server = wrong.request.server;
         let is_ahead = |other: &Exchange| {
-            let answers = other.answer().zip(wrong.answer()).filter(|_| other.request.server == server);
-            answers.is_some_and(|(earlier, later)| regression(server, earlier, later).is_some())
+            let is_earlier = other.request.server == server && other.end() < wrong.called.0;
+            other.answer().zip(wrong.answer()).filter(|_| is_earlier).is_some_and(|(earlier, later)| {
+                let mut progress = Progress::default();
+                progress.record(other.request, earlier);
+                progress.regression(wrong.request, later).is_some()
+            })
         };
         self.exchange(wrong);
         if let Some(earlier) = self.transcript.latest(&is_ahead) {

@@ -28,7 +28,11 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         all.extend([
             property::ONE_OWNER.always((), one_owner),
             property::NONE_SKIPPED.always(SkipMonitor::default(), none_skipped),
-            property::GROUP_ADVANCES.eventually_on_request(ProgressMonitor::default(), group_advances),
+            property::GROUP_ADVANCES.eventually_on_request(
+                ProgressMonitor::default(),
+                group_advances,
+                |monitor, _| (monitor.rejections >= LIVELOCK_REJECTIONS).then_some(monitor.advanced_us),
+            ),
             property::PROCESSED_TWICE.sometimes(PersistentSet::default(), processed_twice),
         ]);
     }

@@ -8,6 +8,7 @@ mod history;
 mod merkle_tree;
 
 use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::units::format_signed;
 use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Record, Records, Rule, Version};
 
 use self::appearance::{client_appearance, replica_appearance};
@@ -104,7 +105,7 @@ impl LabView for QuorumModel {
         let carrying = |style: MessageStyle, records: &Records| {
             let mut chip = value_chip(records);
             // A timestamp decides whether the value is kept, and cannot be guessed from the order of events.
-            if newest_epoch(records) / 2 >= MIN_TIMESTAMP_US {
+            if is_timestamp(epoch_number(newest_epoch(records))) {
                 chip.label = format!("{} · {}", chip.label, epoch_label(newest_epoch(records)));
             }
             style.with_payload(chip)
@@ -152,7 +153,7 @@ impl LabView for QuorumModel {
     /// Returns the colour index of the newest version on any server.
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         let stores = world.servers().filter_map(storage).map(|(store, _)| store);
-        stores.flat_map(Store::values).map(newest_epoch).max().unwrap_or(0)
+        stores.flat_map(Store::values).map(newest_epoch).max_by_key(|epoch| epoch.cast_signed()).unwrap_or(0)
     }
 }
 
@@ -379,11 +380,13 @@ fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     }
 }
 
-/// Version numbers from this value up are treated as timestamps in microseconds.
-const MIN_TIMESTAMP_US: u64 = 10_000;
+/// Returns whether a version number is treated as a timestamp in microseconds, which may be negative.
+fn is_timestamp(number: i64) -> bool {
+    !(0..10_000).contains(&number)
+}
 
 /// Returns a version's colour index, which differs between consecutive versions and between two clients'
-/// versions of the same number.
+/// versions of the same number. It is in two's complement.
 fn version_epoch(version: &Version) -> u64 {
     let writers = match version {
         Version::Number(_, writer) => u64::from(writer.client.number()),
@@ -391,12 +394,21 @@ fn version_epoch(version: &Version) -> u64 {
             entries.iter().map(|(writer, count)| u64::from(writer.client.number()) * count).sum()
         }
     };
-    version.number().saturating_mul(2) + writers % 2
+    (version.number() << 1).cast_unsigned() | (writers % 2)
+}
+
+/// Returns the version number that has this colour index.
+const fn epoch_number(epoch: u64) -> i64 {
+    epoch.cast_signed() >> 1
 }
 
 /// Returns the colour index of the newest of `records`, or 0 if there are none.
 fn newest_epoch(records: &Records) -> u64 {
-    records.iter().map(|record| version_epoch(&record.version)).max().unwrap_or(0)
+    records
+        .iter()
+        .map(|record| version_epoch(&record.version))
+        .max_by_key(|epoch| epoch.cast_signed())
+        .unwrap_or(0)
 }
 
 /// Returns a value in the colour of its newest version.
@@ -406,9 +418,9 @@ fn value_chip(records: &Records) -> Chip {
 
 /// Formats a colour index as a version number or timestamp.
 fn epoch_label(epoch: u64) -> String {
-    match epoch / 2 {
+    match epoch_number(epoch) {
         0 => String::new(),
-        number if number < MIN_TIMESTAMP_US => format!("v{number}"),
-        time_us => format!("{}.{}s", time_us / 1_000_000, time_us / 100_000 % 10),
+        number if !is_timestamp(number) => format!("v{number}"),
+        time_us => format_signed(time_us, |us| format!("{}.{}s", us / 1_000_000, us / 100_000 % 10)),
     }
 }

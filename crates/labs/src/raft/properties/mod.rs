@@ -68,7 +68,13 @@ pub(super) fn all() -> Vec<Property> {
                 json!([hash_json(&state.entries), state.last_applied.to_json(hash_json)])
             }),
         ),
-        property::LEADER_ELECTED.eventually(LeaderLiveness::default(), leader_elected),
+        Property::new(
+            property::LEADER_ELECTED,
+            PropertyKind::Eventually,
+            TypedMonitor::with_grace_period(LeaderLiveness::default(), leader_elected, |state, _| {
+                state.leaderless_since_us
+            }),
+        ),
         linearizability::property(HISTORY_ADAPTER),
         Property::new(
             property::SPLIT_VOTE,

@@ -98,7 +98,7 @@ fn add_extension_state(map: &mut Map<String, Value>, server: &Server, params: &P
         put("waiting_reads", json!(server.reads.waiting.len() as u64));
     }
     if params.reads == ReadMode::Lease && server.role == Role::Leader {
-        put("lease_until_us", json!(server.reads.lease_until_us));
+        put("lease_until_us", json!(server.reads.lease_until_us.unwrap_or(0)));
     }
 }
 

@@ -1,5 +1,6 @@
 //! The one line of text that a node gets when something unusual applies to it.
 
+use faultscope_core::elapsed_us;
 use faultscope_framework::lab::diagram::parts;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Command, Raft, Reply, Role, Rule, Server, Value, key_name};
@@ -60,9 +61,9 @@ impl Remark {
                 return Some(Self::new(strings::SPLIT_BRAIN.get(lang), Tint::Danger));
             }
         }
-        let lease = (server.role == Role::Leader && server.reads.lease_until_us > 0).then(|| {
+        let lease = server.reads.lease_until_us.filter(|_| server.role == Role::Leader).map(|until_us| {
             let now_us = node.clock.wall_us(diagram.now_us());
-            match server.reads.lease_until_us.saturating_sub(now_us).div_ceil(1_000) {
+            match elapsed_us(now_us, until_us).div_ceil(1_000) {
                 0 => strings::LEASE_EXPIRED.get(lang).to_owned(),
                 left_ms => fill!(strings::LEASE_LEFT, lang, ms = left_ms),
             }

@@ -9,8 +9,16 @@ use crate::ring::query::newest_view;
 use crate::ring::strings::command_name;
 use crate::ring::{Node, World};
 
-/// Makes a spare server join, or else starts a new one, unless the cluster is full.
+/// Returns whether no change of members is under way. A request may be on its way before any view shows it.
+fn is_settled(world: World<'_>, view: &View) -> bool {
+    view.change().is_none() && world.live_commands().all(|it| it.node.is_client())
+}
+
+/// Makes a spare server join, or else starts a new one, unless the cluster is full or is already changing.
 pub(super) fn add_server(world: World<'_>) -> Vec<Action> {
+    if newest_view(world).is_some_and(|view| !is_settled(world, view)) {
+        return Vec::new();
+    }
     let is_spare = |node: &Node<'_>| {
         let is_initial = world.config().servers.contains(&node.id);
         let is_unused =
@@ -37,9 +45,7 @@ pub(super) fn remove_server(world: World<'_>, view: &View) -> Option<Action> {
         Some(crashed) => (status(coordinator) == Some(Status::Up))
             .then(|| Action::command(coordinator, &format!("{}.{crashed}", command_name::REMOVE))),
         None => {
-            // A request to leave may be on its way before any view shows the change.
-            let is_settled = view.change().is_none() && world.live_commands().all(|it| it.node.is_client());
-            let newest = *others.last().filter(|_| is_settled)?;
+            let newest = *others.last().filter(|_| is_settled(world, view))?;
             (status(newest) == Some(Status::Up)).then(|| Action::command(newest, command_name::LEAVE))
         }
     }

@@ -1,8 +1,10 @@
 //! Tests of logical clocks against published examples, and of the comparison of timestamps.
 
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::render::export;
 use faultscope_protocol::clocks::logical::{Comparison, Note, Timestamp, Vector};
 
-use crate::testing::observe;
+use crate::testing::{observe, play};
 
 /// Applies one of the space-separated `actions` every 20 ms, and returns each process's timestamps and errors.
 fn timelines(variant: &str, settings: &str, actions: &str) -> Vec<String> {
@@ -94,6 +96,43 @@ fn an_event_an_hour_ahead_causes_errors_for_55_minutes() {
     let run = ";future=refuse;max_offset_us=300000000;@1000clock.n1.3600000000;@1000do.n1.event;@2000restore;\
         @3300000000do.n1.event;@3300001000do.n1.event";
     assert_eq!(timelines("hybrid", run, ""), ["(3600001,0) refused (3600001,1)"]);
+}
+
+#[test]
+fn a_clock_that_is_an_hour_behind_refuses_a_correct_message() {
+    let run = "clocks:hybrid;r1;s1;automatic=off;future=refuse;max_offset_us=300000000;\
+        @1000000step.n1.-3600000000;@1100000do.n2.send.n1";
+    let summary = export::summary(&play(run, 3_000_000), u64::MAX).format(Lang::En);
+    assert!(summary.contains("\nevents refused: 1 of 2\n"), "{summary}");
+    for step in ["step.n1.-3600000000", "step.n2.3600000000"] {
+        let lines = timelines("hybrid", ";future=refuse", &format!("{step} do.n2.send.n1"));
+        assert_eq!(lines[0], "refused", "{step}");
+    }
+}
+
+#[test]
+fn timestamps_continue_below_zero() {
+    let actions = "step.n1.-3600000500 do.n1.event do.n1.event";
+    for future in [";future=accept", ";future=refuse", ";future=ignore"] {
+        assert_eq!(timelines("hybrid", future, actions), ["(-3599961,0) (-3599941,0)"], "{future}");
+    }
+    assert_eq!(timelines("wall-clock", "", "step.n1.-40500 do.n1.event do.n1.event"), ["-0.500ms 19.500ms"]);
+    // A timestamp from time 0 is not mistaken for the initial value.
+    let through_zero = "step.n1.-60000 do.n1.event do.n1.event step.n1.-60000 do.n1.event";
+    assert_eq!(timelines("hybrid", "", through_zero), ["(-20,0) (0,1) (0,2)"]);
+}
+
+#[test]
+fn summary_reports_the_distance_from_true_time() {
+    let summarize =
+        |actions| export::summary(&play(&format!("clocks:hybrid;r1;s1{actions}"), 3_000_000), u64::MAX);
+    let spread = summarize(";@500000step.n1.600000000;@600000step.n1.-600000000");
+    let (text, json) = (spread.format(Lang::En), spread.to_json());
+    for node in ["n1", "n2", "n3"] {
+        assert!(text.contains(&format!("distance from true time: {node} is 597.")), "{text}");
+        assert_eq!(json["impact"]["clock_error_us"][node].as_i64().map(|us| us / 1_000_000), Some(597));
+    }
+    assert!(!summarize("").format(Lang::En).contains("true time"));
 }
 
 #[test]

@@ -9,7 +9,7 @@ use faultscope_framework::render::diagram::hotspots;
 use faultscope_labs::clocks::LAB;
 use faultscope_protocol::clocks::ntp::{Correction, LAPTOP, Measurement, Note, NtpNode, Sample};
 
-use crate::testing::{counterexample, observe, open, oracle_seeds, random_trial, violations_of};
+use crate::testing::{counterexample, notes_of, observe, open, oracle_seeds, random_trial, violations_of};
 
 const MANUAL: &str = "clocks:ntp;r1;s1;polling=off;drift_ppm=0;latency_us=10000-10000";
 
@@ -18,7 +18,7 @@ fn laptop(spec: &str, at_us: u64) -> (Option<Measurement>, i64) {
     let run = observe(spec, at_us, |_, _| {});
     let node: &NtpNode =
         run.head().world.node(LAPTOP).and_then(|node| node.machine()).expect("it should be up");
-    (node.latest, node.clock.wall_us(at_us) - at_us as i64)
+    (node.latest, node.clock.wall_us(at_us as i64) - at_us as i64)
 }
 
 #[test]
@@ -50,6 +50,17 @@ fn the_offset_decides_between_slewing_stepping_and_refusing() {
 #[test]
 fn an_unsynchronized_clock_drifts() {
     assert_eq!(laptop("clocks:ntp;r1;s1;polling=off", 60_000_000).1, -103_000);
+}
+
+#[test]
+fn a_clock_that_jumps_back_a_minute_is_corrected_by_one_step() {
+    let spec = "clocks:ntp;r1;s1;@1000000step.n2.-60000000";
+    let steps = notes_of::<Note>(spec, 20_000_000).into_iter().filter_map(|(_, node, note)| match note {
+        Note::Measured(found) if node == LAPTOP && found.correction == Correction::Step => Some(found),
+        _ => None,
+    });
+    assert_eq!(Vec::from_iter(steps.map(|found| found.offset_us / 1_000_000)), [60]);
+    assert_eq!(violations_of(&observe(spec, 20_000_000, |_, _| {})), BTreeSet::new());
 }
 
 #[test]

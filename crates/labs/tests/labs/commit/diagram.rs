@@ -193,3 +193,19 @@ fn commit_point_is_named_once_the_record_is_on_disk() {
     };
     assert_eq!([49_000, 51_000].map(is_named), [false, true]);
 }
+
+#[test]
+fn diagram_follows_the_users_transfer_while_the_workload_starts_another() {
+    let spec = "commit:2pc;r1;s7;participants=3;clients=1;accounts=1;think_us=60000-80000;\
+                @120000pause.n4;@120000do.c1.transfer.33.n2.n3.n4";
+    let open_count = |session: &Session| session.world().live_commands().count();
+    let overlapping: Vec<Session> = (13..25)
+        .map(|tick| session_at(spec, tick * 10_000))
+        .filter(|session| open_count(session) == 2)
+        .collect();
+    assert!(!overlapping.is_empty());
+    for session in overlapping {
+        let shared = node_labels(&session, None);
+        assert!(any_contains(&shared, "$33"), "{} µs: {shared:?}", session.now_us());
+    }
+}

@@ -422,3 +422,16 @@ fn lost_coordinator_log_leaves_a_partial_transfer() {
     let session = open(spec);
     assert_ne!(faultscope_framework::analysis::assumptions::violations(&session, u64::MAX), []);
 }
+
+/// The clients know incarnation 2, and the coordinator counts from 1 again.
+#[test]
+fn coordinator_with_an_empty_disk_commits_again() {
+    let spec = "commit:2pc;r1;s1;@500000crash.n1;@600000restart.n1;@2000000crash.n1;@2000000wipe.n1;@2100000restart.n1";
+    let session = play(spec, 5_000_000);
+    let mut commits = 0;
+    session.run().replay_world(session.len(), |_, step| {
+        let outcome = step.body.as_ref().and_then(faultscope_sim::Payload::outcome);
+        commits += u32::from(step.at_us > 3_000_000 && outcome == Some(faultscope_core::Outcome::Ok));
+    });
+    assert!(commits > 0);
+}

@@ -162,7 +162,7 @@ fn informed_policy(
         return is_new(OperatorAction::Rollback);
     }
     // Consider only log entries written after the previous action.
-    let since_us = history.last().map_or(0, |(at_us, _)| *at_us + 600_000);
+    let since_us = history.last().map_or(0, |(at_us, _)| at_us.cast_signed() + 600_000);
     let named = console.lines.iter().rev().find_map(|line| match line.event {
         ConsoleEvent::CallFailed(host) if line.written_us > since_us => Some(host),
         _ => None,
@@ -216,7 +216,7 @@ fn submit_action(session: &mut Session, action: OperatorAction) {
 fn is_resolved(session: &Session) -> bool {
     let monitor = session.world().node(MONITOR_ID).and_then(|node| node.machine());
     let is_restored =
-        matches!(monitor, Some(IncidentNode::Monitor(monitor)) if monitor.incident.restored_us > 0);
+        matches!(monitor, Some(IncidentNode::Monitor(monitor)) if monitor.incident.restored_us.is_some());
     is_restored || console(session).is_dismissed && failed_requests(session) == 0
 }
 

@@ -44,11 +44,11 @@ fn record(log: &mut Log, step: &Step) -> bool {
         match *note {
             Note::Read { txn, ref versions } => {
                 for version in versions {
-                    log.read(id(txn), version.key as u8, version.writer.map_or(0, id));
+                    log.read(id(txn), version.key.index, version.writer.map_or(0, id));
                 }
             }
             Note::Wrote { txn, version } => {
-                log.0.push((id(txn), Operation::Write { key: version.key as u8 }));
+                log.0.push((id(txn), Operation::Write { key: version.key.index }));
             }
             Note::Committed { txn, .. } => log.0.push((id(txn), Operation::Commit)),
             Note::Aborted { txn, .. } => log.0.push((id(txn), Operation::Abort)),

@@ -88,6 +88,28 @@ fn switch(Page { session, .. }: &Page, index: usize) -> Page {
 }
 
 #[test]
+fn blocked_statements_count_in_the_diagram() {
+    for (level, part) in
+        [("read-committed", "lost update · if all commit"), ("repeatable-read", "T2 cannot commit")]
+    {
+        assert_shows(&play(level, "r1(x) r2(x) w1(x=11) w2(x=12)"), part);
+    }
+}
+
+#[test]
+fn diagram_judges_the_schedule_as_written() {
+    let mut page = play("two-phase-locking", "R2(B) W2(B) R1(B) W1(B) R1(A) W1(A) R2(A) W2(A)");
+    assert_shows(&page, "As written: not conflict-serializable · T2 → T1 → T2");
+    page.options.masked_parts = page.session.variant().answer_parts();
+    assert!(!page.shows("As written"));
+    let page =
+        play("read-committed", "r2(B);w2(B);r1(B);w1(B);r2(A);w2(A);r1(A);w1(A);r1(C);r2(D);r1(stock)");
+    for part in ["As written: conflict-serializable · T2, T1", "stock"] {
+        assert_shows(&page, part);
+    }
+}
+
+#[test]
 fn story_switch_leaves_a_typed_schedule() {
     let page = play("read-uncommitted", "w1(x=11) r2(x) c1 c2");
     assert_shows(&page, "dirty read: x=11");
@@ -121,7 +143,7 @@ fn names_of_transactions_restart_at_a_reset() {
 
 #[test]
 fn diagram_and_summary_locate_the_error_in_a_schedule() {
-    let page = play("serializable", "r1(x) w2(q");
+    let page = play("serializable", "r1(x) w2(7");
     assert_shows(&page, "position 10");
     assert_shows(&page, "Clear the schedule");
     assert!(

@@ -99,13 +99,13 @@ impl DiskOracle {
     /// Observes a Multi-Paxos step. One promise covers all slots, so it is recorded under instance 0.
     fn observe_multi(&mut self, node: &Node, step: &Step) {
         if let Some(disk) = node.durable::<multi::Stable>() {
-            for (&slot, vote) in &disk.accepted {
+            for (slot, vote) in disk.accepted.iter() {
                 self.record_acceptance(node.id, (slot, 0), vote.ballot, format!("{:?}", vote.entry));
             }
             disk.log
                 .entries()
                 .iter()
-                .for_each(|(&slot, entry)| self.check_learned(slot, format!("{entry:?}")));
+                .for_each(|(slot, entry)| self.check_learned(slot, format!("{entry:?}")));
         }
         for message in sent_messages::<multi::Message>(step) {
             match *message {
@@ -264,4 +264,14 @@ fn epoch_label_matches_ballot() {
         });
     }
     assert!(seen.is_superset(&[(1, 1), (1, 5), (2, 1), (41, 3)].into()), "{seen:?}");
+}
+
+/// Replicas learn about twice as fast as their disks write. Every queued write used to stay in memory.
+#[test]
+fn queued_writes_do_not_grow_with_the_log() {
+    let session = play("paxos:multi;r1;s1;@55000000crash.n1;@55100000restart.n1", 60_000_000);
+    let world = &session.run().head().world;
+    let queued: usize = world.nodes().map(|node| node.pending_writes().len()).sum();
+    assert!(queued < 100, "{queued} writes are queued");
+    assert!(violations_of(session.run()).is_empty());
 }

@@ -1,9 +1,8 @@
 //! Tests Maelstrom's conventions: what is valid in the original challenges passes, and real bugs are found.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::program::FaultLevel::{self, Crashes, Loss, Partitions};
 use faultscope_framework::analysis::program::{
-    CheckPlan, DEFAULT_DURATION_US, FailureReport, Measurement, Violation,
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, Measurement, Violation, trials,
 };
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
@@ -43,11 +42,9 @@ fn maelstrom(id: &str, source: &str) -> Session {
 /// Returns the first violation among the first `seeds` seeds. Every other run must be decided.
 pub(super) fn find(session: &Session, level: FaultLevel, seeds: u64) -> Option<Violation> {
     (0..seeds).find_map(|seed| {
-        let (variant, settings) = (session.variant(), session.settings().clone());
-        let (faults, until_us) = (FaultPlan::None, DEFAULT_DURATION_US);
-        let run = level.check(Trial { lab: &LAB, variant, settings, seed, faults, until_us });
+        let run = level.check(trials(session, DEFAULT_DURATION_US)(level, seed));
         let is_decided = run.violation.is_some() || !run.is_undecided && run.cost.successes > 0;
-        assert!(is_decided, "{} at {level:?}, seed {seed}", variant.info().id);
+        assert!(is_decided, "{} at {level:?}, seed {seed}", session.variant().info().id);
         run.violation
     })
 }
@@ -115,12 +112,70 @@ fn replies_are_judged_as_in_maelstrom() {
         ("messages: node.now() < 1000 ? undefined : ALL", None),
         ("messages: null", Some("delivered")),
         ("messages: ALL, extra: 1", Some("succeeds")),
-        ("messages: node.id === 'n5' ? undefined : ALL", Some("final-reads")),
+        ("messages: node.now() > 10000 ? undefined : ALL", Some("final-reads")),
     ] {
         let source = task("broadcast").starter.replace("messages: node.state.messages", fields);
         let session = maelstrom("broadcast", &source.replace("ALL", "node.state.messages"));
         assert_eq!(violated(&session, FaultLevel::None, 1), expected, "{fields}");
     }
+}
+
+/// Returns the first violation in a run without faults, and the descriptions of the remarks.
+pub(super) fn remarks(session: &Session) -> (Option<&'static str>, Vec<String>) {
+    let run = FaultLevel::None.check(trials(session, DEFAULT_DURATION_US)(FaultLevel::None, 0));
+    assert!(run.violation.is_some() || !run.is_undecided);
+    let remarks = run.remarks.iter().map(|it| format!("{}: {}", it.property_id(), it.describe(Lang::En)));
+    (run.violation.map(|it| it.property_id()), remarks.collect())
+}
+
+/// Transactions on one server, which reads an unwritten key as 0.
+const UNWRITTEN_IS_ZERO: &str = "export function onMessage(node, msg) {
+      const txn = msg.body.txn?.map(([f, key, value]) => {
+        if (f === 'w') node.state[key] = value;
+        return [f, key, node.state[key] ?? 0];
+      });
+      if (txn) node.reply(msg, { type: 'txn_ok', txn });
+    }";
+
+#[test]
+fn stricter_rules_are_reported_and_hide_no_other_bug() {
+    let late_refusal = UNWRITTEN_IS_ZERO.replace(
+        "type: 'txn_ok'",
+        "type: msg.body.msg_id > 99 ? 'error' : 'txn_ok', code: msg.body.msg_id > 99 ? 13 : undefined",
+    );
+    let own_write_unseen = UNWRITTEN_IS_ZERO.replace("node.state[key] ?? 0", "value");
+    let one_silent = task("broadcast").starter.replace(
+        "messages: node.state.messages",
+        "messages: node.id === 'n2' ? undefined : node.state.messages",
+    );
+    let no_list =
+        mutant("kafka", "'list_committed_offsets_ok', offsets", "'list_committed_offsets_ok', offsets: null");
+    for (id, source, servers, violation, remark) in [
+        ("txn-rw-register", UNWRITTEN_IS_ZERO, 1, None, "valid-reads: Beyond the challenge"),
+        ("txn-rw-register", &late_refusal, 1, Some("total-availability"), "garbage-read"),
+        ("txn-rw-register", &own_write_unseen, 1, None, "internal"),
+        ("broadcast", &one_silent, 3, None, "beyond the challenge, n2 has not answered"),
+        ("kafka", &no_list, 1, None, "beyond the challenge, no list_committed_offsets"),
+    ] {
+        let (found, remarks) =
+            remarks(&open(id, source, &format!(";servers={servers};conventions=maelstrom")));
+        assert!(
+            found == violation && remarks.len() == 1 && remarks[0].contains(remark),
+            "{found:?} {remarks:?}"
+        );
+    }
+    let strict = open("txn-rw-register", UNWRITTEN_IS_ZERO, ";servers=1");
+    assert_eq!(remarks(&strict), (Some("isolated"), Vec::new()));
+}
+
+#[test]
+fn every_gossip_glomers_challenge_has_the_services() {
+    let source = "export function onMessage(node, msg) {
+        if (msg.src === 'lin-kv') return;
+        node.send('lin-kv', { type: 'read', key: 0, msg_id: 1 });
+        node.reply(msg, { type: 'echo_ok', echo: msg.body.echo }); }";
+    assert_eq!(violated(&maelstrom("echo", source), FaultLevel::None, 1), None);
+    assert_eq!(violated(&open("echo", source, ""), FaultLevel::None, 1), Some("no-errors"));
 }
 
 #[test]

@@ -7,7 +7,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_labs::playground::LAB;
 use faultscope_testing::by_tier;
 
-use super::{assert_passes, check, mutant, spec, task};
+use super::{assert_fails, assert_passes, check, mutant, spec, task};
 
 /// Returns the property that a seed's run violates.
 fn violated(id: &str, source: &str, level: FaultLevel, seed: u64) -> Option<&'static str> {
@@ -163,7 +163,7 @@ fn leader_needs_a_majority_even_if_terms_cannot_collide() {
 #[test]
 fn vote_from_an_earlier_term_arrives() {
     let source = mutant("leader-election", "term < state.term", "term < state.term && type !== 'vote'");
-    assert_eq!(violated("leader-election", &source, Partitions, 2), Some("one-leader"));
+    assert_fails("leader-election", &source, Partitions, "one-leader");
 }
 
 #[test]

@@ -43,8 +43,10 @@ fn lost_service_messages(session: &Session) -> usize {
 
 #[test]
 fn a_counter_in_a_service_survives_every_fault() {
-    assert_passes("g-counter", COUNTER, FaultLevel::Crashes, by_tier(5, 100));
-    assert_passes("g-counter", COUNTER, FaultLevel::Partitions, by_tier(2, 100));
+    // A check has up to five servers.
+    let source = COUNTER.replace("!== 3", "> 5");
+    assert_passes("g-counter", &source, FaultLevel::Crashes, by_tier(5, 100));
+    assert_passes("g-counter", &source, FaultLevel::Partitions, by_tier(2, 100));
 }
 
 #[test]

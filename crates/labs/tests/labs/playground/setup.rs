@@ -7,14 +7,17 @@ use faultscope_labs::catalogue;
 use faultscope_labs::playground::LAB;
 use faultscope_testing::modules;
 
-use super::conventions::find;
+use super::conventions::{find, remarks};
 
 const INIT_OK: (&str, &str) = ("c0", r#""type":"init_ok","in_reply_to":1"#);
 
-/// Opens one server whose program answers each input with the next message, given as its recipient and fields.
+/// Opens one server whose program answers each input with the next message, given as its recipient and fields. A
+/// recipient `A → B` gives the `src` too.
 fn open(variant: &str, messages: &[(&str, &str)], actions: &str) -> Session {
-    let line =
-        |(dest, fields): &(&str, &str)| format!(r#"{{"src":"n0","dest":"{dest}","body":{{{fields}}}}}"#);
+    let line = |(route, fields): &(&str, &str)| {
+        let (src, dest) = route.split_once(" → ").unwrap_or(("n0", route));
+        format!(r#"{{"src":"{src}","dest":"{dest}","body":{{{fields}}}}}"#)
+    };
     let module = modules::scripted(&messages.iter().map(line).collect::<Vec<_>>());
     let digest = catalogue::binary::load_blocking(module, None).expect("the module should load");
     catalogue::open_at_start(&format!("playground:{variant};r1;s1;code=wasm+{digest};servers=1{actions}"))
@@ -56,6 +59,30 @@ fn init_may_wait_for_a_service_or_a_peer_while_requests_are_held() {
 }
 
 #[test]
+fn a_binary_gets_the_services_that_it_names() {
+    let write = ("lin-kv", r#""type":"write","key":0,"value":0,"msg_id":1"#);
+    let session = open("echo", &[write, INIT_OK], ";clients=0");
+    assert_eq!(session.run().head().world.services().len(), 1);
+    assert_eq!(inputs(session), ["init", "write_ok"]);
+}
+
+#[test]
+fn a_message_under_another_id_is_delivered_and_remarked_on() {
+    let forward = ("c1 → n0", r#""type":"forwarded""#);
+    let reply = ("c1", r#""type":"echo_ok","echo":"Please echo 2","in_reply_to":2"#);
+    let mut session = open("echo", &[INIT_OK, forward, reply], ";clients=1;update_window=1");
+    let (violation, remarks) = remarks(&session);
+    assert_eq!((violation, remarks.len()), (None, 1));
+    assert!(remarks[0].ends_with("n0 sent n0 a message whose src is c1"), "{remarks:?}");
+    session.play_ahead(1_000_000, 1_000);
+    let mut log = String::new();
+    session.run().replay_world(session.len(), |_, step| {
+        log.extend(step.notes.iter().map(|note| session.variant().describe_note(note, Lang::En)));
+    });
+    assert!(log.contains(r#""src":"c1","dest":"n0","body":{"type":"forwarded"}"#), "{log}");
+}
+
+#[test]
 fn breaches_of_the_protocol_are_explained() {
     for (script, expected) in [
         (&[][..], "did not answer init within 10 s"),
@@ -63,7 +90,9 @@ fn breaches_of_the_protocol_are_explained() {
         (&[INIT_OK, INIT_OK], "did not answer topology"),
         (&[("c0", r#""type":"error","in_reply_to":1"#)], "answered init with"),
         (&[("n1", "")], "“n1”, which does not exist"),
-        (&[("lin-kv", "")], "services exist only in"),
+        (&[("n7 → n0", "")], "src is “n7”, which does not exist"),
+        // The module does not contain the service's name.
+        (&[(r"lin-k\u0076", "")], "services exist only in"),
     ] {
         let shrunk = find(&open("broadcast", script, ""), FaultLevel::None, 1).unwrap().shrink();
         let message = describe_failure(&LAB, "no-errors", &shrunk, Lang::En);

@@ -48,8 +48,9 @@ fn local_log(old: &str, new: &str) -> String {
     LOCAL_LOG.replace(old, new)
 }
 
-fn open(id: &str, source: &str, settings: &str) -> Session {
-    faultscope_labs::open(&format!("{};{settings}", spec(id, source))).expect("the run should open")
+pub(super) fn open(id: &str, source: &str, settings: &str) -> Session {
+    faultscope_labs::catalogue::open_at_start(&format!("{};{settings}", spec(id, source)))
+        .expect("the run should open")
 }
 
 /// Returns the property that a run of this level violates.
@@ -64,15 +65,15 @@ fn violated(id: &str, source: &str, settings: &str, level: FaultLevel) -> Option
 
 /// Asserts that a run's first violation has this name and explanation, and is traced to a server's answer.
 #[track_caller]
-fn assert_anomaly(id: &str, source: &str, settings: &str, [name, explanation]: [&str; 2]) {
+pub(super) fn assert_anomaly(id: &str, source: &str, settings: &str, [name, explanation]: [&str; 2]) {
     let mut session = open(id, source, settings);
     for tenth in 1..100 {
         session.advance(tenth * 100_000, 10_000);
         for property in session.properties() {
             let MonitorStatus::Triggered { step, evidence, .. } = &property.status else { continue };
             let trace = (task(id).trace_failure)(session.run(), property, *step, Lang::En);
-            let text =
-                LAB.describe_evidence(property.id, evidence, Lang::En) + &trace.detail.unwrap_or_default();
+            let text = LAB.describe_evidence(property.id, evidence, Lang::En);
+            assert!(!LAB.describe_evidence(property.id, evidence, Lang::Zh).contains("_zh}"), "{text}");
             assert!(text.contains(name) && text.contains(explanation), "expected {name}: {text}");
             return assert!(trace.steps.iter().any(|step| step.text.contains("answers")), "{text}");
         }
@@ -92,13 +93,44 @@ fn log_anomalies_are_named_and_explained() {
             ["duplicate", "also at"],
         ),
         ("logs[key].push([next += 10, msg.body.msg]);", "", ["inconsistent-offsets", "same offset"]),
-        ("push([next += 10", "unshift([next -= 10", ["nonmonotonic-send", "previous message"]),
         (filter, "true", ["nonmonotonic-poll", "already polled"]),
-        (filter, "at >= offsets[k] && at % 30", ["poll-skip", "skipped"]),
+        (filter, "at >= offsets[k] && at % 30", ["poll-skip", ", which holds message"]),
         ("= commits;", "= { 0: next };", ["Offset too high", "at most"]),
         (acknowledge, "reply.offset = `${next}`;", ["Invalid reply", "send_ok"]),
     ] {
         assert_anomaly("kafka", &local_log(old, new), "servers=1", expected);
+    }
+    let descending = local_log("push([next += 10", "unshift([next -= 10");
+    let sends = "servers=1;latency_us=100-100;@1do.c1.send.n1.0;@1000do.c1.send.n1.0";
+    assert_anomaly(
+        "kafka",
+        &descending,
+        sends,
+        ["nonmonotonic-send", "previous message, 2, has the higher offset 990"],
+    );
+}
+
+#[test]
+fn skipped_offset_is_named_with_its_message() {
+    let (_, run) = include_str!("cases/kafka.poll-skips-hole.run").trim().split_once(";s1;").unwrap();
+    let source = include_str!("cases/kafka.poll-skips-hole.bad.js");
+    assert_anomaly("kafka", source, run, ["poll-skip", "skipped offset 1, which holds message 6"]);
+}
+
+#[test]
+fn messages_say_which_way_a_reply_is_wrong() {
+    let reply = |body: &str| {
+        format!(
+            "export function onMessage(node, msg) {{ node.reply(msg, {{ type: msg.body.type + '_ok', {body} }}); }}"
+        )
+    };
+    let requests = "servers=1;latency_us=100-100;@1do.c1.broadcast.n1;@1000do.c1.read.n1";
+    for (body, expected) in [
+        ("messages: [2, 2]", ["Invalid read", "message 2 twice"]),
+        ("messages: [7]", ["Invalid read", "message 7 although nobody"]),
+        ("type: 'error', code: 11", ["Failed request", r#""code":11"#]),
+    ] {
+        assert_anomaly("broadcast", &reply(body), requests, expected);
     }
 }
 
@@ -121,8 +153,8 @@ fn logs_may_be_partial_but_must_lose_nothing() {
 fn transaction_anomalies_are_named_and_explained() {
     let read = "registers[key]?.value ?? null";
     for (old, new, expected) in [
-        ("?? null", "?? 0", ["garbage-read", "Maelstrom does not"]),
-        (read, "value", ["internal", "same transaction"]),
+        ("?? null", "?? 0", ["garbage-read", "=0 returns a value that nobody wrote"]),
+        (read, "value", ["internal", "=∅ contradicts w("]),
         ("'txn_ok', txn", "'txn_ok', txn: txn.slice(1)", ["Invalid reply", "txn_ok"]),
     ] {
         assert_anomaly(TXN, &mutant(TXN, old, new), "servers=1", expected);

@@ -156,6 +156,14 @@ fn backward_clock_jump_causes_stale_lease_read() {
     assert_eq!(violations(&CLOCK_JUMP_RUN.replace("lease", "read-index")), Vec::<&str>::new());
 }
 
+/// A negative reading is not within a lease that was never granted.
+#[test]
+fn leases_expire_on_a_clock_that_is_a_day_behind() {
+    let steady = CLOCK_JUMP_RUN.replace("@600000step.n1.-5000000;", "");
+    let behind = steady.replace("@300000fire", "@1000step.n1.-86400000000;@300000fire");
+    assert_eq!(violations(&behind), Vec::<&str>::new());
+}
+
 /// Drift within the configured bound is safe, but drift far beyond it causes stale reads.
 #[test]
 fn leases_tolerate_drift_within_bound() {

@@ -23,6 +23,25 @@ fn mod_n_places_keys_in_list_order() {
     assert_eq!(output.as_deref().map(str::trim), Ok(expected));
 }
 
+/// The expected buckets are those of Guava's `Hashing.consistentHash(key, 100)`.
+#[test]
+fn jump_buckets_match_guava() {
+    let nodes: String = (0..100).map(|bucket| format!("{bucket}\n")).collect();
+    let keys = "0\n1\n2\n3\n4\n5\n6\n7\n-1\n18446744073709551615\nname\n";
+    let owners = |option: &str| {
+        let args = format!("--algo jump --nodes nodes --keys keys --json {option}");
+        let output = run_tool(&args, &[("nodes", &nodes), ("keys", keys)]).expect("the tool should succeed");
+        serde_json::from_str::<Value>(&output).expect("JSON")["owner"].clone()
+    };
+    let (plain, hashed) = (owners(""), owners("--hashed"));
+    for (key, bucket) in [0, 55, 62, 8, 45, 59, 86, 97].into_iter().enumerate() {
+        assert_eq!(plain[key.to_string()], bucket.to_string(), "{key}");
+    }
+    assert_eq!(plain["-1"], plain["18446744073709551615"], "Java's long is signed");
+    assert_ne!(plain["0"], hashed["0"]);
+    assert_eq!(plain["name"], hashed["name"]);
+}
+
 #[test]
 fn keys_move_only_to_the_new_node() {
     let keys: String = (0..500).map(|key| format!("key-{key}\n")).collect();

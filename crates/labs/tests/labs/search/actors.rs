@@ -33,7 +33,7 @@ pub(crate) struct ActorState<P> {
 struct DeterministicEnv;
 
 impl Environment for DeterministicEnv {
-    fn now_us(&mut self) -> u64 {
+    fn now_us(&mut self) -> i64 {
         panic!("the protocol must not read its clock")
     }
     fn delay_us(&mut self, _: &'static str, range_us: Range<u64>) -> u64 {

@@ -2,7 +2,9 @@
 //! compared with Stateright.
 
 mod actors;
+mod caches;
 mod counterexamples;
 mod counts;
 mod models;
+mod scenarios;
 mod symmetry;

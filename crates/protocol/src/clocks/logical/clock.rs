@@ -109,7 +109,7 @@ impl Params {
         process: NodeId,
         previous: Timestamp,
         received: Option<Timestamp>,
-        wall_us: u64,
+        wall_us: i64,
     ) -> Result<Timestamp, ClockError> {
         let received = received.filter(|_| self.is_enabled(Rule::Maximum));
         let other = received.unwrap_or(previous);
@@ -125,8 +125,8 @@ impl Params {
                 }
             }
             Timestamp::Hybrid { time_ms, counter } => {
-                let received = received.and_then(|timestamp| timestamp.hybrid()).unwrap_or_default();
-                self.next_hybrid((time_ms, counter), received, wall_us / 1000)?
+                let received = received.and_then(|timestamp| timestamp.hybrid());
+                self.next_hybrid((time_ms, counter), received, wall_us.div_euclid(1000))?
             }
             Timestamp::Wall(_) => Timestamp::Wall(wall_us),
         })
@@ -136,24 +136,28 @@ impl Params {
     /// clock has passed it.
     fn next_hybrid(
         &self,
-        previous: (u64, u32),
-        received: (u64, u32),
-        wall_ms: u64,
+        previous: (i64, u32),
+        received: Option<(i64, u32)>,
+        wall_ms: i64,
     ) -> Result<Timestamp, ClockError> {
-        let (time_ms, counter) = previous.max(received);
-        let ahead_ms = match self.future {
-            FuturePolicy::Accept => 0,
-            FuturePolicy::Refuse => time_ms.saturating_sub(wall_ms),
-            FuturePolicy::Ignore => received.0.saturating_sub(wall_ms),
+        // No event has the initial value, so it must not hold back a physical clock that reads less.
+        let previous = if previous == (0, 0) && wall_ms < 0 { (i64::MIN, 0) } else { previous };
+        let first_of = |time_ms| Timestamp::Hybrid { time_ms, counter: u32::from(time_ms == 0) };
+        let (time_ms, counter) = previous.max(received.unwrap_or(previous));
+        let checked_ms = match self.future {
+            FuturePolicy::Accept => None,
+            FuturePolicy::Refuse => Some(time_ms),
+            FuturePolicy::Ignore => received.map(|(time_ms, _)| time_ms),
         };
+        let ahead_ms = checked_ms.map_or(0, |time_ms| time_ms.max(wall_ms).abs_diff(wall_ms));
         if ahead_ms > self.max_offset_us / 1000 {
             Err(ClockError::TooFarAhead { ahead_ms })
         } else if wall_ms > time_ms {
-            Ok(Timestamp::Hybrid { time_ms: wall_ms, counter: 0 })
+            Ok(first_of(wall_ms))
         } else if counter < self.max_counter {
             Ok(Timestamp::Hybrid { time_ms, counter: counter + u32::from(self.is_enabled(Rule::Increment)) })
         } else if self.overflow == OverflowPolicy::Carry {
-            Ok(Timestamp::Hybrid { time_ms: time_ms + 1, counter: 0 })
+            Ok(first_of(time_ms + 1))
         } else {
             Err(ClockError::Overflow)
         }

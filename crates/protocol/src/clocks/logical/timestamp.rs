@@ -116,15 +116,15 @@ pub enum Timestamp {
         /// The number of known events of each process.
         vector: Vector,
     },
-    /// A hybrid logical timestamp, (l, c) in Kulkarni et al.
+    /// A hybrid logical timestamp, (l, c) in Kulkarni et al. `(0, 0)` is the value before the first event.
     Hybrid {
         /// The largest physical time that the process knows of, in milliseconds.
-        time_ms: u64,
+        time_ms: i64,
         /// Orders the events that share `time_ms`.
         counter: u32,
     },
     /// A reading of the wall clock, in microseconds.
-    Wall(u64),
+    Wall(i64),
 }
 
 impl Timestamp {
@@ -145,7 +145,7 @@ impl Timestamp {
     }
 
     /// Returns the time in milliseconds and the counter of a hybrid clock.
-    pub const fn hybrid(&self) -> Option<(u64, u32)> {
+    pub const fn hybrid(&self) -> Option<(i64, u32)> {
         match *self {
             Self::Hybrid { time_ms, counter } => Some((time_ms, counter)),
             _ => None,
@@ -170,7 +170,10 @@ impl fmt::Display for Timestamp {
             Self::Vector { vector, .. } => vector.fmt(f),
             Self::Hybrid { time_ms, counter } => write!(f, "({time_ms}, {counter})"),
             Self::Wall(time_us) if time_us % 1000 == 0 => write!(f, "{} ms", time_us / 1000),
-            Self::Wall(time_us) => write!(f, "{}.{:03} ms", time_us / 1000, time_us % 1000),
+            Self::Wall(time_us) => {
+                let (sign, size_us) = (if *time_us < 0 { "-" } else { "" }, time_us.unsigned_abs());
+                write!(f, "{sign}{}.{:03} ms", size_us / 1000, size_us % 1000)
+            }
         }
     }
 }

@@ -17,7 +17,7 @@ pub struct Clock {
     pub drift_ppm: i64,
     offset_us: i64,
     slew_us: i64,
-    adjusted_at_us: u64,
+    adjusted_at_us: i64,
 }
 
 impl Clock {
@@ -27,26 +27,24 @@ impl Clock {
     }
 
     /// Reads the monotonic clock, which drifts but is never adjusted.
-    pub fn monotonic_us(self, counter_us: u64) -> i64 {
-        // The cap leaves room for sums of timestamps, however far faults have moved the counter.
-        let counter_us = counter_us.min(1 << 58) as i64;
+    pub fn monotonic_us(self, counter_us: i64) -> i64 {
         counter_us + scale_us(counter_us, self.drift_ppm)
     }
 
     /// Reads the wall clock.
-    pub fn wall_us(self, counter_us: u64) -> i64 {
+    pub fn wall_us(self, counter_us: i64) -> i64 {
         self.monotonic_us(counter_us) + self.offset_us - self.remaining_slew_us(counter_us)
     }
 
     /// Returns the part of the latest slew that has yet to be applied.
-    pub fn remaining_slew_us(self, counter_us: u64) -> i64 {
+    pub fn remaining_slew_us(self, counter_us: i64) -> i64 {
         let elapsed_us = self.monotonic_us(counter_us) - self.monotonic_us(self.adjusted_at_us);
         let limit_us = scale_us(elapsed_us.max(0), SLEW_PPM);
         self.slew_us - self.slew_us.clamp(-limit_us, limit_us)
     }
 
     /// Abandons any slew in progress, and moves the wall clock by `step_us` at once and by `slew_us` gradually.
-    pub(super) fn adjust(&mut self, counter_us: u64, step_us: i64, slew_us: i64) {
+    pub(super) fn adjust(&mut self, counter_us: i64, step_us: i64, slew_us: i64) {
         self.offset_us += step_us + slew_us - self.remaining_slew_us(counter_us);
         (self.slew_us, self.adjusted_at_us) = (slew_us, counter_us);
     }

@@ -83,13 +83,13 @@ pub enum Message {
     /// Asks a peer for everything that it has applied.
     Pull {
         /// The clock of the pulling replica when it asked.
-        asked_us: u64,
+        asked_us: i64,
     },
     /// Answers a pull.
     #[message(reply)]
     Snapshot {
         /// The clock of the pulling replica when it asked.
-        asked_us: u64,
+        asked_us: i64,
         /// The value of each key.
         versions: Versions,
     },

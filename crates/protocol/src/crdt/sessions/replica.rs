@@ -16,7 +16,7 @@ pub struct Replica {
     /// The recent writes, in order of key and version.
     pub log: Vec<Write>,
     /// For each peer, the local time of the latest pull that it answered.
-    pulled_us: [Option<u64>; 2],
+    pulled_us: [Option<i64>; 2],
 }
 
 impl Replica {
@@ -131,7 +131,7 @@ impl Replica {
 
     /// Returns whether a peer may have a write that is older than the staleness bound and missing here.
     fn is_stale(&self, fx: &mut Fx<'_>) -> bool {
-        let oldest_us = fx.now_us().saturating_sub(fx.params().staleness_us);
+        let oldest_us = fx.now_us().saturating_sub_unsigned(fx.params().staleness_us);
         fx.params().is_enabled(Rule::CheckFreshness)
             && self.pulled_us.iter().any(|&at_us| at_us < Some(oldest_us))
     }

@@ -45,8 +45,13 @@ pub struct Engine {
 }
 
 impl Engine {
-    /// Creates the table of `scenario`.
+    /// Creates the default table, with the initial values of `scenario`.
     pub fn new(scenario: Scenario) -> Self {
+        Self::with_keys(scenario, &Key::ALL)
+    }
+
+    /// Creates a table with the rows `keys`, which must be in the order of their indices.
+    pub(super) fn with_keys(scenario: Scenario, keys: &[Key]) -> Self {
         let initial = |key| Version {
             key,
             value: scenario.initial_value(key),
@@ -59,7 +64,7 @@ impl Engine {
             active: VecMap::new(),
             locks: LockTable::default(),
             conflicts: Conflicts::default(),
-            rows: Key::ALL.into_iter().map(|key| vec![initial(key)]).collect(),
+            rows: keys.iter().map(|&key| vec![initial(key)]).collect(),
             begun: 0,
             retry_ages: VecMap::new(),
         }
@@ -67,7 +72,7 @@ impl Engine {
 
     /// Returns the retained versions of a row, oldest first. Only the last can be uncommitted.
     pub fn versions(&self, key: Key) -> &[Version] {
-        &self.rows[key as usize]
+        &self.rows[usize::from(key.index)]
     }
 
     /// Returns the latest committed version of a row.
@@ -115,7 +120,8 @@ impl Engine {
         notes
     }
 
-    pub(super) fn is_waiting(&self, txn: TxnId) -> bool {
+    /// Returns whether a statement of `txn` is waiting for a lock.
+    pub fn is_waiting(&self, txn: TxnId) -> bool {
         self.active.get(&txn).is_some_and(|transaction| transaction.statement.is_some())
     }
 
@@ -211,7 +217,7 @@ impl Engine {
             transaction.weight += 1;
         }
         let version = Version { key, value, number: old.number + 1, writer: Some(txn), commit_ts: None };
-        let versions = &mut self.rows[key as usize];
+        let versions = &mut self.rows[usize::from(key.index)];
         versions.pop_if(|own| own.commit_ts.is_none());
         versions.push(version);
         notes.push(Note::Wrote { txn, version });

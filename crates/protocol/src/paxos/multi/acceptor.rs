@@ -39,7 +39,7 @@ impl Acceptor {
                     self.persist(fx);
                 }
                 fx.note(Note::Promised { ballot });
-                let accepted = self.accepted.range(from_slot..).map(|(&slot, &vote)| (slot, vote)).collect();
+                let accepted = self.accepted.iter_from(from_slot).map(|(slot, &vote)| (slot, vote)).collect();
                 fx.send(from, Message::Promise { ballot, accepted });
             }
         }
@@ -53,7 +53,7 @@ impl Acceptor {
         {
             return reject(from, ballot, promised, fx);
         }
-        if self.accepted.get(&slot) != Some(&vote) {
+        if self.accepted.get(slot) != Some(&vote) {
             self.promised = Some(ballot);
             self.accepted.insert(slot, vote);
             self.persist(fx);

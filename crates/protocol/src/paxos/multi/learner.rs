@@ -38,7 +38,7 @@ impl Learner {
     }
 
     fn on_accepted(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
-        if self.replica.log.contains_key(&slot) {
+        if self.replica.log.contains(slot) {
             return;
         }
         let acceptors = self.open.entry(slot).or_default().entry(vote).or_default();
@@ -51,7 +51,9 @@ impl Learner {
     fn learn(&mut self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         self.open.remove(&slot);
         if self.replica.learn(slot, entry) {
-            fx.persist_lazily(Stable { log: self.replica.journal.clone(), ..Stable::default() });
+            if self.replica.is_write_due() {
+                fx.persist_lazily(Stable { log: self.replica.journal.clone(), ..Stable::default() });
+            }
             fx.note(Note::Learned { slot, entry });
         }
         self.observe_chosen_slot(slot, fx);

@@ -10,6 +10,7 @@
 //! promises.
 
 mod acceptor;
+mod by_slot;
 mod client;
 mod journal;
 mod learner;
@@ -19,8 +20,9 @@ mod proposer;
 mod replica;
 
 pub use acceptor::Acceptor;
+pub use by_slot::BySlot;
 pub use client::{Client, PendingRequest};
-use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
+use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use journal::Journal;
 pub use learner::Learner;
@@ -30,9 +32,6 @@ pub use proposer::{Phase, Proposer};
 pub use replica::LogReplica;
 
 use super::{Backoff, Ballot, LEARNER, PROPOSER};
-
-/// A map keyed by 1-based slot. Clones share structure.
-pub type BySlot<T> = PersistentMap<u64, T>;
 
 rules! {
     /// The rules of Multi-Paxos, including those shared with single-decree Paxos.

@@ -210,7 +210,7 @@ impl Proposer {
         self.next_slot = last + 1;
         fx.note(Note::BecameLeader { ballot: self.ballot, next_slot: self.next_slot });
         for slot in self.replica.first_unchosen_slot..=last {
-            if self.replica.log.contains_key(&slot) {
+            if self.replica.log.contains(slot) {
                 continue;
             }
             let entry = match reported.get(&slot).filter(|_| fx.params().is_enabled(Rule::Phase2aBound)) {
@@ -301,13 +301,15 @@ impl Proposer {
         if !self.replica.learn(slot, entry) {
             return;
         }
-        fx.persist_lazily(self.stable());
+        if self.replica.is_write_due() {
+            fx.persist_lazily(self.stable());
+        }
         fx.note(Note::Learned { slot, entry });
         if self.phase != Phase::Leading {
             return;
         }
         for applied in first_unapplied..self.replica.first_unchosen_slot {
-            if let Some(&Entry::Command { client, op, .. }) = self.replica.log.get(&applied)
+            if let Some(&Entry::Command { client, op, .. }) = self.replica.log.get(applied)
                 && let Some(value) = self.replica.cached_result(client, op)
             {
                 fx.send(client, Message::Answer { op, value });
@@ -316,7 +318,7 @@ impl Proposer {
     }
 
     fn on_fetch(&mut self, from: NodeId, slot: u64, fx: &mut NodeEffects<'_>) {
-        for (&slot, &entry) in self.replica.log.range(slot..).take(MAX_FETCH_ENTRIES) {
+        for (slot, &entry) in self.replica.log.iter_from(slot).take(MAX_FETCH_ENTRIES) {
             fx.send(from, Message::Chosen { slot, entry });
         }
     }

@@ -6,6 +6,11 @@ use faultscope_core::collections::VecMap;
 use super::message::{Command, Entry, Value};
 use super::{BySlot, Journal};
 
+/// The length up to which a log is written after every new entry.
+const SHORT_LOG_ENTRIES: usize = 1_024;
+/// The number of times that a longer log is written while its length doubles.
+const WRITES_PER_DOUBLING: usize = 32;
+
 /// A replica of the log. Entries are applied in slot order, up to the first gap.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LogReplica {
@@ -32,7 +37,7 @@ impl LogReplica {
 
     /// Records a chosen entry and returns whether it is new.
     pub(super) fn learn(&mut self, slot: u64, entry: Entry) -> bool {
-        if self.log.contains_key(&slot) {
+        if self.log.contains(slot) {
             return false;
         }
         self.log.insert(slot, entry);
@@ -41,9 +46,18 @@ impl LogReplica {
         true
     }
 
+    /// Returns whether to write the log, now that it has a new entry.
+    ///
+    /// A replica can learn faster than its disk writes, so writing every entry would queue writes without bound. A
+    /// long log is written in batches of about 3% of its length. Entries that a crash loses are fetched again.
+    pub(super) fn is_write_due(&self) -> bool {
+        let len = self.log.len();
+        len <= SHORT_LOG_ENTRIES || len.is_multiple_of(len.next_power_of_two() / 2 / WRITES_PER_DOUBLING)
+    }
+
     /// Returns the highest learned slot, or 0 if the log is empty.
     pub fn last_slot(&self) -> u64 {
-        self.log.iter().next_back().map_or(0, |(&slot, _)| slot)
+        self.log.iter().next_back().map_or(0, |(slot, _)| slot)
     }
 
     /// Returns the result of `op` if it is the client's latest applied command.
@@ -52,7 +66,7 @@ impl LogReplica {
     }
 
     fn apply(&mut self) {
-        while let Some(&entry) = self.log.get(&self.first_unchosen_slot) {
+        while let Some(&entry) = self.log.get(self.first_unchosen_slot) {
             self.first_unchosen_slot += 1;
             if let Entry::Command { client, op, body } = entry {
                 self.apply_command(client, op, body);

@@ -3,6 +3,7 @@
 //!
 //! A transaction is decided once its outcome is durable on the coordinator; each partition then gets a
 //! marker. Every transaction bumps the producer epoch, so a delayed record cannot open a new one (KIP-890).
+//! Without that rule, a delayed `EndTxn` also ends the producer's next transaction (KAFKA-17754).
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
@@ -10,7 +11,7 @@ use serde::Serialize;
 
 use super::Controller;
 use crate::queue::log::{Record, RecordId, RecordKind};
-use crate::queue::message::{CorrelationId, Message, Timer};
+use crate::queue::message::{CorrelationId, Message, SharedEpoch, Timer};
 use crate::queue::note::Note;
 use crate::queue::{NodeEffects, Rule, TopicPartition};
 
@@ -77,7 +78,9 @@ impl Controller {
             Message::AddPartitionsToTxn { epoch, attempt, partitions } => {
                 self.add_partitions(from, epoch, attempt, &partitions, fx);
             }
-            Message::EndTxn { attempt, is_commit } => self.end_transaction(from, attempt, is_commit, fx),
+            Message::EndTxn { attempt, is_commit, shared_epoch } => {
+                self.end_transaction(from, attempt, shared_epoch, is_commit, fx);
+            }
             Message::WriteTxnMarkersResponse { partition, client, sequence } => {
                 self.on_marker_written(client, partition, sequence, fx);
             }
@@ -136,11 +139,18 @@ impl Controller {
         &mut self,
         client: NodeId,
         attempt: RecordId,
+        shared_epoch: SharedEpoch,
         is_commit: bool,
         fx: &mut NodeEffects<'_>,
     ) {
         let Some(transaction) = self.transactions.get_mut(&client) else { return };
         match transaction.last {
+            // Nothing in the request tells the transactions of one epoch apart.
+            _ if transaction.state == TransactionState::Ongoing
+                && shared_epoch.0 == Some(transaction.epoch) =>
+            {
+                self.decide(client, is_commit, fx);
+            }
             // The response was lost. Repeat the recorded outcome, whatever this request asks for.
             Some((ended, is_commit)) if ended == attempt => {
                 let epoch = transaction.epoch;

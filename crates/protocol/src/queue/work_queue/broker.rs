@@ -41,7 +41,7 @@ pub struct Broker {
     /// The number of messages dropped at the delivery limit.
     pub dropped: u64,
     /// The arrival time of each message ID, if deduplication is enabled.
-    pub seen_ids: PersistentMap<RecordId, u64>,
+    pub seen_ids: PersistentMap<RecordId, i64>,
 }
 
 impl Broker {
@@ -95,7 +95,7 @@ impl Broker {
         }
         let now_us = fx.now_us();
         let is_duplicate =
-            self.seen_ids.get(&stamp).is_some_and(|at_us| now_us < at_us.saturating_add(window_us));
+            self.seen_ids.get(&stamp).is_some_and(|at_us| now_us < at_us.saturating_add_unsigned(window_us));
         if !is_duplicate {
             self.seen_ids.insert(stamp, now_us);
         }

@@ -41,9 +41,9 @@ pub struct ReadState {
     pub acknowledged: VecMap<NodeId, u64>,
     /// The start time of each round that could still extend the lease, in microseconds on the leader's wall
     /// clock.
-    pub began_us: VecMap<u64, u64>,
-    /// The expiry of the lease, in microseconds on the leader's wall clock.
-    pub lease_until_us: u64,
+    pub began_us: VecMap<u64, i64>,
+    /// The expiry of the lease, in microseconds on the leader's wall clock, or `None` before the first lease.
+    pub lease_until_us: Option<i64>,
     /// The pending reads, oldest first.
     pub waiting: Vec<PendingRead>,
 }
@@ -85,7 +85,7 @@ impl Server {
     }
 
     fn has_lease(&mut self, fx: &mut NodeEffects<'_>) -> bool {
-        fx.now_us() < self.reads.lease_until_us
+        Some(fx.now_us()) < self.reads.lease_until_us
     }
 
     /// Sends a round of heartbeats.
@@ -95,7 +95,7 @@ impl Server {
         if fx.params().has_leases() {
             let now_us = fx.now_us();
             let lease_us = lease_us(fx.params().election_timeout_us.0, fx.params().drift_bound_ppm);
-            self.reads.began_us.retain(|_, began_us| began_us.saturating_add(lease_us) > now_us);
+            self.reads.began_us.retain(|_, began_us| began_us.saturating_add_unsigned(lease_us) > now_us);
             self.reads.began_us.insert(round, now_us);
         }
         for peer in self.peers(fx.id()) {
@@ -148,7 +148,8 @@ impl Server {
         if fx.params().has_leases() {
             let lease_us = lease_us(fx.params().election_timeout_us.0, fx.params().drift_bound_ppm);
             if let Some((_, &began_us)) = self.reads.began_us.range(..=confirmed).next_back() {
-                self.reads.lease_until_us = self.reads.lease_until_us.max(began_us.saturating_add(lease_us));
+                self.reads.lease_until_us =
+                    self.reads.lease_until_us.max(Some(began_us.saturating_add_unsigned(lease_us)));
             }
             self.reads.began_us.retain(|&round, _| round > confirmed);
         }

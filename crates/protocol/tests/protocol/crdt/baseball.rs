@@ -28,8 +28,8 @@ type Nodes = Vec<Sessions>;
 struct Clock(u64);
 
 impl Environment for Clock {
-    fn now_us(&mut self) -> u64 {
-        self.0
+    fn now_us(&mut self) -> i64 {
+        self.0.cast_signed()
     }
 
     fn delay_us(&mut self, label: &'static str, _: Range<u64>) -> u64 {

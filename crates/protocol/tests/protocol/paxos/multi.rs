@@ -122,7 +122,7 @@ fn duplicate_command_is_applied_once() {
 #[test]
 fn journal_equals_the_log_whatever_the_order_of_learning() {
     let journal_of = |slots: Vec<u64>| {
-        let (mut cluster, mut log) = (Cluster::with_defaults(), BySlot::new());
+        let (mut cluster, mut log) = (Cluster::with_defaults(), BySlot::default());
         for slot in slots {
             log.insert(slot, Entry::Noop);
             cluster.inject_message(n(1), n(6), Message::Chosen { slot, entry: Entry::Noop });
@@ -169,4 +169,19 @@ fn agreement_holds_under_random_faults() {
         elections += cluster.notes.iter().filter(is_election).count();
     }
     assert!(responses > 300 && elections > 600, "only {responses} responses and {elections} elections");
+}
+
+#[test]
+fn slot_map_matches_an_ordered_map() {
+    let (mut slots, mut expected) = (BySlot::default(), BTreeMap::new());
+    for (value, slot) in [9, 1, 7, 8, 7, 100, u64::MAX, 16].into_iter().enumerate() {
+        slots.insert(slot, value);
+        expected.insert(slot, value);
+        assert_eq!(slots.len(), expected.len());
+        for first in 0..20 {
+            assert_eq!(slots.get(first), expected.get(&first));
+            let later = expected.range(first..).map(|(&slot, value)| (slot, value));
+            assert!(slots.iter_from(first).rev().eq(later.rev()));
+        }
+    }
 }

@@ -114,6 +114,18 @@ fn truncated_replica_leads_only_without_elr() {
 }
 
 #[test]
+fn leader_with_an_empty_disk_is_replaced() {
+    let mut cluster = Cluster::for_queue(Params::default(), 0);
+    cluster.crash(n(2));
+    cluster.nodes.get_mut(&n(2)).expect("n2").disk = Stable::Blank;
+    cluster.restart(n(2));
+    cluster.settle();
+    cluster.fire(n(2), Timer::Heartbeat);
+    cluster.settle();
+    assert_eq!(cluster.partition().leader, Some(n(3)));
+}
+
+#[test]
 fn idempotence_deduplicates_retries() {
     for idempotence in [true, false] {
         let mut cluster = Cluster::for_queue(Params { idempotence, ..Params::default() }, 0);
@@ -144,6 +156,31 @@ fn late_record_does_not_open_a_transaction() {
         let is_open =
             cluster.broker(2).replicas[0].producers.values().any(|producer| producer.open.is_some());
         assert_eq!(is_open, hangs);
+    }
+}
+
+/// KAFKA-17754: without an epoch bump, a delayed copy of a commit or abort request ends the next transaction.
+#[test]
+fn late_end_txn_does_not_end_the_next_transaction() {
+    let abort = Command::Abort { value: 1, count: 1 };
+    for (without, is_ended) in [(DisabledRules(0), false), (disable!(Rule::EpochPerTransaction), true)] {
+        for (first, marker) in [(SEND, RecordKind::Commit), (abort, RecordKind::Abort)] {
+            let params = Params { transactions: true, without, ..Params::default() };
+            let mut cluster = Cluster::for_queue(params, 0);
+            let op = cluster.command(c(1), first);
+            let late = cluster.settle_dropping(|envelope| matches!(envelope.body, Message::EndTxn { .. }));
+            cluster.fire(c(1), Timer::Request);
+            cluster.settle();
+            assert!(cluster.replies.contains_key(&op));
+            cluster.command(c(1), Command::Send { value: 2, count: 1 });
+            cluster.settle_dropping(|envelope| matches!(envelope.body, Message::ProduceResponse { .. }));
+            late.into_iter().for_each(|envelope| cluster.deliver(envelope));
+            cluster.settle();
+            let log = &cluster.broker(2).replicas[0].log;
+            let kinds: Vec<RecordKind> = log.iter_from(2).map(|(_, record)| record.kind).collect();
+            assert_eq!(kinds[0], RecordKind::Transactional);
+            assert_eq!(kinds.get(1), is_ended.then_some(&marker), "{first:?}");
+        }
     }
 }
 

@@ -1,10 +1,12 @@
 //! The faults of a finite test under Maelstrom's conventions.
 //!
-//! As in Maelstrom, they spare the links to clients and services, and come with no requests of their own. Each level
+//! As in Maelstrom, they lose no message of a client or service, and come with no requests of their own. Each level
 //! has only its own kind of fault, so that `partitions` demands no more than the challenge does.
 
+use std::ops::Range;
+
 use faultscope_core::NodeId;
-use faultscope_sim::{Action, LinkSelector};
+use faultscope_sim::{Action, LinkSelector, MessageId};
 
 use super::{Adversary, LASTING_LOSS_PPM};
 use crate::analysis::program::FaultLevel;
@@ -16,6 +18,10 @@ const SCHEDULES_MS: [&[u64]; 4] = [&[2_000], &[300, 600, 1_000], &[10_000], &[20
 const MAX_GAP_REQUESTS: u64 = 10;
 /// The longest wait for those requests, in microseconds.
 const MAX_GAP_US: u64 = 1_000_000;
+/// One in this many messages of a service is delayed.
+const SERVICE_DELAY_SPACING: u64 = 16;
+/// The length of that delay, in microseconds.
+const SERVICE_DELAY_US: Range<u64> = 25_000..200_000;
 
 impl Adversary<'_> {
     /// Injects and repairs the level's faults, starting while the clients still send updates.
@@ -24,12 +30,28 @@ impl Adversary<'_> {
         // Each schedule is tried both on one server and on several.
         let is_single = (seed % 2) == (seed / 4 % 2);
         for duration_ms in SCHEDULES_MS[(seed % 4) as usize] {
-            let successes = self.traffic.successes + self.draws.in_range(0..MAX_GAP_REQUESTS);
-            self.wait_for(MAX_GAP_US, &|traffic, _| traffic.successes > successes);
+            let successes = self.traffic.successes.len() + self.draws.in_range(0..MAX_GAP_REQUESTS) as usize;
+            self.wait_for(MAX_GAP_US, &mut |adversary, _| adversary.traffic.successes.len() > successes);
             let repairs = self.begin_fault(is_single);
-            self.wait(duration_ms * 1_000);
+            self.wait_for(duration_ms * 1_000, &mut |adversary, event| {
+                adversary.delay_service_messages(&event.sent);
+                false
+            });
             for repair in repairs {
                 self.act(repair);
+            }
+        }
+    }
+
+    /// At the level with late messages, delays some of those to and from services, so that other requests overtake them.
+    fn delay_service_messages(&mut self, sent: &[MessageId]) {
+        for &message in sent {
+            if self.level == FaultLevel::Loss
+                && !self.is_between_servers(message)
+                && self.draws.one_in(SERVICE_DELAY_SPACING)
+            {
+                let by_us = self.draws.log_uniform(SERVICE_DELAY_US);
+                self.schedule(0, Action::Delay { message, by_us });
             }
         }
     }
@@ -45,7 +67,7 @@ impl Adversary<'_> {
                 vec![Action::Heal]
             }
             FaultLevel::Loss => {
-                let victim = self.servers[self.draws.in_range(0..count as u64) as usize];
+                let victim = self.any_server();
                 for peer in self.peers(victim) {
                     for (from, to) in [(peer, victim), (victim, peer)] {
                         let links = LinkSelector::One { from, to };

@@ -15,7 +15,7 @@ use crate::strings;
 /// The maximum number of actions that a sentence lists.
 const MAX_LISTED_ACTIONS: usize = 3;
 /// The number of steps that are shown before the narrator says that something expected has not happened.
-const PATIENCE_STEPS: usize = 16;
+const WAIT_STEPS: usize = 16;
 /// The maximum number of nodes whose roles are compared.
 const MAX_COMPARED_NODES: usize = 32;
 
@@ -40,7 +40,12 @@ pub(super) fn describe_move(forecast: &Forecast<'_>, lang: Lang) -> String {
         MoveKind::Actions(..) => fill!(strings::NARRATOR_ACTED_OFTEN, lang, count = actions.len()),
         MoveKind::Change(key, _) => describe_change(key, session, lang),
         MoveKind::Reschedule => strings::NARRATOR_RESCHEDULED.get(lang).to_owned(),
-        MoveKind::Undo => strings::NARRATOR_UNDID.get(lang).to_owned(),
+        MoveKind::Undo(ref undone) if (1..=MAX_LISTED_ACTIONS).contains(&undone.len()) => {
+            let moves: Vec<String> =
+                undone.iter().map(|it| session.describe_move(&it.action, lang)).collect();
+            fill!(strings::NARRATOR_UNDID_ACTIONS, lang, moves = join_moves(&moves, lang))
+        }
+        MoveKind::Undo(_) => strings::NARRATOR_UNDID.get(lang).to_owned(),
         MoveKind::Queued(label) | MoveKind::Unavailable(label) => {
             fill!(strings::NARRATOR_PRESSED, lang, label = label.get(lang))
         }
@@ -132,7 +137,7 @@ pub(super) fn outcome(forecast: &Forecast<'_>) -> Remark {
             MoveKind::Actions(..) => effect_of_actions(forecast, made),
             MoveKind::Change(..) => plain(strings::NARRATOR_REPLAYED),
             MoveKind::Reschedule => plain(strings::NARRATOR_NO_VIOLATION),
-            MoveKind::Undo => plain(strings::NARRATOR_AS_BEFORE),
+            MoveKind::Undo(_) => plain(strings::NARRATOR_AS_BEFORE),
             MoveKind::Queued(label) => {
                 remark(forecast, strings::NARRATOR_QUEUED, 0, &|lang| label.get(lang).to_owned())
             }
@@ -147,7 +152,7 @@ fn effect_of_actions(forecast: &Forecast<'_>, made: &Move) -> Remark {
         return plain_remark(forecast, strings::NARRATOR_NO_EFFECT, 0);
     }
     let effects: Vec<&Step> = forecast.steps().iter().filter(|step| step.action.is_none()).collect();
-    let patience = effects.iter().take(PATIENCE_STEPS).next_back().map_or(0, |step| step.number);
+    let wait_end_step = effects.iter().take(WAIT_STEPS).next_back().map_or(0, |step| step.number);
     let lost_message = || {
         // Messages to other nodes may be lost because of an earlier move.
         let moved = made.actions().last()?.action.nodes();
@@ -155,14 +160,14 @@ fn effect_of_actions(forecast: &Forecast<'_>, made: &Move) -> Remark {
         let step = effects.iter().find(|step| step.kind == StepKind::Lost && is_moved(step))?;
         Some(about_node(forecast, strings::NARRATOR_MESSAGE_LOST, step))
     };
-    answer(forecast, made, patience)
+    answer(forecast, made, wait_end_step)
         .or_else(|| new_role(forecast))
-        .or_else(|| next_request(forecast, made, patience))
+        .or_else(|| next_request(forecast, made, wait_end_step))
         .or_else(lost_message)
         .unwrap_or_else(|| {
             let template =
                 if effects.is_empty() { strings::NARRATOR_QUIET } else { strings::NARRATOR_CARRIED_ON };
-            plain_remark(forecast, template, patience)
+            plain_remark(forecast, template, wait_end_step)
         })
 }
 
@@ -173,14 +178,14 @@ fn about_node(forecast: &Forecast<'_>, template: LocalizedText, step: &Step) -> 
 }
 
 /// Reports the answer to a client's request, if the move was one.
-fn answer(forecast: &Forecast<'_>, made: &Move, patience: u64) -> Option<Remark> {
+fn answer(forecast: &Forecast<'_>, made: &Move, wait_end_step: u64) -> Option<Remark> {
     let is_request = |action: &Action| matches!(action, Action::Command { node, .. } if node.is_client());
     made.actions().last().filter(|scheduled| is_request(&scheduled.action))?;
     Some(match forecast.reply().and_then(|step| Some((step.number, step.body.as_ref()?))) {
         Some((step, body)) => remark(forecast, strings::NARRATOR_ANSWERED, step, &|lang| {
             forecast.session().quotable_command(body, lang)
         }),
-        None => plain_remark(forecast, strings::NARRATOR_UNANSWERED, patience),
+        None => plain_remark(forecast, strings::NARRATOR_UNANSWERED, wait_end_step),
     })
 }
 
@@ -213,10 +218,10 @@ fn new_role(forecast: &Forecast<'_>) -> Option<Remark> {
 }
 
 /// Reports whether clients are still served.
-fn next_request(forecast: &Forecast<'_>, made: &Move, patience: u64) -> Option<Remark> {
+fn next_request(forecast: &Forecast<'_>, made: &Move, wait_end_step: u64) -> Option<Remark> {
     let mut replies = forecast.steps().iter().filter(|step| step.kind == StepKind::Reply);
     let Some(step) = replies.clone().find(|step| step.called_us > Some(made.at_us)) else {
-        let step = replies.next_back().map_or(0, |step| step.number + 1).max(patience);
+        let step = replies.next_back().map_or(0, |step| step.number + 1).max(wait_end_step);
         let is_waiting = forecast.session().world().live_commands().next().is_some();
         return is_waiting.then(|| plain_remark(forecast, strings::NARRATOR_WAITING, step));
     };

@@ -59,6 +59,58 @@ impl Session {
         Ok(())
     }
 
+    /// Lets [`Session::undo`] take back the latest actions of `previous`, which this run repeats under a different
+    /// variant, settings or seed. Does nothing if some of them were dropped.
+    pub fn inherit_undo(&mut self, previous: &Self) {
+        if self.run().actions() != previous.run().actions() {
+            return;
+        }
+        let mut edited = previous.tree.current;
+        for edit in previous.tree.undo.iter().rev() {
+            let (actions, now_us) = match edit {
+                Edit::MovedNodes(_) => {
+                    self.tree.undo.push(edit.clone());
+                    continue;
+                }
+                Edit::Extended { branch, other } if *branch == edited => {
+                    (&other.actions[..], other.position.now_us)
+                }
+                Edit::Inherited { branch, actions, now_us } if *branch == edited => (&actions[..], *now_us),
+                Edit::Forked { from, position, branch, .. } if *branch == edited => {
+                    let Some(parent) = previous.tree.get(*from) else { break };
+                    edited = *from;
+                    (previous.branch_state(parent).run.actions(), position.now_us)
+                }
+                _ => break,
+            };
+            if validate_actions(self.run().config(), actions).is_err() {
+                break;
+            }
+            self.tree.undo.push(Edit::Inherited {
+                branch: self.tree.current,
+                actions: actions.to_vec(),
+                now_us,
+            });
+        }
+        self.tree.undo.reverse();
+    }
+
+    /// Gives `branch` earlier actions, moves to `now_us` and returns the inverse edit. Step numbers from before the run
+    /// was reopened mean nothing in it.
+    pub(super) fn revert_inherited(
+        &mut self,
+        branch: BranchId,
+        actions: Vec<ScheduledAction>,
+        now_us: u64,
+    ) -> Edit {
+        self.activate(branch);
+        let other = BranchVersion::capture(&self.active);
+        self.active = self.active.with_actions(actions);
+        self.play_ahead(now_us.saturating_add(1), MAX_LOOKAHEAD_STEPS);
+        self.active.seek_time(now_us);
+        Edit::Extended { branch, other }
+    }
+
     /// Returns all inactive branches, so that they can be restored after reopening the run.
     pub fn saved_branches(&self) -> Vec<SavedBranch> {
         let others = self.tree.branches.iter().filter(|branch| branch.id != self.tree.current);

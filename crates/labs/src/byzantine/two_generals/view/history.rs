@@ -27,7 +27,7 @@ pub(super) struct Messenger {
 /// The latest round for which a plan was sent.
 #[derive(Clone, Default)]
 pub(in crate::byzantine) struct Round {
-    pub(super) number: u64,
+    pub(super) number: i64,
     /// The plan and its acknowledgements.
     pub(super) messengers: Vec<Messenger>,
     /// Whether each general attacks, once he has decided.

@@ -85,7 +85,10 @@ fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
     };
     let (title, color) =
         match round.attacks[0].zip(round.attacks[1]).filter(|_| !diagram.is_masked("outcome")) {
-            None => (fill!(strings::ROUND, lang, round = round.number.max(1)), ColorToken::Ink),
+            None => {
+                let number = if round.messengers.is_empty() { 1 } else { round.number };
+                (fill!(strings::ROUND, lang, round = number), ColorToken::Ink)
+            }
             Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
             Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),
             Some((_, is_second)) => {

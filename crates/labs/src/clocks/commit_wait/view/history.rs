@@ -1,7 +1,8 @@
 //! The post and comment that the diagram shows, with the true times that the servers do not know.
 
+use faultscope_core::signed_us;
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::clocks::commit_wait::{Interval, Note, POST_SERVER, Server, signed_us};
+use faultscope_protocol::clocks::commit_wait::{Interval, Note, POST_SERVER, Server};
 
 use crate::clocks::commit_wait::{Step, World};
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultscope_core::DisabledRules;
+use faultscope_core::{DisabledRules, signed_us};
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::{COMMENT_SERVER, POST_SERVER, Params, Rule, Server};
 use faultscope_sim::{ActionTime, LatencyDistribution, NetworkConfig, SimConfig};
@@ -21,10 +21,11 @@ pub(super) fn with_wait_toggled(world: World<'_>, shown: &Exchange, now_us: u64)
     let mut replayed = Exchange::default();
     let Some((post, params)) = shown.post.zip(world.params()) else { return replayed };
     let set_clock = |node: NodeId, transaction: Option<Transaction>| {
-        let wall_us = world.node(node).map_or(now_us, |node| node.clock.wall_us(now_us));
-        let (interval, at_us) = transaction.map_or((params.true_time(node, wall_us), now_us), |read| {
-            (read.interval, read.started_us.unsigned_abs())
-        });
+        let wall_us = world.node(node).map(|node| node.clock).unwrap_or_default().wall_us(now_us);
+        let (interval, at_us) = transaction
+            .map_or((params.true_time(node, wall_us), signed_us(now_us)), |read| {
+                (read.interval, read.started_us)
+            });
         Action::StepClock { node, by_us: interval.clock_us() - params.true_time(node, at_us).clock_us() }
     };
     let actions = [

@@ -1,8 +1,9 @@
 //! The two servers' timelines on an axis of true time, each with its TrueTime interval and commit wait.
 
+use faultscope_core::signed_us;
 use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::engine::LATENCY_US;
-use faultscope_protocol::clocks::commit_wait::{Interval, POST_SERVER, signed_us};
+use faultscope_protocol::clocks::commit_wait::{Interval, POST_SERVER};
 
 use super::history::{Exchange, Transaction};
 use crate::clocks::commit_wait::strings::{self, millis, setting};

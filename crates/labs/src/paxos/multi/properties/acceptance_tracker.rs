@@ -26,7 +26,7 @@ impl AcceptanceTracker {
         });
         let disk = node.durable().filter(|_| is_crash);
         let persisted =
-            disk.into_iter().flat_map(|disk| disk.accepted.iter()).map(|(&slot, &vote)| (slot, vote));
+            disk.into_iter().flat_map(|disk| disk.accepted.iter()).map(|(slot, &vote)| (slot, vote));
         let votes = announced.chain(persisted).map(|(slot, vote)| (slot, vote, vote.entry));
         self.0.record(votes, node.id, |count| params.is_majority(count))
     }

@@ -36,7 +36,7 @@ pub(super) fn with_log(log: &BySlot<Entry>, base: NodeAppearance) -> NodeAppeara
     let cell = |entry| LogCell { label: format_entry(entry), epoch: 0, is_tentative: false };
     let earlier_cells = log.len().saturating_sub(MAX_VISIBLE_CELLS);
     NodeAppearance { earlier_cells, ..base }
-        .with_log(log.iter().rev().map(|(&slot, entry)| (slot, cell(entry))))
+        .with_log(log.iter().rev().map(|(slot, entry)| (slot, cell(entry))))
 }
 
 pub(super) fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -60,7 +60,7 @@ fn with_votes(world: World<'_>, accepted: &BySlot<Vote>, base: NodeAppearance) -
     };
     let earlier_cells = accepted.len().saturating_sub(MAX_VISIBLE_CELLS);
     NodeAppearance { earlier_cells, ..base }
-        .with_log(accepted.iter().rev().map(|(&slot, vote)| (slot, cell(slot, vote))))
+        .with_log(accepted.iter().rev().map(|(slot, vote)| (slot, cell(slot, vote))))
 }
 
 pub(super) fn crashed_appearance(world: World<'_>, node: Node<'_>) -> NodeAppearance {

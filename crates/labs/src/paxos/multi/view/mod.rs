@@ -136,9 +136,9 @@ fn chosen_log(node: Node<'_>) -> Option<BySlot<Entry>> {
 /// Returns whether some node has learned `vote`, or a majority of acceptors holds it.
 fn is_chosen(world: World<'_>, slot: u64, vote: Vote) -> bool {
     let holders = world.servers().filter_map(durable_acceptor_state);
-    let count = holders.filter(|(_, accepted)| accepted.get(&slot) == Some(&vote)).count();
+    let count = holders.filter(|(_, accepted)| accepted.get(slot) == Some(&vote)).count();
     world.params().is_some_and(|params| params.is_majority(count))
-        || world.servers().filter_map(chosen_log).any(|log| log.get(&slot) == Some(&vote.entry))
+        || world.servers().filter_map(chosen_log).any(|log| log.get(slot) == Some(&vote.entry))
 }
 
 fn vote_chip(vote: Vote) -> Chip {
@@ -170,9 +170,9 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
         let progress = self.history.0.get(&id);
         let value = progress.and_then(|&BallotResponses { instance: slot, ballot, .. }| {
             let MultiPaxosNode::Proposer(proposer) = self.world.node(id)?.machine()? else { return None };
-            let entry = *proposer.proposals.get(&slot).or_else(|| proposer.replica.log.get(&slot))?;
+            let entry = *proposer.proposals.get(&slot).or_else(|| proposer.replica.log.get(slot))?;
             let caption = fill!(strings::SLOT, self.lang, slot);
-            let has_learned = proposer.replica.log.get(&slot) == Some(&entry);
+            let has_learned = proposer.replica.log.get(slot) == Some(&entry);
             Some(CaptionedValue { chip: self.chip(slot, Vote { ballot, entry }, has_learned), caption })
         });
         (progress, value)
@@ -184,17 +184,17 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
 
     fn holds_chosen(&self, id: NodeId, slot: u64) -> bool {
         let accepted =
-            self.world.node(id).and_then(|node| durable_acceptor_state(node)?.1.get(&slot).copied());
+            self.world.node(id).and_then(|node| durable_acceptor_state(node)?.1.get(slot).copied());
         accepted.is_some_and(|vote| is_chosen(self.world, slot, vote))
     }
 
     fn storage(&self, id: NodeId) -> StoredValues<'_> {
         let logs = self.world.servers().filter_map(durable_acceptor_state);
-        let last_slot = logs.filter_map(|(_, accepted)| Some(*accepted.iter().next_back()?.0)).max();
+        let last_slot = logs.filter_map(|(_, accepted)| Some(accepted.iter().next_back()?.0)).max();
         let entry = move |slot: u64| {
             let node = self.world.node(id)?;
-            let accepted = durable_acceptor_state(node).and_then(|(_, accepted)| accepted.get(&slot));
-            let learned = || Some(Chip::new(format_entry(chosen_log(node)?.get(&slot)?), Tint::Ok));
+            let accepted = durable_acceptor_state(node).and_then(|(_, accepted)| accepted.get(slot));
+            let learned = || Some(Chip::new(format_entry(chosen_log(node)?.get(slot)?), Tint::Ok));
             accepted.map(|&vote| self.chip(slot, vote, false)).or_else(learned)
         };
         StoredValues::Log(last_slot.unwrap_or(0), Box::new(entry))

@@ -1,15 +1,11 @@
 //! Traces the anomalies of logs and transactions to the operations that their checkers name.
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_history::isolation::Anomaly as Isolation;
-use faultscope_history::workload::kafka::{Anomaly, AnomalyKind as Log};
-use faultscope_history::workload::transactions::{self, AnomalyKind, Model};
+use faultscope_history::workload::transactions::{self, Model};
 
 use super::Tracer;
 use crate::playground::protocol::kafka::Offsets;
-use crate::playground::protocol::transactions::Accesses;
 use crate::playground::protocol::{Operation, message_id};
-use crate::playground::strings;
 
 impl Tracer<'_> {
     /// Adds the operations with these ids, and the faults since the first of them.
@@ -20,18 +16,7 @@ impl Tracer<'_> {
     }
 
     pub(super) fn invalid_log(&mut self) {
-        let Some(anomaly @ Anomaly { kind, .. }) = self.transcript.logs.anomaly() else { return };
-        let (text, other) = match kind {
-            Log::GarbageRead => (strings::LOG_GARBAGE, 0),
-            Log::AbortedRead(_) => (strings::LOG_ABORTED, 0),
-            Log::InconsistentOffsets(other) => (strings::LOG_INCONSISTENT, other.message),
-            Log::Duplicate(other) => (strings::LOG_DUPLICATE, other.offset),
-            Log::NonmonotonicSend(other) => (strings::LOG_SEND_ORDER, other.offset),
-            Log::NonmonotonicPoll(offset) => (strings::LOG_POLL_ORDER, offset),
-            Log::PollSkip(other) => (strings::LOG_SKIP, other.offset),
-            Log::LostWrite(_) | Log::Unseen => return,
-        };
-        self.trace.detail = Some(fill!(text, self.lang, other));
+        let Some(anomaly) = self.transcript.logs.anomaly() else { return };
         self.operations(&anomaly.operations());
     }
 
@@ -63,28 +48,6 @@ impl Tracer<'_> {
     pub(super) fn isolation_anomaly(&mut self, model: Option<&str>) {
         let Some(model) = Model::ALL.into_iter().find(|it| Some(it.id()) == model) else { return };
         let Ok(Some(anomaly)) = transactions::check(&self.transcript.transactions.0, model) else { return };
-        let text = match anomaly.kind {
-            AnomalyKind::GarbageRead => strings::TXN_GARBAGE,
-            AnomalyKind::InternalRead => strings::TXN_INTERNAL,
-            AnomalyKind::Isolation(Isolation::AbortedRead) => strings::TXN_ABORTED,
-            AnomalyKind::Isolation(Isolation::IntermediateRead) => strings::TXN_INTERMEDIATE,
-            AnomalyKind::Isolation(Isolation::LostUpdate) => strings::TXN_LOST_UPDATE,
-            AnomalyKind::Isolation(_) | AnomalyKind::RealTime => strings::TXN_CYCLE,
-        };
-        let edges = anomaly.cycle.iter().map(|edge| match edge.key {
-            Some(key) => format!("{}({key})", edge.kind.abbreviation()),
-            None => strings::TXN_REAL_TIME.get(self.lang).to_owned(),
-        });
-        let mut detail = fill!(
-            text,
-            self.lang,
-            read = Accesses(Vec::from_iter(anomaly.read)),
-            edges = edges.collect::<Vec<_>>().join(", ")
-        );
-        if !anomaly.kind.is_checked_by_maelstrom(model) {
-            detail = fill!(strings::TXN_BEYOND_MAELSTROM, self.lang, detail);
-        }
-        self.trace.detail = Some(detail);
         self.operations(&anomaly.transactions);
     }
 }

@@ -5,6 +5,8 @@
 //! config or its list of servers. With `--as nginx` or `--as haproxy`, it is that proxy's config, and a key is the
 //! string that the proxy hashes. For `slots`, it may be the output of Redis's `CLUSTER NODES`.
 //!
+//! `mod-n` and `jump` use an integer key as it is, unless `--hashed` is given. They hash any other key with SHA-1.
+//!
 //! JSON output is `{"owner": {key: node}}`. `--then` adds `"then": {key: node}` and
 //! `"moved": {key: {"from": node, "to": node}}`.
 
@@ -91,8 +93,10 @@ fn parse_scheme(arguments: &Arguments) -> Result<PlacementScheme, ToolError> {
     };
     let mut scheme =
         PlacementScheme { hashed_keys: arguments.has("--hashed"), ..PlacementScheme::new(algorithm) };
-    if scheme.hashed_keys && algorithm != Algorithm::ModN {
-        return inapplicable("--hashed", Algorithm::ModN);
+    if scheme.hashed_keys && !matches!(algorithm, Algorithm::ModN | Algorithm::Jump) {
+        return Err(ToolError::Input(format!(
+            "--hashed has no effect with --algo {name}; use it with --algo mod-n or --algo jump"
+        )));
     }
     if let Some(text) = arguments.value("--virtual-nodes") {
         if !algorithm.has_virtual_nodes() {

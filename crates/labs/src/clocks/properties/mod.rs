@@ -1,5 +1,7 @@
 //! Monitors that compare the order of timestamps with happens-before.
 
+pub(super) mod impact;
+
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Comparison, MAX_PROCESSES, Note, Timestamp, process_index};
 

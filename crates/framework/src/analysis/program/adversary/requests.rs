@@ -1,0 +1,116 @@
+//! The requests that the adversary adds to the workload, whose own clients are often waiting for a failed server.
+
+use faultscope_core::NodeId;
+use faultscope_sim::Action;
+
+use super::Adversary;
+use crate::lab::coding_task::{Probe, ProbeKind};
+use crate::lab::liveness_timeout_us;
+
+/// The item for lasting faults. It is the same for every seed, so that some outage hits a server that owns it. All its
+/// updates are equal, so that their order does not matter.
+pub(super) const RESERVED_ITEM: usize = 0;
+/// The number of requests without success after which an item is left alone. The work of checking a history grows
+/// exponentially with the requests whose outcome is open.
+const MAX_OPEN_REQUESTS: usize = 5;
+
+/// A piece of the servers' data, such as a key.
+#[derive(Default)]
+pub(super) struct Item {
+    /// The number of requests that may have changed it.
+    version: u64,
+    /// The number of requests about it.
+    requests: usize,
+    /// The operation ids of those that were sent at once.
+    ops: Vec<u64>,
+}
+
+impl Adversary<'_> {
+    /// Returns the action that sends a request about an item, unless there are no clients.
+    pub(super) fn command(&mut self, server: NodeId, item: usize, kind: ProbeKind) -> Option<Action> {
+        let node = *self.execution.run.config().clients.first()?;
+        let (version, is_alternative) = (self.items[item].version, self.draws.one_in(2));
+        self.items[item].version += u64::from(kind != ProbeKind::Query && item != RESERVED_ITEM);
+        self.items[item].requests += 1;
+        let probe = Probe { server, kind, item: item as u64, version, is_alternative };
+        Some(Action::Command { node, tokens: (self.trial.variant.coding_task()?.probe)(probe) })
+    }
+
+    /// Sends a request about an item, and returns its operation id.
+    pub(super) fn probe(&mut self, server: NodeId, item: usize, kind: ProbeKind) -> Option<u64> {
+        let command = self.command(server, item, kind)?;
+        self.act(command);
+        self.items[item].ops.extend(self.traffic.latest_request);
+        self.traffic.latest_request
+    }
+
+    /// Sends a request about the [current item](Self::current_item).
+    pub(super) fn request(&mut self, server: NodeId, kind: ProbeKind) -> Option<u64> {
+        let item = self.current_item();
+        self.probe(server, item, kind)
+    }
+
+    /// Returns the newest item, or a new one if too many requests about that have not succeeded.
+    pub(super) fn current_item(&mut self) -> usize {
+        let newest = self.items.len() - 1;
+        if self.items[newest].requests >= self.successes(newest) + MAX_OPEN_REQUESTS {
+            self.items.push(Item::default());
+        }
+        self.items.len() - 1
+    }
+
+    fn successes(&self, item: usize) -> usize {
+        self.items[item].ops.iter().filter(|op| self.traffic.successes.contains(*op)).count()
+    }
+
+    /// Changes the newest item or a new one. A later update of the same item would hide the loss of this one.
+    pub(super) fn update(&mut self, server: NodeId) -> Option<u64> {
+        if self.draws.one_in(self.updates_per_item) {
+            self.items.push(Item::default());
+        } else if self.draws.one_in(3) {
+            return self.request(server, ProbeKind::Conditional);
+        }
+        self.request(server, ProbeKind::Update)
+    }
+
+    /// Waits for a reply as long as a healthy cluster may need.
+    pub(super) fn await_reply(&mut self, op: Option<u64>) {
+        self.wait_for(3 * self.round_trip_us + self.round_trip_us / 2, &mut |adversary, _| {
+            op.is_none_or(|op| !adversary.traffic.is_pending(op))
+        });
+    }
+
+    /// Sends each kind of request to the servers in turn until `is_done`, or for the liveness timeout.
+    pub(super) fn request_until(&mut self, is_done: &dyn Fn(&Self) -> bool) {
+        let start_us = self.now_us;
+        let timeout_us = liveness_timeout_us(self.trial.variant, &self.trial.settings);
+        self.items.push(Item::default());
+        for turn in 0.. {
+            if self.now_us >= start_us + timeout_us || self.is_over() || is_done(self) {
+                break;
+            }
+            let kinds = ProbeKind::ALL.len();
+            let server = self.servers[(turn + turn / kinds) % self.servers.len()];
+            let op = self.request(server, ProbeKind::ALL[turn % kinds]);
+            self.await_reply(op);
+            if op.is_none_or(|op| !self.traffic.successes.contains(&op)) {
+                // Backing off keeps the run short if the program never recovers.
+                self.wait(self.round_trip_us + (self.now_us - start_us) / 8);
+            }
+        }
+    }
+
+    /// Reads every item about which a request has succeeded.
+    pub(super) fn audit(&mut self) {
+        let mut query = None;
+        for item in 0..self.items.len() {
+            if self.successes(item) > 0 {
+                let server =
+                    self.traffic.leader.filter(|_| self.has_leader).unwrap_or_else(|| self.any_server());
+                query = self.probe(server, item, ProbeKind::Query);
+                self.wait(self.round_trip_us / 3);
+            }
+        }
+        self.await_reply(query);
+    }
+}

@@ -1,0 +1,85 @@
+//! Tests that the search varies what it may, and finds bugs in programs that differ from the solutions.
+
+use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
+use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, trials};
+use faultscope_framework::run::link::encode_link;
+use faultscope_testing::by_tier;
+
+use super::conventions::find;
+use super::workloads::open;
+use super::{assert_fails, assert_passes};
+
+const READ_INDEX: &str = include_str!("cases/lin-kv.read-index.good.js");
+const KEPT_MATCH_INDEX: &str = include_str!("cases/lin-kv.match-not-reset.bad.js");
+const SKIPPING_POLL: &str = include_str!("cases/kafka.poll-skips-hole.bad.js");
+
+#[track_caller]
+fn replace(source: &str, old: &str, new: &str) -> String {
+    assert!(source.contains(old), "{old}");
+    source.replace(old, new)
+}
+
+/// Returns Raft with reads that go through the log.
+fn raft() -> String {
+    replace(KEPT_MATCH_INDEX, "s.match[p] ??= 0", "s.match[p] = 0")
+}
+
+/// Returns the distinct numbers of servers in the runs of a level.
+fn sizes(link: &str, level: FaultLevel) -> Vec<String> {
+    let trial = trials(&faultscope_labs::open(link).expect("a valid link"), DEFAULT_DURATION_US);
+    let size = |seed| trial(level, seed).settings.get("servers").expect("a size").to_string();
+    let mut sizes: Vec<String> = (0..DEFAULT_SEEDS).map(size).collect();
+    sizes.sort();
+    sizes.dedup();
+    sizes
+}
+
+#[test]
+fn size_varies_unless_the_user_or_the_challenge_sets_it() {
+    assert_eq!(sizes("playground:lin-kv", Partitions), ["3", "4", "5"]);
+    assert_eq!(sizes("playground:lin-kv", FaultLevel::None), ["3"]);
+    assert_eq!(sizes("playground:lin-kv;r1;s1;servers=3", Partitions), ["3"]);
+    assert_eq!(sizes("playground:lin-kv;r1;s1;servers=7", Partitions), ["7"]);
+    assert_eq!(sizes("playground:kafka", Partitions), ["2"]);
+    assert_eq!(sizes("playground:g-counter;r1;s1;conventions=maelstrom", Partitions), ["3"]);
+}
+
+#[test]
+fn messages_to_services_are_delayed() {
+    assert_fails("kafka", SKIPPING_POLL, Loss, "valid-logs");
+    let session = open("kafka", SKIPPING_POLL, "conventions=maelstrom");
+    assert_eq!(find(&session, Loss, 8).map(|violation| violation.property_id()), Some("valid-logs"));
+}
+
+#[test]
+fn failure_with_varied_settings_replays_from_its_link() {
+    let source = "export function init(node) { if (node.nodeIds.length > 3) throw new Error('too many'); }
+        export function onMessage(node, msg) { node.reply(msg, { type: 'generate_ok', id: node.random() }); }";
+    let shrunk = assert_fails("unique-ids", source, Loss, "no-errors").shrink();
+    let session = faultscope_labs::open(&encode_link(&shrunk.run)).unwrap();
+    assert!(session.properties().iter().any(faultscope_sim::Property::is_violated));
+}
+
+#[test]
+fn bugs_that_need_several_leaders_or_late_messages_are_found() {
+    let check = "b.pi > top(s) || s.log[b.pi].t !== b.pt";
+    let unchecked_heartbeat = replace(&raft(), check, &format!("b.es.length && ({check})"));
+    let old_heartbeat = replace(READ_INDEX, "Math.max(s.heard[m.src], b.round)", "s.round");
+    let cases = [
+        ("lin-kv", &*unchecked_heartbeat, Crashes, "linearizable|same-entries"),
+        ("lin-kv", &old_heartbeat, Partitions, "linearizable"),
+        ("lin-kv", KEPT_MATCH_INDEX, Partitions, "linearizable|same-entries"),
+        ("kafka", include_str!("cases/kafka.commit-race.bad.js"), Partitions, "monotonic-offsets"),
+    ];
+    for &(id, source, level, property) in &cases[..by_tier(1, cases.len())] {
+        assert_fails(id, source, level, property);
+    }
+}
+
+#[test]
+fn their_correct_versions_pass() {
+    let slots = include_str!("cases/kafka.slots.good.js");
+    for (id, source) in [("lin-kv", &*raft()), ("lin-kv", READ_INDEX), ("kafka", slots)] {
+        assert_passes(id, source, Crashes, by_tier(2, 8));
+    }
+}
