@@ -60,6 +60,9 @@ fn stalled_work_is_inconclusive() {
         ("lock:znode;r1;s1;@1000000crash.n1;@1000000crash.n2;@1000000crash.n3", 2_000, "lock-granted"),
         ("isolation:serializable;r1;s1;@1000000cut.n1", 2_000, "transactions-finish"),
         ("raft:basic;r1;s1;servers=3;clients=1;@1000000cut.c1", 2_000, "answered"),
+        ("queue:acks-all;r1;s7;@1000000crash.c2", 15_000, "group-advances"),
+        ("queue:acks-all;r1;s7;@1000000cut.c2", 2_000, "group-advances"),
+        ("queue:eligible-leader-replicas;r1;s7;@1000000crash.n1", 5_000, "group-advances"),
         ("ring:ring;r1;s1;@1900000crash.n3;@1900000wipe.n3", 2_000, "placed"),
     ] {
         let verdict = verdict_at(spec, 1_000 * until_ms, id);
@@ -75,6 +78,8 @@ fn work_that_avoids_the_fault_is_met() {
     for (spec, id) in [
         ("raft:basic;r1;s1;servers=3;clients=1;@1000000crash.n3", "answered"),
         ("mapreduce:mapreduce;r1;s1;jobs=0;@500000crash.n2", "copies"),
+        ("queue:acks-all;r1;s7;@1000000crash.c1", "group-advances"),
+        ("queue:acks-all;r1;s7;@1000000crash.n4", "group-advances"),
     ] {
         assert!(verdict_at(spec, 3_000_000, id).is_satisfied(), "{spec}: {id}");
     }

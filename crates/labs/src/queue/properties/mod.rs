@@ -31,7 +31,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             property::GROUP_ADVANCES.eventually_on_request(
                 ProgressMonitor::default(),
                 group_advances,
-                |monitor, _| (monitor.rejections >= LIVELOCK_REJECTIONS).then_some(monitor.advanced_us),
+                behind_since_us,
             ),
             property::PROCESSED_TWICE.sometimes(PersistentSet::default(), processed_twice),
         ]);
@@ -247,6 +247,20 @@ fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_
     } else {
         Observation::NotApplicable
     }
+}
+
+/// Returns when the group last reached a new record, if its commits keep failing or a committed record awaits it.
+fn behind_since_us(monitor: &ProgressMonitor, world: World<'_>) -> Option<u64> {
+    let has_backlog = |partition| {
+        let Some((_, position)) = query::group_position(world, partition) else { return false };
+        let mut logs = world.servers().filter_map(|node| query::stored_log(world, node.id, partition));
+        logs.any(|(log, high_watermark)| {
+            let mut records = log.iter_from(position).take_while(|(offset, _)| *offset < high_watermark);
+            records.any(|(_, record)| record.is_data())
+        })
+    };
+    (monitor.rejections >= LIVELOCK_REJECTIONS || world.params()?.all_partitions().any(has_backlog))
+        .then_some(monitor.advanced_us)
 }
 
 fn processed_twice(
