@@ -41,6 +41,6 @@ impl LabModel for NtpModel {
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
-        Some(Box::new(properties::ClockMeter))
+        Some(Box::new(properties::ClockMeter::default()))
     }
 }

@@ -3,9 +3,9 @@
 use faultscope_core::signed_us;
 use faultscope_framework::lab::impact::ImpactCount;
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::clocks::ntp::SERVER;
+use faultscope_protocol::clocks::ntp::{Correction, SERVER};
 
-use super::strings::millis;
+use super::strings::{self, millis};
 use super::{Step, World, query};
 use crate::clocks::strings::{evidence, property};
 
@@ -41,14 +41,29 @@ fn nonnegative_duration((): &mut (), _: World<'_>, step: Step<'_>) -> Observatio
     Observation::violated(evidence::NonnegativeDuration { node: &node, duration: &millis(found.duration_us) })
 }
 
-/// Reports how far each wall clock is from true time at the end of a run.
-pub(super) struct ClockMeter;
+/// Reports how far each wall clock is from true time at the end of a run, and how many corrections were refused.
+#[derive(Default)]
+pub(super) struct ClockMeter {
+    measurements: u64,
+    refused: u64,
+}
 
 impl ImpactMeter for ClockMeter {
-    fn observe(&mut self, _: &faultscope_sim::World, _: &faultscope_sim::Step) {}
+    fn observe(&mut self, _: &faultscope_sim::World, step: &faultscope_sim::Step) {
+        if let Some(found) = query::measurement(Step::from(step)) {
+            self.measurements += 1;
+            self.refused += u64::from(found.correction == Correction::Refuse);
+        }
+    }
 
     fn figures(&self, _: &faultscope_sim::World) -> Vec<ImpactCount> {
-        Vec::new()
+        let refused = ImpactCount {
+            id: "corrections_refused",
+            label: strings::CORRECTIONS_REFUSED,
+            count: self.refused,
+            total: self.measurements,
+        };
+        Vec::from_iter((self.refused > 0).then_some(refused))
     }
 
     fn clock_errors_us(&self, world: &faultscope_sim::World) -> Vec<(NodeId, i64)> {

@@ -136,6 +136,15 @@ fn summary_reports_the_distance_from_true_time() {
 }
 
 #[test]
+fn summary_says_why_ntp_leaves_a_clock_wrong() {
+    for (step_s, is_refused) in [(-7_200, true), (-60, false)] {
+        let session = play(&format!("clocks:ntp;r1;s7;@1000000step.n2.{step_s}000000"), 3_000_000);
+        let text = export::summary(&session, u64::MAX).format(Lang::En);
+        assert_eq!(text.contains("corrections refused at the panic threshold"), is_refused, "{text}");
+    }
+}
+
+#[test]
 fn a_full_counter_carries_or_is_refused() {
     let run = |settings| {
         timelines("hybrid", settings, "clock.n1.100000 do.n1.event restore do.n1.event do.n1.event")
