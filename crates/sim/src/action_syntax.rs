@@ -36,8 +36,11 @@ const USAGES: [(&str, &str); 33] = [
     ("reordering", "reordering.PARTS_IN_A_MILLION, with n1-n2. or z1-z2. before it"),
     ("disk", "disk.n1.1000-5000 or disk.z1.1000-5000"),
     ("wipe", "wipe.n1 or wipe.z1"),
-    ("clock", "clock.n1.OFFSET_US or clock.n1.OFFSET_US.RATE_PPM, or with z1"),
-    ("step", "step.n1.MICROSECONDS or step.z1.MICROSECONDS"),
+    (
+        "clock",
+        "clock.n1.OFFSET_US or clock.n1.OFFSET_US.RATE_PPM, or with z1 (±10 days; -900000..=9000000 ppm)",
+    ),
+    ("step", "step.n1.MICROSECONDS or step.z1.MICROSECONDS (±10 days)"),
     ("processor", "processor.n1.1000-5000 or processor.z1.1000-5000"),
     ("restore", "restore"),
     ("mend", "mend"),
