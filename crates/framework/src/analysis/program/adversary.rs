@@ -31,7 +31,7 @@ use crate::lab::liveness_timeout_us;
 
 const LASTING_LOSS_PPM: u32 = 300_000;
 /// The bounds of the wait for a new leader, in microseconds.
-const PATIENCE_US: Range<u64> = 1_500_000..8_000_000;
+const ELECTION_TIMEOUT_US: Range<u64> = 1_500_000..8_000_000;
 /// The shortest round trip that the adversary reckons with, in microseconds. It bounds the number of actions.
 const MIN_ROUND_TRIP_US: u64 = 30_000;
 
@@ -55,7 +55,7 @@ struct Adversary<'a> {
     now_us: u64,
     round_trip_us: u64,
     /// The longest wait for a new leader, in microseconds.
-    patience_us: u64,
+    election_timeout_us: u64,
 }
 
 /// Injects the faults of `level` into a trial that has not started, and schedules all their repairs. The trial may
@@ -77,7 +77,7 @@ pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTr
         has_leader: false,
         now_us: 0,
         round_trip_us: trial.settings.round_trip_us().max(MIN_ROUND_TRIP_US),
-        patience_us: 0,
+        election_timeout_us: 0,
     };
     if CheckPlan::new(trial.variant, &trial.settings).is_finite {
         adversary.await_service();
@@ -107,10 +107,13 @@ impl Adversary<'_> {
     /// Plays terms or races for about `window_us`, and repairs their faults.
     fn explore(&mut self, task: &CodingTask, window_us: u64) {
         if task.search.is_election {
-            self.wait_for(PATIENCE_US.end, &mut |adversary, _| adversary.traffic.has_leader().is_some());
+            self.wait_for(ELECTION_TIMEOUT_US.end, &mut |adversary, _| {
+                adversary.traffic.has_leader().is_some()
+            });
         }
         // A program that was slow to start has long timeouts.
-        self.patience_us = (self.now_us * 3 / 2).clamp(PATIENCE_US.start, PATIENCE_US.end);
+        self.election_timeout_us =
+            (self.now_us * 3 / 2).clamp(ELECTION_TIMEOUT_US.start, ELECTION_TIMEOUT_US.end);
         self.has_leader = self.level >= FaultLevel::Partitions && self.traffic.has_leader() == Some(true);
         // Races send more requests than terms, and so use up their share of the work sooner.
         let (divisor, spacing, updates_per_item) = match (self.has_leader, self.level) {

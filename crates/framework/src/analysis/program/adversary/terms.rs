@@ -108,7 +108,7 @@ impl Adversary<'_> {
             // The first server to lose the leader is the first to time out. Firing its timer would be clock skew.
             self.heal();
             self.partition(vec![leader], vec![favorite]);
-            self.wait_for(self.patience_us, &mut |_, event| {
+            self.wait_for(self.election_timeout_us, &mut |_, event| {
                 event.node == Some(favorite) && event.broadcast == Some(Broadcast::Campaign)
             });
         }
@@ -142,7 +142,7 @@ impl Adversary<'_> {
     /// Waits until a member of the quorum takes over. May hold the votes for the first rival of the favourite.
     fn await_successor(&mut self, favorite: Option<NodeId>) {
         let (mut may_veto, mut rival) = (favorite.is_some() && self.draws.one_in(2), None);
-        let takeover = self.wait_for(self.patience_us, &mut |adversary, event| {
+        let takeover = self.wait_for(self.election_timeout_us, &mut |adversary, event| {
             let broadcast =
                 event.broadcast.filter(|_| event.node.is_some_and(|it| adversary.quorum.contains(&it)));
             if broadcast == Some(Broadcast::Campaign) {
