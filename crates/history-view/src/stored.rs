@@ -119,7 +119,7 @@ impl StoredReport {
         }
         let ellipsis = (operations.len() > MAX_LISTED).then(|| "…".to_owned());
         AnomalyText {
-            summary: fill!(frame, lang, name = anomaly.kind.id(), text),
+            summary: fill!(frame, lang, name = anomaly.kind.id(), text, tool = self.run.workload.tool()),
             operations: operations
                 .take(MAX_LISTED)
                 .map(|operation| quote(operation, lang))
@@ -169,6 +169,7 @@ const fn template(kind: AnomalyKind, outcome: Option<Outcome>) -> LocalizedText 
         AnomalyKind::DuplicateId => strings::DUPLICATE_ID,
         AnomalyKind::LostElement => strings::LOST_ELEMENT,
         AnomalyKind::UnexpectedElement => strings::UNEXPECTED_ELEMENT,
+        AnomalyKind::FailedElement => strings::FAILED_ELEMENT,
         AnomalyKind::DuplicateElement => strings::DUPLICATE_ELEMENT,
         AnomalyKind::OutOfBounds => strings::OUT_OF_BOUNDS,
         AnomalyKind::ImpossibleSum => strings::IMPOSSIBLE_SUM,

@@ -66,6 +66,11 @@ impl Workload {
         }
     }
 
+    /// Returns the name of the tool that defines the workload.
+    pub const fn tool(self) -> &'static str {
+        if matches!(self, Self::Set | Self::Counter) { "Jepsen" } else { "Maelstrom" }
+    }
+
     /// Returns whether the workload is judged against a consistency model.
     pub const fn has_model(self) -> bool {
         matches!(self, Self::Transactions | Self::ListTransactions)

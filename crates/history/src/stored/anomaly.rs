@@ -120,6 +120,8 @@ pub enum AnomalyKind {
     LostElement,
     /// A read has a `value` that nobody had added.
     UnexpectedElement,
+    /// A read has a `value` whose addition failed.
+    FailedElement,
     /// A read has a `value` twice.
     DuplicateElement,
     /// A counter's `value` is not from `min` to `max`, the range of the additions so far.
@@ -171,6 +173,7 @@ impl AnomalyKind {
             Self::DuplicateId => "duplicate-id",
             Self::LostElement => "lost-element",
             Self::UnexpectedElement => "unexpected-element",
+            Self::FailedElement => "failed-element",
             Self::DuplicateElement => "duplicate-element",
             Self::OutOfBounds => "out-of-bounds",
             Self::ImpossibleSum => "impossible-sum",

@@ -1,5 +1,7 @@
 //! The adapters of sets and counters, whose replicas must have converged by the final reads.
 
+use std::collections::BTreeMap;
+
 use super::{Adapter, Anomaly, AnomalyKind, Interner, Judgment, Obstacle, StoredOperation};
 use crate::workload::counter::{Convergence, CounterChecker};
 use crate::workload::set::{ReadAnomaly, SetChecker};
@@ -10,6 +12,8 @@ pub(super) struct Set {
     first_final_read: usize,
     checker: SetChecker<usize>,
     elements: Interner,
+    /// For each element so far, its first addition if all of them fail.
+    failures: BTreeMap<u64, Option<usize>>,
 }
 
 impl Set {
@@ -25,6 +29,11 @@ impl Set {
             };
             judgment.warn(Anomaly::new(kind, &[index]).with("value", self.elements.value(element)));
         }
+        let failure = |element: &u64| Some((*element, (*self.failures.get(element)?)?));
+        if let Some((element, addition)) = read.iter().find_map(failure) {
+            let anomaly = Anomaly::new(AnomalyKind::FailedElement, &[addition, index]);
+            judgment.warn(anomaly.with("value", self.elements.value(element)));
+        }
         if index < self.first_final_read {
             return;
         }
@@ -38,9 +47,12 @@ impl Set {
 }
 
 impl Adapter for Set {
-    fn invoke(&mut self, _: usize, operation: &StoredOperation) -> Result<(), ReadError> {
+    fn invoke(&mut self, index: usize, operation: &StoredOperation) -> Result<(), ReadError> {
         if operation.function != "read" {
-            self.checker.invoke(self.elements.number(&operation.argument));
+            let element = self.elements.number(&operation.argument);
+            self.checker.invoke(element);
+            let failure = self.failures.entry(element).or_insert(Some(index));
+            failure.take_if(|_| operation.outcome != Outcome::Failed);
         }
         Ok(())
     }

@@ -110,7 +110,7 @@ fn every_final_read_has_every_acknowledged_element() {
         ("[1]", "[1 \"1\"]", "(unexpected-element [10])"),
         ("ok [1]", "fail", "failed-final-read"),
         (" 0 read nil > ok [2 1];", "", "no-final-reads"),
-        (" 1;", " 1 > fail;", "no-success"),
+        (" 1;", " 1 > fail;", "(failed-element [2, 8]) no-success"),
     ];
     assert_mutations("broadcast", valid, &mutations);
     assert_mutations("g-set", &valid.replace("broadcast", "add"), &mutations);
@@ -280,6 +280,8 @@ fn jepsens_sets_need_one_final_read_for_each_key() {
         ("#{3 4}", "#{3}", "lost-element [4, 6]"),
         ("#{3 4}", "[3]", "lost-element [4, 6]"),
         ("#{3 4}", "#{3 4 5}", "unexpected-element [6]"),
+        ("add 4", "add 4 > fail", "(failed-element [4, 6])"),
+        ("add 4", "add 4 > fail; 1 add 4 > info", ""),
         ("#{3 4}", "#{3 4}; 0 add 5", "no-final-reads"),
     ];
     assert_mutations("set", "0 add 3; 1 add 4; 0 read nil > ok #{3 4}", &mutations);
