@@ -97,7 +97,7 @@ impl StoredReport {
             .chain(last.map(|operation| ("line", operation.line().to_string())))
             .collect();
         let details: Vec<(&str, &str)> = details.iter().map(|(name, text)| (*name, &**text)).collect();
-        let mut text = template(anomaly.kind, last.map(|operation| operation.outcome)).fill(lang, &details);
+        let mut text = template(anomaly, last.map(|operation| operation.outcome)).fill(lang, &details);
         let lines = operations.clone().map(|operation| operation.line().to_string());
         for ((from, to), edge) in
             lines.clone().zip(lines.cycle().skip(1)).zip(&anomaly.cycle).take(MAX_LISTED)
@@ -161,8 +161,9 @@ const fn guarantee(workload: Workload) -> LocalizedText {
 }
 
 /// Returns the sentence for an anomaly, given the outcome of its last operation.
-const fn template(kind: AnomalyKind, outcome: Option<Outcome>) -> LocalizedText {
-    match kind {
+fn template(anomaly: &Anomaly, outcome: Option<Outcome>) -> LocalizedText {
+    let detail = |name| anomaly.details.iter().find(|(key, _)| *key == name).map(|(_, value)| value);
+    match anomaly.kind {
         AnomalyKind::Unavailable if matches!(outcome, Some(Outcome::Failed)) => strings::REQUEST_FAILED,
         AnomalyKind::Unavailable => strings::REQUEST_UNANSWERED,
         AnomalyKind::WrongEcho => strings::WRONG_ECHO,
@@ -185,6 +186,7 @@ const fn template(kind: AnomalyKind, outcome: Option<Outcome>) -> LocalizedText 
         AnomalyKind::Unseen => strings::UNSEEN,
         AnomalyKind::AlteredTransaction => strings::ALTERED_TRANSACTION,
         AnomalyKind::IntermediateRead => strings::INTERMEDIATE_READ,
+        AnomalyKind::InternalRead if detail("value") == detail("other_value") => strings::EARLY_READ,
         AnomalyKind::InternalRead => strings::INTERNAL_READ,
         AnomalyKind::LostUpdate => strings::LOST_UPDATE,
         AnomalyKind::IncompatibleOrder => strings::INCOMPATIBLE_ORDER,
@@ -236,6 +238,10 @@ mod tests {
                 "5, which the writing transaction later replaced with 6",
             ),
             ("0 txn [[:w 1 5] [:r 1 nil]]", "nil, which contradicts the value 5"),
+            (
+                "0 txn [[:r 1 nil] [:w 1 5]] > ok [[:r 1 5] [:w 1 5]]",
+                "5, which its own transaction writes only later",
+            ),
         ] {
             assert_names(operations, fact);
         }

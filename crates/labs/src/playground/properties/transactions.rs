@@ -85,8 +85,11 @@ impl Transactions {
 
     /// Says what is wrong with the transactions of an anomaly.
     fn explain(&self, anomaly: &Anomaly, lang: Lang) -> String {
+        let contradicted = self.contradicted(anomaly);
+        let is_early = contradicted.map(|it| it.value) == anomaly.read.map(|it| it.value);
         let text = match anomaly.kind {
             AnomalyKind::GarbageRead => strings::TXN_GARBAGE,
+            AnomalyKind::InternalRead if is_early => strings::TXN_EARLY,
             AnomalyKind::InternalRead => strings::TXN_INTERNAL,
             AnomalyKind::Isolation(Isolation::AbortedRead) => strings::TXN_ABORTED,
             AnomalyKind::Isolation(Isolation::IntermediateRead) => strings::TXN_INTERMEDIATE,
@@ -99,7 +102,7 @@ impl Transactions {
             Some(key) => format!("{}({key})", edge.kind.abbreviation()),
             None => strings::TXN_REAL_TIME.get(lang).to_owned(),
         });
-        let [read, other] = [anomaly.read, self.contradicted(anomaly)].map(|it| Accesses(Vec::from_iter(it)));
+        let [read, other] = [anomaly.read, contradicted].map(|it| Accesses(Vec::from_iter(it)));
         fill!(text, lang, read, other, edges = edges.collect::<Vec<_>>().join(", "))
     }
 }
