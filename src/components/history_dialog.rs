@@ -3,7 +3,7 @@
 //! The work runs on the main thread in slices of a few milliseconds, and stops when the dialog closes.
 
 use faultscope_controller::intent::HistoryInput;
-use faultscope_history::stored::{Judge, StoredRun, model_named};
+use faultscope_history::stored::{Judge, StoredRun, Workload};
 use faultscope_history::workload::transactions::Model;
 use faultscope_history::{Checker, Contents, DEFAULT_BUDGET, ReadError, Reader, Verdict, decompress};
 use faultscope_history_view::{Origin, Report, RunHistory, StoredReport, Window, describe_error};
@@ -53,7 +53,30 @@ enum Checked {
 #[derive(Clone, Default, PartialEq)]
 struct Options {
     initial: String,
-    model: Option<Model>,
+    choice: Option<Choice>,
+}
+
+/// A drop-down that says by which rules a stored run is judged.
+#[derive(Clone, PartialEq)]
+struct Choice {
+    label: LocalizedText,
+    /// The ids for [`StoredRun::choose`].
+    ids: Vec<&'static str>,
+    selected: String,
+}
+
+impl Choice {
+    /// Returns the choice of a consistency model or a workload, if the run has one.
+    fn of(report: &StoredReport) -> Option<Self> {
+        let (label, ids, selected) = match report.model() {
+            Some(model) => (strings::HISTORY_MODEL, Model::ALL.map(Model::id).to_vec(), model.id()),
+            None => {
+                let ids = report.run.candidates?.map(Workload::id).to_vec();
+                (strings::HISTORY_WORKLOAD, ids, report.run.workload.id())
+            }
+        };
+        Some(Self { label, ids, selected: selected.to_owned() })
+    }
 }
 
 /// A modal dialog that checks a history.
@@ -120,23 +143,22 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
     let close = callback!([dialog], move |_: MouseEvent| call_method(&dialog, "close"));
     // Stop key presses from triggering the shortcuts of the lab behind the dialog.
     let onkeydown = Callback::from(|event: KeyboardEvent| event.stop_propagation());
-    let onchange = callback!([input = props.input.clone()], move |event: Event| {
-        if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-            entered.set((input.clone(), Options { initial: field.value(), model: None }));
-        } else if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
-            entered.set((
-                input.clone(),
-                Options { initial: String::new(), model: model_named(&select.value()) },
-            ));
-        }
-    });
     let stored: Option<&StoredReport> = match &*result {
         Some(Ok(Checked::Workload(report))) => Some(report),
         _ => None,
     };
-    // The chosen model keeps its drop-down, and so the focus, while the file is checked again.
-    let control = match options.model.or(stored.and_then(StoredReport::model)) {
-        Some(model) => model_control(model, lang, onchange),
+    // The drop-down stays, and so keeps the focus, while the file is checked again.
+    let choice = options.choice.or_else(|| Choice::of(stored?));
+    let onchange = callback!([input = props.input.clone(), choice], move |event: Event| {
+        if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
+            entered.set((input.clone(), Options { initial: field.value(), choice: None }));
+        } else if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+            let choice = choice.clone().map(|choice| Choice { selected: select.value(), ..choice });
+            entered.set((input.clone(), Options { initial: String::new(), choice }));
+        }
+    });
+    let control = match choice {
+        Some(choice) => choice_control(&choice, lang, onchange),
         None if stored.is_none() && matches!(props.input, HistoryInput::File(_)) => {
             initial_control(options.initial, lang, onchange)
         }
@@ -170,14 +192,14 @@ fn initial_control(initial: String, lang: Lang, onchange: Callback<Event>) -> Ht
     }
 }
 
-fn model_control(chosen: Model, lang: Lang, onchange: Callback<Event>) -> Html {
-    let options = Model::ALL.into_iter().map(|model| {
-        html! { <option value={model.id()} selected={model == chosen}>{ model.id() }</option> }
+fn choice_control(choice: &Choice, lang: Lang, onchange: Callback<Event>) -> Html {
+    let options = choice.ids.iter().map(|&id| {
+        html! { <option value={id} selected={id == choice.selected}>{ id }</option> }
     });
     html! {
         <div class="control">
-            <label for="history-model">{ strings::HISTORY_MODEL.get(lang) }</label>
-            <select id="history-model" class="field" {onchange}>{ for options }</select>
+            <label for="history-rules">{ choice.label.get(lang) }</label>
+            <select id="history-rules" class="field" {onchange}>{ for options }</select>
         </div>
     }
 }
@@ -230,7 +252,7 @@ async fn check(
             let file: &File = file.0.downcast_ref().ok_or(Failure::Cancelled)?;
             match read_file(file, &options.initial, is_cancelled).await? {
                 Contents::Registers(history) => (history, Origin::File),
-                Contents::Workload(run) => return judge(run, options.model, is_cancelled).await,
+                Contents::Workload(run) => return judge(run, options.choice.as_ref(), is_cancelled).await,
             }
         }
         HistoryInput::Run(run, id) => {
@@ -259,10 +281,12 @@ async fn check(
 
 async fn judge(
     mut run: StoredRun,
-    model: Option<Model>,
+    choice: Option<&Choice>,
     is_cancelled: &Cell<bool>,
 ) -> Result<Checked, Failure> {
-    run.model = model.unwrap_or(run.model);
+    if let Some(choice) = choice {
+        run.choose(&choice.selected);
+    }
     let mut judge = Judge::new(&run);
     let judgment =
         in_slices(is_cancelled, move || judge.advance().transpose()).await?.map_err(Failure::Malformed)?;

@@ -39,12 +39,20 @@ fn dropped_or_chosen_history_is_checked() {
     let stale = "0 :invoke :txn [[:w 1 1]]\n0 :ok :txn [[:w 1 1]]\n1 :invoke :txn [[:r 1 nil]]\n1 :ok :txn [[:r 1 nil]]\n";
     with_file(&mut page, stale, drop);
     page.wait_for("document.querySelector('.history .ok')?.textContent.includes('read-committed')");
-    page.eval(
-        "Object.assign(document.querySelector('#history-model'), { value: 'strict-serializable' })
-            .dispatchEvent(new Event('change', { bubbles: true }))",
-    );
+    let select = |value: &str| {
+        format!(
+            "Object.assign(document.querySelector('#history-rules'), {{ value: '{value}' }})
+                .dispatchEvent(new Event('change', {{ bubbles: true }}))"
+        )
+    };
+    page.eval(&select("strict-serializable"));
     page.wait_for("document.querySelector('.history .bad')");
     assert!(text_content(&mut page, ".history .anomaly").contains("line 4: 1 :ok :txn [[:r 1 nil]]"));
+    let counter = "0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read 0\n";
+    with_file(&mut page, counter, drop);
+    page.wait_for("document.querySelector('.history .open')?.textContent.includes('g-counter')");
+    page.eval(&select("counter"));
+    page.wait_for("document.querySelector('.history .anomaly')?.textContent.includes('out-of-bounds')");
     // This file, compressed with gzip, has a set whose only read lacks its only element.
     page.eval(&format!(
         "(dataTransfer => {{

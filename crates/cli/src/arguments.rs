@@ -364,6 +364,9 @@ pub(crate) struct HistoryArgs {
     /// Model for transactions (default: the one in jepsen.log, or read-committed).
     #[arg(long, alias = "consistency-models", value_name = "MODEL", conflicts_with = "run", value_parser = model_parser())]
     pub(crate) consistency_model: Option<Model>,
+    /// Whose rules apply to a history of `add` and `read`: Maelstrom's, or Jepsen's for `set` and `counter` (default: detected).
+    #[arg(long, conflicts_with = "run", value_parser = ["g-set", "set", "g-counter", "pn-counter", "counter"])]
+    pub(crate) workload: Option<String>,
     /// Simulate a run and check the history of its clients.
     #[arg(long)]
     pub(crate) run: bool,

@@ -52,6 +52,7 @@ fn check_registers(
     out: &mut dyn Write,
 ) -> Result<CliOutcome, CliError> {
     reject_option(args.consistency_model.is_some(), "--consistency-model", "registers")?;
+    reject_option(args.workload.is_some(), "--workload", "registers")?;
     let budget = args.budget.saturating_mul(1_000_000);
     let verdict = check(&history, budget);
     let (mut report, lang) = (Report::new(history, verdict, origin), Lang::from(args.lang));

@@ -143,6 +143,19 @@ fn stored_run_names_its_anomaly_in_both_languages() {
 }
 
 #[test]
+fn counter_without_keys_is_judged_by_the_chosen_rules() {
+    let stale = "0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read 0
+2 :invoke :add 1\n2 :ok :add 1\n1 :invoke :read nil\n1 :ok :read 2\n";
+    let (code, text, _) = invoke(&["history", "-"], stale);
+    assert!(code == Some(3) && text.contains("--workload counter"), "{text}");
+    let code = |workload, history: &str| invoke(&["history", "-", "--workload", workload], history).0;
+    assert_eq!(code("counter", stale), Some(1));
+    assert_eq!(code("counter", &stale.replace(":read 0", ":read 1")), Some(0));
+    assert_eq!(code("set", stale), Some(2));
+    assert_eq!(report(&["-"], &stale.replace(":read 0", ":read nil")).1["workload"], "counter");
+}
+
+#[test]
 fn directory_supplies_the_model_and_the_final_polls() {
     let directory = std::env::temp_dir().join(format!("faultscope-maelstrom-{}", std::process::id()));
     std::fs::create_dir_all(&directory).unwrap();

@@ -48,6 +48,13 @@ impl StoredReport {
         self.run.workload.has_model().then_some(self.run.model)
     }
 
+    /// Returns Jepsen's workload, if it may be the reason why Maelstrom's final reads are missing.
+    fn suggested_workload(&self) -> Option<Workload> {
+        let [in_maelstrom, in_jepsen] = self.run.candidates?;
+        (self.run.workload == in_maelstrom && self.judgment.obstacle == Some(Obstacle::NoFinalReads))
+            .then_some(in_jepsen)
+    }
+
     /// Formats the number of operations, in total and per outcome.
     pub fn counts(&self, lang: Lang) -> String {
         let count = |outcome| self.run.count(outcome).to_string();
@@ -72,6 +79,7 @@ impl StoredReport {
             is_valid.then(|| guarantee(self.run.workload).get(lang).to_owned()),
             (is_valid && ignores_time).then(|| strings::TIME_UNCHECKED.get(lang).to_owned()),
             judgment.obstacle.map(|obstacle| describe_obstacle(obstacle, lang)),
+            self.suggested_workload().map(|it| fill!(strings::JEPSEN_WORKLOAD, lang, workload = it.id())),
             judgment.assumed_final_line.map(assumption),
         ];
         sentences.into_iter().flatten().collect()

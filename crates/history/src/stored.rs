@@ -149,8 +149,10 @@ impl StoredOperation {
 /// The history of a Maelstrom or Jepsen run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredRun {
-    /// The workload, as detected from the operations.
+    /// The workload, as detected from the operations, or as [chosen](Self::choose).
     pub workload: Workload,
+    /// Maelstrom's workload and Jepsen's, if both could have recorded these operations.
+    pub candidates: Option<[Workload; 2]>,
     /// The consistency model against which transactions are checked.
     pub model: Model,
     pub(crate) operations: Vec<StoredOperation>,
@@ -164,6 +166,16 @@ impl StoredRun {
     /// Returns the operations, in order of invocation.
     pub fn operations(&self) -> &[StoredOperation] {
         &self.operations
+    }
+
+    /// Selects the [candidate](Self::candidates) or [consistency model](Self::model) with this id. Returns whether it
+    /// applies to the run.
+    pub fn choose(&mut self, id: &str) -> bool {
+        let model = model_named(id).filter(|_| self.workload.has_model());
+        let mut workloads = self.candidates.into_iter().flatten().chain([self.workload]);
+        let workload = workloads.find(|workload| workload.id() == id);
+        (self.model, self.workload) = (model.unwrap_or(self.model), workload.unwrap_or(self.workload));
+        model.is_some() || workload.is_some()
     }
 
     /// Counts the operations with this outcome.

@@ -21,6 +21,9 @@ pub(super) fn execute(
     reject_option(args.initial.is_some(), "--initial", run.workload.id())?;
     reject_option(args.svg.is_some(), "--svg", run.workload.id())?;
     reject_option(args.consistency_model.is_some() && !has_model, "--consistency-model", run.workload.id())?;
+    if let Some(id) = &args.workload {
+        reject_option(!run.choose(id), &format!("--workload {id}"), run.workload.id())?;
+    }
     if let Some(model) = args.consistency_model {
         run.model = model;
     } else if let Some(log) = file_in_directory(&args.selection.lab, "jepsen.log").filter(|_| has_model) {

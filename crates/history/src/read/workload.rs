@@ -38,10 +38,11 @@ fn detect_set_or_counter(entries: &[Entry]) -> Workload {
     let mut results =
         reads.map(|read| read.value.pair().filter(|_| has_tuples).map_or(&read.value, |pair| pair.1));
     let decreases = |entry: &Entry| entry.function == "add" && matches!(entry.value, Value::Integer(..0));
-    match results.find(|result| matches!(result, Value::List(_) | Value::Set(_))) {
+    match results.clone().find(|result| matches!(result, Value::List(_) | Value::Set(_))) {
         Some(Value::List(_)) if !has_keys => Workload::GrowOnlySet,
         Some(_) => Workload::Set,
-        None if has_keys => Workload::Counter,
+        // Maelstrom does not accept `nil` as the value of a counter.
+        None if has_keys || results.any(|result| *result == Value::Nil) => Workload::Counter,
         None if entries.iter().any(decreases) => Workload::PositiveNegativeCounter,
         None => Workload::GrowOnlyCounter,
     }
@@ -113,14 +114,15 @@ pub(super) fn pair(entries: Vec<Entry>, workload: Workload) -> Result<StoredRun,
             }
         }
     }
-    let mut run = StoredRun { workload, model: DEFAULT_MODEL, operations, events, is_interrupted: false };
-    run.workload = match workload {
-        Workload::GrowOnlySet if run.has_single_final_read() => Workload::Set,
-        Workload::GrowOnlyCounter | Workload::PositiveNegativeCounter if run.has_single_final_read() => {
-            Workload::Counter
-        }
-        _ => workload,
+    let in_jepsen = match workload {
+        Workload::GrowOnlySet => Some(Workload::Set),
+        Workload::GrowOnlyCounter | Workload::PositiveNegativeCounter => Some(Workload::Counter),
+        _ => None,
     };
+    let candidates = in_jepsen.map(|in_jepsen| [workload, in_jepsen]);
+    let mut run =
+        StoredRun { workload, candidates, model: DEFAULT_MODEL, operations, events, is_interrupted: false };
+    run.workload = in_jepsen.filter(|_| run.has_single_final_read()).unwrap_or(workload);
     if run.workload == Workload::Counter {
         // A client may read a counter that does not exist yet as `nil`.
         for read in run.operations.iter_mut().filter(|it| it.function == "read" && it.result == Value::Nil) {
