@@ -1,8 +1,8 @@
 //! Reads EDN as Clojure prints it.
 //!
-//! That includes forms which EDN libraries reject: `##Inf`, `12N`, `1.5M`, `#"regex"`, `#'var`, `#<Object>` and the
-//! escapes `\b`, `\f` and `\u`. Every nested form passes through [`Parser::form`], which bounds the depth of both the
-//! recursion and the resulting [`Value`].
+//! That includes forms which the `clojure-reader` crate rejects: `##Inf`, `12N`, `1.5M`, `#"regex"`, `#'var`,
+//! `#<Object>` and the escapes `\b`, `\f` and `\u`. Rewriting them for it takes nearly as much code as parsing. Every
+//! nested form passes through [`Parser::form`], which bounds the depth of both the recursion and the resulting [`Value`].
 
 use faultscope_core::collections::sort;
 
