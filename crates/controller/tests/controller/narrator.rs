@@ -11,12 +11,13 @@ use faultscope_sim::Property;
 
 use crate::prelude::*;
 
-/// The indices of *Crash the leader*, *Partition* and *Heal* in Raft, of *Transfer* in 2PC, and of *Add server* and
-/// *Remove server* in the ring.
+/// The indices of *Crash the leader*, *Partition* and *Heal* in Raft, of *Transfer* and *Make a bank vote NO* in 2PC,
+/// and of *Add server* and *Remove server* in the ring.
 const CRASH_LEADER: usize = 0;
 const PARTITION: usize = 2;
 const HEAL: usize = 3;
 const TRANSFER: usize = 0;
+const VOTE_NO: usize = 1;
 const ADD_SERVER: usize = 0;
 const REMOVE_SERVER: usize = 1;
 
@@ -335,6 +336,27 @@ fn transfer_commits_unless_the_workload_overtakes_it() {
         overtaken += u32::from(is_overtaken);
     }
     assert!((1..=8).contains(&overtaken), "{overtaken} of 43");
+}
+
+#[test]
+fn transfer_is_said_to_have_ended_only_when_no_bank_is_locked() {
+    for (button, ending) in [(TRANSFER, "it was committed"), (VOTE_NO, "aborted the transfer everywhere")] {
+        let mut play = Play::open("commit");
+        time_sentences(&mut play, button);
+        let step = play.view().timing.unwrap().step;
+        play.page.send(Intent::Pause);
+        play.page.send(Intent::SeekStep(step));
+        assert!(play.text().contains(ending), "{}", play.text());
+        let session = play.page.session();
+        for bank in session.world().servers().skip(1) {
+            assert_eq!(
+                session.variant().state(bank)["locks"],
+                serde_json::json!({}),
+                "{ending}: {}",
+                bank.id
+            );
+        }
+    }
 }
 
 #[test]

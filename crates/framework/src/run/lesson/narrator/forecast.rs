@@ -194,14 +194,20 @@ impl<'a> Forecast<'a> {
                     found.step = found.step.max(self.step_after(*delay_us));
                     true
                 }
-                Test::Was(directive) | Test::Once(directive) | Test::Finally(directive) => {
+                Test::Was(directive)
+                | Test::Once(directive)
+                | Test::Then(directive)
+                | Test::Finally(directive) => {
                     let predicate = directive.predicate(&found.bindings).ok()?;
                     let value = match test {
                         Test::Was(_) => predicate.holds(self.session, &self.before, None),
-                        Test::Once(_) => self.first_match(&predicate).map(|(step, node)| {
-                            found.step = found.step.max(step);
-                            node
-                        }),
+                        Test::Once(_) | Test::Then(_) => {
+                            let from_step = if matches!(test, Test::Then(_)) { found.step } else { 0 };
+                            self.first_match(&predicate, from_step).map(|(step, node)| {
+                                found.step = found.step.max(step);
+                                node
+                            })
+                        }
                         _ => predicate.holds(self.session, self.session.state(), None),
                     };
                     found.bindings.extend(predicate.binding().map(str::to_owned).zip(value.flatten()));
@@ -218,13 +224,16 @@ impl<'a> Forecast<'a> {
         Some(found)
     }
 
-    /// Returns the first step of the effects at which a predicate holds, and the node that satisfies it.
-    fn first_match(&self, predicate: &Predicate) -> Option<(u64, Option<NodeId>)> {
+    /// Returns the first step of the effects, from `from_step` on, at which a predicate holds, and the node that satisfies it.
+    fn first_match(&self, predicate: &Predicate, from_step: u64) -> Option<(u64, Option<NodeId>)> {
         let session = self.session;
         let mut found: Option<(u64, Option<NodeId>)> = None;
         let mut matcher = PredicateMatcher::new(predicate, session);
         let mut observe = |state: &SimState, step: &Step| {
-            found = found.or_else(|| Some((step.number, matcher.holds(state, Some(step))?)));
+            if found.is_none() {
+                let node = matcher.holds(state, Some(step)).filter(|_| step.number >= from_step);
+                found = node.map(|node| (step.number, node));
+            }
         };
         if predicate.tests_only_steps() {
             self.steps().iter().for_each(|step| observe(session.state(), step));

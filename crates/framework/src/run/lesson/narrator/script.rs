@@ -98,6 +98,8 @@ pub(super) enum Test {
     Was(Directive),
     /// The predicate holds at some step of the move's effects.
     Once(Directive),
+    /// The predicate holds at some step from that by which the earlier conditions' events have happened.
+    Then(Directive),
     /// The predicate holds when the effects have played out.
     Finally(Directive),
     /// This virtual time has passed since the move, in microseconds.
@@ -278,6 +280,7 @@ fn parse_conditions(entry: &Entry<'_>) -> Result<Vec<Condition>, LessonError> {
         let test = match positive.split_once(' ') {
             Some(("was", rest)) => Test::Was(predicate(rest)?),
             Some(("once", rest)) => Test::Once(predicate(rest)?),
+            Some(("then", rest)) => Test::Then(predicate(rest)?),
             Some(("made", rest)) => {
                 Test::Made(Made::parse(rest, &bindings).map_err(|kind| entry.error(kind))?)
             }

@@ -69,6 +69,18 @@ fn outcome_waits_for_its_event() {
 }
 
 #[test]
+fn then_waits_for_the_conditions_before_it() {
+    let steps = |conditions: &str| {
+        let script = Script::parse(&format!("lab ball\nwhen {conditions}\n  en: Caught\n")).unwrap();
+        let reports = check::try_moves(&LAB, &script, "again", "do resume.n2", Lang::En).unwrap();
+        reports[0].interim.as_ref().unwrap().1
+    };
+    let late = steps("after 1s");
+    assert_eq!(steps("after 1s and once note caught"), late);
+    assert!(steps("after 1s and then note caught at n1 and then note caught at n3") > late);
+}
+
+#[test]
 fn check_rejects_a_challenge_that_needs_no_move_or_is_missed() {
     let problems = |from, to| {
         let script = Script::parse(&SCRIPT.replace(from, to)).unwrap();
