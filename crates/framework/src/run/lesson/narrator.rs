@@ -111,13 +111,13 @@ impl Commentary {
         };
         // Rescheduled actions arrive one by one, and each would repeat this work.
         let judged = moves.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
-        for earlier in judged.skip(1).filter(|it| it.kind.has_effects()) {
+        for (index, earlier) in judged.enumerate().skip(1).filter(|(_, it)| it.kind.has_effects()) {
             if open.iter().flat_map(|challenge| &challenge.reach).any(|it| forecast::may_apply(it, earlier)) {
-                judge(&Forecast::new(&mut copy, Some(earlier), session.step()), &mut open);
+                judge(&Forecast::new(&mut copy, &moves[index..], session.step()), &mut open);
             }
         }
         let latest = moves.first().copied();
-        let forecast = Forecast::new(&mut copy, latest, session.step());
+        let forecast = Forecast::new(&mut copy, &moves, session.step());
         if latest.is_some_and(|it| it.kind.has_effects()) {
             judge(&forecast, &mut open);
         }
@@ -220,10 +220,11 @@ fn outcome(script: &Script, forecast: &Forecast<'_>, latest: Option<&Move>) -> R
         MoveKind::Unavailable(label) => Some(label.get(Lang::En)),
         _ => None,
     });
-    // A violation is the news, and an old one is none.
+    // A violation is the news, and an old one is none. Next comes the answer for which the user has been waiting.
+    let has_late_reply = forecast.late_reply().is_some();
     let is_news = |line: &&Line| match &line.violated_property {
         Some(id) => forecast.violations().any(|property| property.id == id),
-        None => forecast.violations().next().is_none(),
+        None => forecast.violations().next().is_none() && (!has_late_reply || line.tells_answer()),
     };
     let lines =
         script.lines(role, forecast.session()).filter(is_news).filter(|line| line.button.as_deref() == label);

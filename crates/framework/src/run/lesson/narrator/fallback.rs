@@ -177,14 +177,18 @@ fn about_node(forecast: &Forecast<'_>, template: LocalizedText, step: &Step) -> 
     remark(forecast, template, step.number, &name)
 }
 
-/// Reports the answer to a client's request, if the move was one.
+/// Reports the answer to a client's request, if the move was one or let one finish.
 fn answer(forecast: &Forecast<'_>, made: &Move, wait_end_step: u64) -> Option<Remark> {
     let is_request = |action: &Action| matches!(action, Action::Command { node, .. } if node.is_client());
-    made.actions().last().filter(|scheduled| is_request(&scheduled.action))?;
+    let is_new = made.actions().last().is_some_and(|scheduled| is_request(&scheduled.action));
+    if !is_new && forecast.late_reply().is_none() {
+        return None;
+    }
+    let template = if is_new { strings::NARRATOR_ANSWERED } else { strings::NARRATOR_ANSWERED_LATE };
     Some(match forecast.reply().and_then(|step| Some((step.number, step.body.as_ref()?))) {
-        Some((step, body)) => remark(forecast, strings::NARRATOR_ANSWERED, step, &|lang| {
-            forecast.session().quotable_command(body, lang)
-        }),
+        Some((step, body)) => {
+            remark(forecast, template, step, &|lang| forecast.session().quotable_command(body, lang))
+        }
         None => plain_remark(forecast, strings::NARRATOR_UNANSWERED, wait_end_step),
     })
 }

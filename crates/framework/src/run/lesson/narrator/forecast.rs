@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 
 use faultscope_core::NodeId;
-use faultscope_sim::{Action, MonitorStatus, Payload, Property, SimState, Step, StepKind};
+use faultscope_sim::{Action, MonitorStatus, Payload, Property, ScheduledAction, SimState, Step, StepKind};
 use serde_json::Value;
 
 use super::script::{Condition, Test};
@@ -26,7 +26,8 @@ const SAMPLING_DIVISOR: u64 = 32;
 pub(super) struct Forecast<'a> {
     /// The run, with its cursor at the end of the effects.
     session: &'a Session,
-    made: Option<&'a Move>,
+    /// The move, and then the earlier ones.
+    moves: &'a [&'a Move],
     /// The state just before the move.
     before: SimState,
     steps: OnceCell<Vec<Step>>,
@@ -65,6 +66,19 @@ fn moved_binding(made: Option<&Move>) -> Vec<(String, NodeId)> {
     Vec::from_iter(last.and_then(|it| Some((MOVED.to_owned(), *it.action.nodes().first()?))))
 }
 
+/// Returns whether an action brings back a node or a link.
+const fn is_repair(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Restart(_)
+            | Action::Resume(_)
+            | Action::Heal
+            | Action::HealPartition(_)
+            | Action::Restore
+            | Action::RepairAll
+    )
+}
+
 /// Returns the step at which an invariant was violated, if it has been.
 pub(super) fn violation_step(property: &Property) -> Option<u64> {
     match property.status {
@@ -74,10 +88,10 @@ pub(super) fn violation_step(property: &Property) -> Option<u64> {
 }
 
 impl<'a> Forecast<'a> {
-    /// Simulates the effects of a move in `session`, and moves its cursor. `present_step` is the user's cursor.
-    pub(super) fn new(session: &'a mut Session, made: Option<&'a Move>, present_step: u64) -> Self {
+    /// Simulates the effects of the first of `moves` in `session`, and moves its cursor. `present_step` is the user's cursor.
+    pub(super) fn new(session: &'a mut Session, moves: &'a [&'a Move], present_step: u64) -> Self {
         let (mut start, mut end) = (present_step, present_step);
-        if let Some(made) = made.filter(|it| it.kind.has_effects()) {
+        if let Some(made) = moves.first().filter(|it| it.kind.has_effects()) {
             let moved_step = session.run().steps_until(made.at_us);
             let earlier = made.history.iter().take_while(|action| Some(*action) != made.actions().first());
             let earlier = &made.history[..earlier.count()];
@@ -93,7 +107,7 @@ impl<'a> Forecast<'a> {
             end = session.run().steps_until(until_us).min(last_step);
         }
         session.seek_step(end);
-        Self { before: session.run().state_after(start), session, made, steps: OnceCell::new() }
+        Self { before: session.run().state_after(start), session, moves, steps: OnceCell::new() }
     }
 
     /// Returns the run, with its cursor at the end of the effects.
@@ -101,8 +115,8 @@ impl<'a> Forecast<'a> {
         self.session
     }
 
-    pub(super) const fn made(&self) -> Option<&'a Move> {
-        self.made
+    pub(super) fn made(&self) -> Option<&'a Move> {
+        self.moves.first().copied()
     }
 
     /// Returns the state just before the move.
@@ -117,7 +131,7 @@ impl<'a> Forecast<'a> {
 
     /// Returns the last step of the effects within `delay_us` of the move.
     pub(super) fn step_after(&self, delay_us: u64) -> u64 {
-        let at_us = self.made.map_or(0, |it| it.at_us).saturating_add(delay_us);
+        let at_us = self.made().map_or(0, |it| it.at_us).saturating_add(delay_us);
         self.session.run().steps_until(at_us).min(self.session.step())
     }
 
@@ -149,16 +163,30 @@ impl<'a> Forecast<'a> {
         });
     }
 
-    /// Returns the step at which the move's last command is answered, if it has one and that is.
+    /// Returns the step at which the move's last command is answered, if it has one and that is. For a repair, it
+    /// is the [`late_reply`](Self::late_reply).
     pub(super) fn reply(&self) -> Option<&Step> {
-        let command = self.made?.actions().iter().rfind(|it| matches!(it.action, Action::Command { .. }))?;
+        let is_command = |it: &&ScheduledAction| matches!(it.action, Action::Command { .. });
+        let Some(command) = self.made()?.actions().iter().rfind(is_command) else { return self.late_reply() };
         let op = self.steps().iter().find(|step| step.action.as_ref() == Some(&command.action))?.op?;
         self.steps().iter().find(|step| step.kind == StepKind::Reply && step.op == Some(op))
     }
 
+    /// Returns the step at which a client answers the user's earlier request, if the move is a repair that it outlasted.
+    pub(super) fn late_reply(&self) -> Option<&Step> {
+        let (made, earlier) = self.moves.split_first()?;
+        made.actions().last().filter(|it| is_repair(&it.action))?;
+        let is_reply_to = |step: &Step, request: &ScheduledAction| {
+            matches!(request.action, Action::Command { node, .. } if node.is_client() && step.node == Some(node))
+                && step.called_us == Some(request.time.at_us)
+        };
+        let requests = earlier.iter().flat_map(|it| it.actions());
+        self.steps().iter().find(|step| requests.clone().any(|request| is_reply_to(step, request)))
+    }
+
     /// Returns the invariants that are violated by the end of the effects, and were not before the move.
     pub(super) fn violations(&self) -> impl Iterator<Item = &Property> {
-        let is_new = move |property: &&Property| match self.made.map(|it| &it.kind) {
+        let is_new = move |property: &&Property| match self.made().map(|it| &it.kind) {
             None => true,
             Some(MoveKind::Change(_, known)) => !known.contains(&property.id),
             Some(MoveKind::Actions(..)) => violation_step(property) > Some(self.start()),
@@ -179,10 +207,10 @@ impl<'a> Forecast<'a> {
 
     /// Tests the conditions in order. One that names an unbound node has neither value.
     pub(super) fn test(&self, conditions: &[Condition]) -> Option<Match> {
-        let mut found = Match { bindings: moved_binding(self.made), step: 0, finals: Vec::new() };
+        let mut found = Match { bindings: moved_binding(self.made()), step: 0, finals: Vec::new() };
         for Condition { test, is_expected } in conditions {
             let holds = match test {
-                Test::Made(_) | Test::Changed(_) => test_move(test, self.made, &found.bindings)?,
+                Test::Made(_) | Test::Changed(_) => test_move(test, self.made(), &found.bindings)?,
                 Test::Answered(outcome) => {
                     let name = |step: &Step| step.body.as_ref().map(Payload::name);
                     let reply =
@@ -291,7 +319,7 @@ impl<'a> Forecast<'a> {
     ) -> Option<LocalizedString> {
         let value = |key: &str, lang| match Placeholder::evaluate(key, self.session, &found.bindings, lang) {
             Placeholder::Filled(text) => Some(text),
-            _ => (key == "move" && self.made.is_some()).then(|| describe_move(lang)),
+            _ => (key == "move" && self.made().is_some()).then(|| describe_move(lang)),
         };
         let is_complete = |lang| placeholders::keys(text.get(lang)).all(|key| value(key, lang).is_some());
         let filled = |lang| placeholders::fill(text.get(lang), &|key| value(key, lang));

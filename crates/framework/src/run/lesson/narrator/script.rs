@@ -195,6 +195,11 @@ impl Section {
 }
 
 impl Line {
+    /// Returns whether the conditions require a reply.
+    pub(super) fn tells_answer(&self) -> bool {
+        self.conditions.iter().any(|it| it.is_expected && matches!(it.test, Test::Answered(_)))
+    }
+
     fn parse(block: &Entry<'_>, role: Role) -> Result<Self, LessonError> {
         let (mut translations, mut button) = (Translations::default(), None);
         let has_button = matches!(role, Role::Suggestion | Role::Refusal);
