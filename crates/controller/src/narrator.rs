@@ -97,13 +97,16 @@ impl Narrator {
             let is_met = |id: &str| self.met.contains(lab, id);
             (state.log.clone(), moment, Commentary::new(&self.script, &state.log, session, &is_met))
         });
-        let stage =
-            match commentary.outcome_step().filter(|step| session.step() < *step || state.is_sentence_new) {
-                Some(_) if state.is_playing => Stage::Playing,
-                Some(_) => Stage::Paused,
-                None if state.queued_control.is_some() => Stage::NextMoveQueued,
-                None => Stage::Outcome,
-            };
+        let stage = match commentary
+            .outcome_step()
+            .filter(|step| session.step() < *step || state.is_sentence_new)
+        {
+            Some(_) if state.is_playing && state.queued_control.is_some() => Stage::PlayingBeforeQueuedMove,
+            Some(_) if state.is_playing => Stage::Playing,
+            Some(_) => Stage::Paused,
+            None if state.queued_control.is_some() => Stage::NextMoveQueued,
+            None => Stage::Outcome,
+        };
         for id in commentary.met_challenges(session.step()) {
             self.met.insert(lab, id);
         }

@@ -377,6 +377,15 @@ fn repair_tells_what_became_of_a_waiting_request() {
 }
 
 #[test]
+fn second_press_is_acknowledged() {
+    let mut play = Play::open("raft");
+    play.page.send(Intent::Press(CRASH_LEADER));
+    assert!(play.text().ends_with("watch what happens."));
+    play.page.send(Intent::Press(CRASH_LEADER));
+    assert!(play.text().ends_with("your next press waits its turn."), "{}", play.text());
+}
+
+#[test]
 fn queued_press_keeps_a_chosen_speed() {
     let mut play = Play::open("commit");
     play.page.send(Intent::Speed(play.page.controller.speed()));

@@ -49,6 +49,8 @@ impl Moment {
 pub enum Stage {
     /// Playback is on its way to [`Commentary::outcome_step`].
     Playing,
+    /// Playback is on its way there, and the user has already chosen the next move.
+    PlayingBeforeQueuedMove,
     /// Playback is paused before it.
     Paused,
     /// The outcome is true.
@@ -156,6 +158,7 @@ impl Commentary {
         let interim = self.meanwhile.as_ref().unwrap_or(&self.outcome);
         let (remark, advice) = match stage {
             Stage::Playing => (interim, Some(strings::NARRATOR_WATCH.get(lang))),
+            Stage::PlayingBeforeQueuedMove => (interim, Some(strings::NARRATOR_NEXT_QUEUED.get(lang))),
             Stage::Paused => (interim, Some(strings::NARRATOR_RESUME.get(lang))),
             Stage::Outcome => (&self.outcome, self.suggestion.as_ref().map(|it| it.text.get(lang))),
             Stage::NextMoveQueued => (&self.outcome, None),
