@@ -93,7 +93,7 @@ impl Controller {
         if !self.cancel_press() && self.run.edit(Session::undo) {
             self.comparison.iter_mut().for_each(ComparisonRun::undo);
             self.notice = None;
-            let kind = MoveKind::undo(&before, &self.run.read());
+            let kind = MoveKind::undo(&before, &self.run.read(), &self.moves.log);
             self.after_edit(kind);
         }
     }

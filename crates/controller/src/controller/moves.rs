@@ -26,7 +26,7 @@ const FINAL_STEPS: u64 = 24;
 #[derive(Default)]
 pub(super) struct UserMoves {
     /// Replaced whenever the run is edited, which tells the narrator to look again.
-    log: Rc<MoveLog>,
+    pub(super) log: Rc<MoveLog>,
     /// The log of the next run to open, if that repeats the displayed run's actions.
     next_log: Option<MoveLog>,
     queued: Option<QueuedPress>,

@@ -202,6 +202,14 @@ fn sentence_follows_time_travel_and_undo() {
 }
 
 #[test]
+fn undo_names_the_button_that_sent_a_command() {
+    let mut play = Play::open("ring");
+    time_sentences(&mut play, REMOVE_SERVER);
+    play.page.send(Intent::Undo);
+    assert!(play.text().starts_with("You took back “Remove server”"), "{}", play.text());
+}
+
+#[test]
 fn later_move_does_not_cost_an_earlier_one_its_challenge() {
     let mut play = Play::open("raft");
     play.page.send(Intent::Press(CRASH_LEADER));

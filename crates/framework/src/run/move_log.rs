@@ -24,8 +24,8 @@ pub enum MoveKind {
     Change(&'static str, Vec<&'static str>),
     /// Removed or rescheduled actions, or added some in the future.
     Reschedule,
-    /// Took back an edit of the actions, which removed these.
-    Undo(Vec<ScheduledAction>),
+    /// Took back an edit of the actions, which removed these, with the label of the button that applied them, if any.
+    Undo(Vec<ScheduledAction>, Option<LocalizedText>),
     /// Pressed a button that must wait before it can act.
     Queued(LocalizedText),
     /// Pressed a button that has nothing to act on.
@@ -55,9 +55,14 @@ impl MoveKind {
     }
 
     /// Creates the undo that turned the actions `before` into the session's. Returns `None` if they are equal.
-    pub fn undo(before: &[ScheduledAction], session: &Session) -> Option<Self> {
+    pub fn undo(before: &[ScheduledAction], session: &Session, log: &MoveLog) -> Option<Self> {
         let after = session.run().actions();
-        (before != after).then(|| Self::Undo(before.strip_prefix(after).unwrap_or_default().to_vec()))
+        let removed = before.strip_prefix(after).unwrap_or_default();
+        let label = log.moves.iter().rev().find_map(|made| match made.kind {
+            Self::Actions(ref actions, label) if actions == removed => label,
+            _ => None,
+        });
+        (before != after).then(|| Self::Undo(removed.to_vec(), label))
     }
 
     /// Returns whether the move has effects to follow, and so can meet a challenge.

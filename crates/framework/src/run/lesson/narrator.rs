@@ -215,7 +215,7 @@ fn outcome(script: &Script, forecast: &Forecast<'_>, latest: Option<&Move>) -> R
         None => Role::Opening,
         Some(MoveKind::Actions(..) | MoveKind::Change(..)) => Role::Outcome,
         Some(MoveKind::Unavailable(_)) => Role::Refusal,
-        Some(MoveKind::Reschedule | MoveKind::Undo(_) | MoveKind::Queued(_)) => {
+        Some(MoveKind::Reschedule | MoveKind::Undo(..) | MoveKind::Queued(_)) => {
             return fallback::outcome(forecast);
         }
     };

@@ -40,12 +40,15 @@ pub(super) fn describe_move(forecast: &Forecast<'_>, lang: Lang) -> String {
         MoveKind::Actions(..) => fill!(strings::NARRATOR_ACTED_OFTEN, lang, count = actions.len()),
         MoveKind::Change(key, _) => describe_change(key, session, lang),
         MoveKind::Reschedule => strings::NARRATOR_RESCHEDULED.get(lang).to_owned(),
-        MoveKind::Undo(ref undone) if (1..=MAX_LISTED_ACTIONS).contains(&undone.len()) => {
+        MoveKind::Undo(ref undone, Some(label)) if undone.iter().any(|it| is_command(&it.action)) => {
+            fill!(strings::NARRATOR_UNDID_PRESS, lang, label = label.get(lang))
+        }
+        MoveKind::Undo(ref undone, _) if (1..=MAX_LISTED_ACTIONS).contains(&undone.len()) => {
             let moves: Vec<String> =
                 undone.iter().map(|it| session.describe_move(&it.action, lang)).collect();
             fill!(strings::NARRATOR_UNDID_ACTIONS, lang, moves = join_moves(&moves, lang))
         }
-        MoveKind::Undo(_) => strings::NARRATOR_UNDID.get(lang).to_owned(),
+        MoveKind::Undo(..) => strings::NARRATOR_UNDID.get(lang).to_owned(),
         MoveKind::Queued(label) | MoveKind::Unavailable(label) => {
             fill!(strings::NARRATOR_PRESSED, lang, label = label.get(lang))
         }
@@ -137,7 +140,7 @@ pub(super) fn outcome(forecast: &Forecast<'_>) -> Remark {
             MoveKind::Actions(..) => effect_of_actions(forecast, made),
             MoveKind::Change(..) => plain(strings::NARRATOR_REPLAYED),
             MoveKind::Reschedule => plain(strings::NARRATOR_NO_VIOLATION),
-            MoveKind::Undo(_) => plain(strings::NARRATOR_AS_BEFORE),
+            MoveKind::Undo(..) => plain(strings::NARRATOR_AS_BEFORE),
             MoveKind::Queued(label) => {
                 remark(forecast, strings::NARRATOR_QUEUED, 0, &|lang| label.get(lang).to_owned())
             }
