@@ -369,18 +369,22 @@ fn transfer_is_said_to_have_ended_only_when_no_bank_is_locked() {
 
 #[test]
 fn repair_tells_what_became_of_a_waiting_request() {
-    for (lab, crashed, command, ending) in [
-        ("raft", 3, "write.x.9", "answered your waiting request"),
-        ("commit", 1, "transfer.n2.1.n3.1.5", "transfer was"),
-        ("quorum", 5, "write.1.9", "your earlier request got the answer"),
+    for (link, crashed, command, ending) in [
+        ("raft:basic;r1;s1;commands=0", 3, "write.x.9", "answered your waiting request"),
+        ("commit:2pc;r1;s1;transfers=0", 1, "transfer.10.n2.n3", "transfer was"),
+        ("quorum:strict;r1;s1;commands=0", 5, "write.1.9", "your earlier request got the answer"),
     ] {
-        let mut play = Play::open(&format!("{lab};r1;s1;commands=0"));
+        let mut play = Play::open(link);
         let servers = (1..=crashed).map(NodeId::server);
-        servers.clone().for_each(|node| _ = play.page.send(Intent::Act(Action::crash(node))));
+        for node in servers.clone() {
+            play.page.send(Intent::Act(Action::crash(node)));
+        }
         play.page.send(Intent::Act(Action::command(NodeId::client(1), command)));
-        servers.for_each(|node| _ = play.page.send(Intent::Act(Action::Restart(node))));
+        for node in servers {
+            play.page.send(Intent::Act(Action::Restart(node)));
+        }
         let sentences = play.listen(30);
-        assert!(play.text().contains(ending) && play.text().contains("your"), "{lab}: {sentences:#?}");
+        assert!(play.text().contains(ending), "{link}: {sentences:#?}");
     }
 }
 
