@@ -181,7 +181,8 @@ impl<'a> Visitor<'a> {
         // The move is recorded without having been made.
         let (mut log, mut copy) = (MoveLog::default(), working_copy(&idle, true));
         log.record(Some(kind), &idle);
-        let forecast = Forecast::new(&mut copy, log.leading_to(&idle).first().copied(), idle.step());
+        let moves = log.leading_to(&idle);
+        let forecast = Forecast::new(&mut copy, &moves, idle.step());
         if challenge.reach.iter().any(|conditions| forecast.test(conditions).is_some()) {
             return Err("waiting has the same outcome as the solution's last move".to_owned());
         }
