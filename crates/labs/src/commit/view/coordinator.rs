@@ -23,6 +23,8 @@ pub(super) fn draw(
     banks: &[Node<'_>],
 ) {
     let lang = diagram.lang();
+    // A node that is not running cannot have heard of a new request.
+    let transfer = transfer.filter(|transfer| transfer.has_begun || node.status == Status::Up);
     let mut voters: Vec<NodeId> = match transfer {
         Some(transfer) => transfer.parts.iter().map(|part| part.participant).collect(),
         None => banks.iter().map(|bank| bank.id).collect(),
