@@ -383,6 +383,7 @@ fn repair_tells_what_became_of_a_waiting_request() {
         for node in servers {
             play.page.send(Intent::Act(Action::Restart(node)));
         }
+        play.page.send(Intent::Play);
         let sentences = play.listen(30);
         assert!(play.text().contains(ending), "{link}: {sentences:#?}");
     }
