@@ -55,8 +55,10 @@ pub struct NtpNode {
     /// The node's clocks.
     pub clock: Clock,
     /// The open exchange with each peer: its origin and this node's first timestamp. The origin is the client's
-    /// monotonic time, because wall-clock times can repeat.
+    /// time without its own corrections, which make wall-clock times repeat.
     pub exchanges: VecMap<NodeId, (i64, i64)>,
+    /// A client's monotonic time at its latest request, in microseconds.
+    pub requested_us: i64,
     /// A client's latest result.
     pub latest: Option<Measurement>,
 }
@@ -76,7 +78,7 @@ impl Protocol for NtpNode {
             fx.set_timer(Timer::Poll, poll_us / 4 * if fx.id() == LAPTOP { 1 } else { 3 });
         }
         let clock = stable.unwrap_or_else(|| fx.params().initial_clock(fx.id()));
-        Self { clock, exchanges: VecMap::default(), latest: None }
+        Self { clock, exchanges: VecMap::default(), requested_us: 0, latest: None }
     }
 
     fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
@@ -94,10 +96,10 @@ impl Protocol for NtpNode {
             }
             Input::Message { from, body: Message::TimeReply { origin, t2_us, t3_us } } => {
                 match self.exchanges.get(&from) {
-                    Some(&(started_us, t1_us))
-                        if started_us == origin || !fx.params().is_enabled(Rule::MatchReply) =>
+                    Some(&(expected, t1_us))
+                        if expected == origin || !fx.params().is_enabled(Rule::MatchReply) =>
                     {
-                        self.correct(Sample { t1_us, t2_us, t3_us, t4_us: wall_us }, started_us, fx);
+                        self.correct(Sample { t1_us, t2_us, t3_us, t4_us: wall_us }, fx);
                     }
                     _ => fx.note(Note::Discarded),
                 }
@@ -115,7 +117,13 @@ impl Protocol for NtpNode {
 }
 
 impl NtpNode {
+    /// Reads the monotonic clock, which neither a correction nor a fault sets.
+    fn monotonic_us(&self, fx: &mut Effects<'_, Self>) -> i64 {
+        self.clock.monotonic_us(fx.now_us() - fx.clock_offset_us())
+    }
+
     fn request(&mut self, fx: &mut Effects<'_, Self>) {
+        self.requested_us = self.monotonic_us(fx);
         let origin = self.clock.monotonic_us(fx.now_us());
         self.exchanges.insert(SERVER, (origin, self.clock.wall_us(fx.now_us())));
         fx.send(SERVER, Message::TimeRequest { origin });
@@ -124,7 +132,7 @@ impl NtpNode {
         }
     }
 
-    fn correct(&mut self, sample: Sample, started_us: i64, fx: &mut Effects<'_, Self>) {
+    fn correct(&mut self, sample: Sample, fx: &mut Effects<'_, Self>) {
         let params = fx.params();
         let offset_us = sample.offset_us(params.is_enabled(Rule::CompensateDelay));
         let (correction, step_us, slew_us) = match offset_us.unsigned_abs() {
@@ -134,7 +142,7 @@ impl NtpNode {
         };
         self.adjust(step_us, slew_us, fx);
         let duration_us = if params.is_enabled(Rule::MonotonicDuration) {
-            self.clock.monotonic_us(fx.now_us()) - started_us
+            self.monotonic_us(fx) - self.requested_us
         } else {
             self.clock.wall_us(fx.now_us()) - sample.t1_us
         };
