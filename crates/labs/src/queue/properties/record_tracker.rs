@@ -90,6 +90,11 @@ impl RequiredRecords {
             loss = loss.or(newer.and_then(|(_, leader)| self.missing_at(world, partition, offset, *leader)));
         }
         let Some(id) = step.node else { return (is_exercised, loss) };
+        // A controller that has lost its disk numbers the epochs from the start again.
+        let is_wiped = step.changes_disk && matches!(step.action, Some(Action::Wipe(_)));
+        if is_wiped && world.servers().next().is_some_and(|controller| controller.id == id) {
+            self.leaders.clear();
+        }
         let log = |partition: TopicPartition| {
             query::broker(world, id)?.replicas.get(usize::from(partition)).map(|replica| &replica.log)
         };
