@@ -156,6 +156,17 @@ fn counter_without_keys_is_judged_by_the_chosen_rules() {
 }
 
 #[test]
+fn counters_by_key_quote_the_file_and_point_to_an_unread_key() {
+    let history = "0 :invoke :add [1 2]\n0 :ok :add [1 2]\n0 :invoke :add [2 3]\n0 :ok :add [2 3]
+1 :invoke :read [1 nil]\n1 :ok :read [1 nil]\n";
+    let (_, text, _) = invoke(&["history", "-"], history);
+    assert!(
+        text.contains("line 6: 1 :ok :read [1 nil]") && text.contains("the addition on line 4"),
+        "{text}"
+    );
+}
+
+#[test]
 fn directory_supplies_the_model_and_the_final_polls() {
     let directory = std::env::temp_dir().join(format!("faultscope-maelstrom-{}", std::process::id()));
     std::fs::create_dir_all(&directory).unwrap();

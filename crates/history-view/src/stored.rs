@@ -149,6 +149,7 @@ fn describe_obstacle(obstacle: Obstacle, lang: Lang) -> String {
         Obstacle::Truncated => (strings::TRUNCATED, String::new()),
         Obstacle::NoSuccess(function) => (strings::NO_SUCCESS, function.to_owned()),
         Obstacle::NoFinalReads => (strings::NO_FINAL_READS, String::new()),
+        Obstacle::Unread(line) => (strings::UNREAD, line.to_string()),
         Obstacle::FailedFinalRead(line) => (strings::FAILED_FINAL_READ, line.to_string()),
         Obstacle::OmittedResult(line) => (strings::OMITTED_RESULT, line.to_string()),
         Obstacle::TooLarge => (strings::TOO_LARGE, String::new()),

@@ -133,6 +133,11 @@ impl StoredOperation {
         }
     }
 
+    /// Returns the result of a counter's read. A client may read a counter that does not exist yet as `nil`.
+    fn counter_value(&self) -> Option<i64> {
+        if self.result == Value::Nil { Some(0) } else { self.result.integer() }
+    }
+
     fn is_successful(&self, function: &str) -> bool {
         self.outcome == Outcome::Ok && self.function == function
     }

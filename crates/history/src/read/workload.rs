@@ -123,12 +123,6 @@ pub(super) fn pair(entries: Vec<Entry>, workload: Workload) -> Result<StoredRun,
     let mut run =
         StoredRun { workload, candidates, model: DEFAULT_MODEL, operations, events, is_interrupted: false };
     run.workload = in_jepsen.filter(|_| run.has_single_final_read()).unwrap_or(workload);
-    if run.workload == Workload::Counter {
-        // A client may read a counter that does not exist yet as `nil`.
-        for read in run.operations.iter_mut().filter(|it| it.function == "read" && it.result == Value::Nil) {
-            read.result = Value::Integer(0);
-        }
-    }
     Ok(run)
 }
 

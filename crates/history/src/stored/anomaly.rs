@@ -47,6 +47,8 @@ pub enum Obstacle {
     NoSuccess(&'static str),
     /// The final reads or polls are missing.
     NoFinalReads,
+    /// No successful read of the same object begins after the addition on this line.
+    Unread(u64),
     /// The final read on this line did not succeed.
     FailedFinalRead(u64),
     /// The successful poll on this line has no result, as the final polls in Maelstrom's `history.edn` do not.
@@ -61,7 +63,7 @@ impl Obstacle {
         match self {
             Self::Truncated => "truncated",
             Self::NoSuccess(_) => "no-success",
-            Self::NoFinalReads => "no-final-reads",
+            Self::NoFinalReads | Self::Unread(_) => "no-final-reads",
             Self::FailedFinalRead(_) => "failed-final-read",
             Self::OmittedResult(_) => "omitted-result",
             Self::TooLarge => "too-large",

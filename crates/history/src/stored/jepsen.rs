@@ -31,7 +31,9 @@ impl Objects {
             let is_counter = run.workload == Workload::Counter;
             let is_read = is_counter && operations.iter().any(|(_, it)| it.is_successful("read"));
             if start.is_none() && !is_read {
-                judgment.obstacle.get_or_insert(Obstacle::NoFinalReads);
+                let additions = operations.iter().filter(|(_, it)| it.is_successful("add"));
+                let line = additions.map(|(_, addition)| addition.line()).max();
+                judgment.obstacle.get_or_insert(line.map_or(Obstacle::NoFinalReads, Obstacle::Unread));
             }
             let start = start.unwrap_or(usize::MAX);
             let replicas: Box<dyn Adapter> = if is_counter {
@@ -125,7 +127,7 @@ impl Bounds {
         }
         let [decrease, increase] = self.open_reads.remove(&index)?;
         let (min, max) = (increase + self.attempted[0], decrease + self.attempted[1]);
-        let value = operation.result.integer().filter(|&value| !(min..=max).contains(&value.into()))?;
+        let value = operation.counter_value().filter(|&value| !(min..=max).contains(&value.into()))?;
         let anomaly = Anomaly::new(AnomalyKind::OutOfBounds, &[index]).with("value", Value::Integer(value));
         Some(anomaly.with("min", replicas::integer(min)).with("max", replicas::integer(max)))
     }

@@ -109,7 +109,7 @@ impl Adapter for Counter {
     ) -> Result<(), ReadError> {
         match operation.outcome {
             Outcome::Ok if operation.function == "read" => {
-                let value = operation.result.integer().ok_or_else(|| operation.invalid_result())?.into();
+                let value = operation.counter_value().ok_or_else(|| operation.invalid_result())?.into();
                 let bounds = self.checker.bounds();
                 if index >= self.first_final_read {
                     self.final_reads.push((index, value));
