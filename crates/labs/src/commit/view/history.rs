@@ -125,7 +125,7 @@ pub(in crate::commit) struct TransferHistory {
     transfers: Vec<Transfer>,
     /// A transfer that violated atomicity. It stays in focus until the followed client starts another.
     violated: Option<TransactionId>,
-    /// The transfer that the user requested last. It stays in focus while the workload starts others beside it.
+    /// The transfer that the user last requested, or made a bank refuse. It stays in focus while the workload starts others beside it.
     requested: Option<TransactionId>,
     /// Committed transactions, including all that some bank is still in doubt about.
     pub(super) committed: VecSet<TransactionId>,
@@ -246,6 +246,9 @@ impl TransferHistory {
                 transfer.yes_votes.entry(node.id).or_insert(query::durable_balance(node, account));
             }),
             Note::VotedNo { transaction, refusal } | Note::Failed { transaction, refusal } => {
+                if refusal == NoVoteReason::Asked {
+                    self.requested = Some(transaction);
+                }
                 self.update(transaction, |transfer| {
                     transfer.no_votes.insert(node.id);
                     if refusal == NoVoteReason::AskedByPeer {

@@ -209,3 +209,16 @@ fn diagram_follows_the_users_transfer_while_the_workload_starts_another() {
         assert!(any_contains(&shared, "$33"), "{} µs: {shared:?}", session.now_us());
     }
 }
+
+#[test]
+fn diagram_turns_to_the_transfer_that_the_user_made_a_bank_refuse() {
+    // The workload starts its transfer while the user's waits for a frozen bank.
+    let spec = "commit:2pc;r1;s7;participants=3;clients=1;accounts=1;think_us=60000-80000;\
+                @120000pause.n4;@120000do.c1.transfer.33.n2.n3.n4;@150000do.n2.refuse;@150000do.n3.refuse";
+    let shows_refusal = |tick: u64| {
+        let session = session_at(spec, tick * 2_000);
+        let has_voted_no = |number| any_contains(&node_labels(&session, NodeId::server(number)), "voted NO");
+        session.world().live_commands().count() == 2 && (has_voted_no(2) || has_voted_no(3))
+    };
+    assert!((75..125).any(shows_refusal));
+}
