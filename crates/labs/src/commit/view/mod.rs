@@ -176,10 +176,12 @@ impl LabView for CommitModel {
 
         let gap = if diagram.is_wide() { 0.2 * layout.banks.width / banks.len() as f64 } else { 6.0 };
         for (index, (&node, &balance)) in banks.iter().zip(&money.balances).enumerate() {
-            let blocked = query::blocked_transaction(node).and_then(|id| history.transfer(id));
+            // A bank that is down keeps its undecided transfer, while others come and go.
+            let in_doubt = || query::in_doubt_on_disk(node).first().map(|&(id, _)| id);
+            let stuck = if node.machine().is_some() { query::blocked_transaction(node) } else { in_doubt() };
+            let transfer = stuck.and_then(|id| history.transfer(id)).or(focus);
             let rect = layout.banks.column(index, banks.len(), gap);
-            diagram
-                .part("banks", |diagram| bank::draw(diagram, rect, node, blocked.or(focus), balance, &money));
+            diagram.part("banks", |diagram| bank::draw(diagram, rect, node, transfer, balance, &money));
         }
         let is_committed =
             |transfer: &Transfer| transfer.decisions.get(&coordinator.id) == Some(&Decision::Commit);
