@@ -117,7 +117,13 @@ fn draw_headline(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let all = format_thousands(u64::from(cluster.params.key_count()));
     let (figure, caption) = if cluster.has_change() {
         let moved = format_thousands(cluster.table.moved());
-        let caption = if cluster.is_changing() { strings::KEYS_MOVE } else { strings::KEYS_MOVED };
+        let caption = if cluster.missing_keys() > 0 {
+            strings::KEYS_REASSIGNED
+        } else if cluster.is_changing() {
+            strings::KEYS_MOVE
+        } else {
+            strings::KEYS_MOVED
+        };
         (
             fill!(strings::SOME_OF_ALL, diagram.lang(), count = moved, all),
             diagram.localize(caption).to_owned(),

@@ -198,7 +198,9 @@ fn summary_and_diagram_tell_moved_keys_from_missing_keys() {
     };
     assert!(holds("run.moved_keys = 1748 and run.missing_keys = 1503 and run.needless_moves = 1498"));
     let texts = texts(&session);
-    for expected in ["1,748 of 2,000", "Missing from their owner: 1,503", "Needless moves: 1,498"] {
+    for expected in
+        ["1,748 of 2,000", "keys reassigned", "Missing from their owner: 1,503", "Needless moves: 1,498"]
+    {
         assert!(texts.iter().any(|text| text == expected), "{expected} in {texts:?}");
     }
 }
