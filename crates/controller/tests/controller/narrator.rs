@@ -210,6 +210,21 @@ fn undo_names_the_button_that_sent_a_command() {
 }
 
 #[test]
+fn restart_does_not_bring_back_a_removed_server() {
+    for (is_removed, ending) in [(false, "on its disk"), (true, "no longer a member")] {
+        let (mut play, server) = (Play::open("ring"), NodeId::server(3));
+        play.page.send(Intent::Act(Action::crash(server)));
+        if is_removed {
+            time_sentences(&mut play, REMOVE_SERVER);
+        }
+        play.page.send(Intent::Act(Action::Restart(server)));
+        play.page.send(Intent::Play);
+        let sentences = play.listen(20);
+        assert!(play.text().contains(ending), "{sentences:#?}");
+    }
+}
+
+#[test]
 fn later_move_does_not_cost_an_earlier_one_its_challenge() {
     let mut play = Play::open("raft");
     play.page.send(Intent::Press(CRASH_LEADER));

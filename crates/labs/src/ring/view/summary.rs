@@ -20,6 +20,8 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     let mut put = |key: &str, value: Value| drop(figures.insert(key.to_owned(), value));
     put("keys", keys.into());
     put("servers", members.into());
+    let is_down = |id: &&NodeId| cluster.world.node(**id).is_some_and(|node| node.status == Status::Down);
+    put("servers_down", (cluster.members().iter().filter(is_down).count() as u64).into());
     put("virtual_nodes", cluster.params.virtual_nodes.into());
     // A count, so that a text can choose its wording with it.
     put("changes", u64::from(cluster.is_changing() || cluster.has_old_copies()).into());
