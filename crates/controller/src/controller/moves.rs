@@ -11,6 +11,7 @@ use faultscope_framework::run::session::Session;
 
 use super::Controller;
 use crate::narrator::PlayState;
+use crate::notice::Notice;
 use crate::strings;
 
 /// The real time in which playback skips ahead to the step at which a queued press acts, in seconds.
@@ -34,6 +35,8 @@ pub(super) struct UserMoves {
     timing: Option<OutcomeTiming>,
     /// The real time that has been played since the latest move, in microseconds.
     waited_us: u64,
+    /// The notice that stands in for the narrator until it has finished with the latest move.
+    refusal: Option<Notice>,
 }
 
 /// A press that waits for its button to have actions.
@@ -176,6 +179,7 @@ impl Controller {
             None => {
                 let lang = self.environment.lang;
                 self.notice = Some(fill!(strings::BUTTON_UNAVAILABLE, lang, label = label.get(lang)).into());
+                self.moves.refusal = self.notice.clone().filter(|_| self.shows_play_panel());
             }
         }
     }
@@ -204,6 +208,12 @@ impl Controller {
         if let Some(timing) = self.moves.timing.as_mut().filter(|_| !self.player.playback.is_playing()) {
             timing.interim_us = 0;
             timing.hold_us = if step >= timing.step { 0 } else { timing.hold_us };
+        }
+        // On a phone, the notice covers the buttons.
+        if !self.moves.is_outcome_pending()
+            && let Some(refusal) = self.moves.refusal.take()
+        {
+            self.notice.take_if(|notice| *notice == refusal);
         }
         let Some(press) = self.moves.queued.filter(|it| !(it.from_step..it.ready_step).contains(&step))
         else {

@@ -297,6 +297,8 @@ fn pointless_press_leaves_a_pending_outcome_to_the_narrator() {
     play.page.send(Intent::Press(PARTITION));
     assert_eq!(play.text(), interim);
     assert_eq!(play.page.controller.notice().unwrap().message(), "“Partition” is not possible now.");
+    play.listen(20);
+    assert_eq!(play.page.controller.notice(), None);
 }
 
 #[test]
