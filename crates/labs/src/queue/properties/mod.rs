@@ -249,7 +249,8 @@ fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_
     }
 }
 
-/// Returns when the group last reached a new record, if its commits keep failing or a committed record awaits it.
+/// Returns when the group last reached a new record, if its commits keep failing, or if a committed record awaits it
+/// during a fault. Without a fault, a backlog only means that the consumers have not polled.
 fn behind_since_us(monitor: &ProgressMonitor, world: World<'_>) -> Option<u64> {
     let has_backlog = |partition| {
         let Some((_, position)) = query::group_position(world, partition) else { return false };
@@ -259,8 +260,8 @@ fn behind_since_us(monitor: &ProgressMonitor, world: World<'_>) -> Option<u64> {
             records.any(|(_, record)| record.is_data())
         })
     };
-    (monitor.rejections >= LIVELOCK_REJECTIONS || world.params()?.all_partitions().any(has_backlog))
-        .then_some(monitor.advanced_us)
+    let is_held_up = !world.active_faults().is_empty() && world.params()?.all_partitions().any(has_backlog);
+    (monitor.rejections >= LIVELOCK_REJECTIONS || is_held_up).then_some(monitor.advanced_us)
 }
 
 fn processed_twice(
