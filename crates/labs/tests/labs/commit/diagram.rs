@@ -226,12 +226,12 @@ fn diagram_turns_to_the_transfer_that_the_user_made_a_bank_refuse() {
 #[test]
 fn nodes_that_are_down_do_not_follow_later_transfers() {
     let labels = |actions: &str, number, at_us| {
-        let spec =
-            format!("commit:2pc;{TWO_BANKS};disk_us=5000-5000;@10000do.c1.transfer.20.n2.n3;{actions}");
+        let settings = TWO_BANKS.replace("participants=2", "participants=3");
+        let spec = format!("commit:2pc;{settings};disk_us=5000-5000;@10000do.c1.transfer.20.n2.n3;{actions}");
         node_labels(&session_at(&spec, at_us), NodeId::server(number))
     };
     let bank = labels("@38000crash.n2;@300000do.c1.transfer.7.n2.n3", 2, 330_000);
     assert!(any_contains(&bank, "PREPARED") && any_contains(&bank, "$20"), "{bank:?}");
     let coordinator = labels("@200000crash.n1;@300000do.c1.transfer.7.n2.n3", 1, 330_000);
-    assert!(!any_contains(&coordinator, "0 YES"), "{coordinator:?}");
+    assert!(any_contains(&coordinator, "needs all 3"), "{coordinator:?}");
 }
