@@ -7,6 +7,7 @@
 //! A lab's file has its own copy of the code that it shares with other labs, so a link to one lab downloads nothing for
 //! the others.
 
+mod import_names;
 mod packing;
 mod sections;
 
@@ -124,13 +125,16 @@ pub(crate) fn bundle(splitter: &Path, fragments: &[Fragment], folder: &Path, sit
     pack_main_module(site)
 }
 
-/// Packs the site's main module, makes the script unpack it, and minifies the script.
+/// Packs the site's main module, makes the script unpack it, and minifies the script and the names of the imports.
 fn pack_main_module(site: &Path) -> Result<()> {
     let (wasm, script) = (site.join(format!("{APP_NAME}_bg.wasm")), site.join(format!("{APP_NAME}.js")));
     let source = minify_js::minify(&fs::read_to_string(&script)?);
     ensure!(source.contains(FETCH_STATEMENT), "the app script lacks `{FETCH_STATEMENT}`");
-    fs::write(script, source.replace(FETCH_STATEMENT, "module_or_path = fetchMainModule(module_or_path);"))?;
-    Ok(fs::write(&wasm, packing::pack(&fs::read(&wasm)?)?)?)
+    let source = source.replace(FETCH_STATEMENT, "module_or_path = fetchMainModule(module_or_path);");
+    let (mut source, mut module) = (source.into_bytes(), fs::read(&wasm)?);
+    import_names::renumber(&mut source, &mut module);
+    fs::write(script, source)?;
+    Ok(fs::write(&wasm, packing::pack(&module)?)?)
 }
 
 /// Returns whether a chunk belongs to the UI rather than to a lab.
