@@ -24,6 +24,8 @@ const RECENT_READS: usize = 10;
 pub(in crate::ring) struct RingHistory {
     /// The latest membership change, or the current view if there was none or it was aborted.
     pub(super) ownership: Option<Arc<Ownership>>,
+    /// The newest view so far.
+    view: Option<Arc<View>>,
     /// The key last requested since that change started.
     pub(super) requested_key: Option<u32>,
     /// The key that the user last wrote.
@@ -54,11 +56,23 @@ impl History<Ring> for RingHistory {
             || matches!(step.kind, StepKind::Crash | StepKind::Restart | StepKind::Fault)
             || step.writes > 0;
         let Some(view) = may_change_view.then(|| newest_view(world)).flatten() else { return };
+        let earlier = self.view.replace(view.clone());
         if !self.ownership.as_ref().is_some_and(|known| known.describes(view)) {
-            self.ownership = Some(Arc::new(Ownership::new(view)));
+            let removal = earlier.and_then(|earlier| skipped_removal(&earlier, view, world.params()?));
+            self.ownership = Some(Arc::new(Ownership::new(removal.as_ref().unwrap_or(view))));
             self.requested_key = None;
         }
     }
+}
+
+/// Returns the first view of a removal that was over within one step, since it left the coordinator nobody to wait for.
+fn skipped_removal(earlier: &View, view: &View, params: &Params) -> Option<Arc<View>> {
+    let ([_], [_, _], None, None) = (view.members(), earlier.members(), view.change(), earlier.change())
+    else {
+        return None;
+    };
+    let removed = earlier.members().iter().find(|member| !view.members().contains(member))?;
+    Some(earlier.removing(params, *removed))
 }
 
 /// One key with its owners before and after the change.

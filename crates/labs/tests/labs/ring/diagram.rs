@@ -376,3 +376,10 @@ fn beat_marks_every_virtual_node_of_a_lit_server() {
     };
     assert_eq!(diamonds("positions"), diamonds("share") + 10);
 }
+
+#[test]
+fn keys_are_missing_when_the_only_other_server_is_removed() {
+    let settings = JOIN.replace("nodes=3", "nodes=2").replace("join_after_us=200000", "join_after_us=0");
+    let texts = texts(&session_at(&format!("{settings};@100000crash.n2;@200000do.n1.remove.n2"), 400_000));
+    assert!(texts.iter().any(|text| text.starts_with("Missing from their owner")), "{texts:?}");
+}
