@@ -32,6 +32,54 @@ pub enum Effect {
     Show(Arc<str>, u8),
     /// Reports that the node has applied this JSON value at this index of a replicated log.
     Applied(u64, Arc<str>),
+    /// Reports that the node has replaced its state with a snapshot of the entries up to and including this index.
+    Restored(u64),
+    /// Reports the node's part in an election.
+    Status(Status),
+}
+
+/// A server's role in an election (Ongaro and Ousterhout 2014, §5.1).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Role {
+    /// It waits for a leader's messages.
+    #[default]
+    Follower,
+    /// It asks for votes.
+    Candidate,
+    /// It has won its term.
+    Leader,
+}
+
+impl Role {
+    /// Returns the name that programs use.
+    pub const fn name(self) -> &'static str {
+        ["follower", "candidate", "leader"][self as usize]
+    }
+}
+
+/// What a program reports about its part in an election.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Status {
+    /// The server's current term.
+    pub term: u64,
+    /// Its role in that term.
+    pub role: Role,
+    /// The ids of the servers that have voted for it in that term, in order of arrival.
+    pub votes: Vec<String>,
+}
+
+impl Status {
+    /// Returns `None` if the term is not a number, or the role is unknown.
+    pub(crate) fn parse(term: &str, role: &str, votes: Vec<String>) -> Option<Self> {
+        let role =
+            [Role::Follower, Role::Candidate, Role::Leader].into_iter().find(|it| it.name() == role)?;
+        Some(Self { term: term.parse().ok()?, role, votes })
+    }
+
+    /// Returns whether each vote is that of a different server.
+    pub(crate) fn has_valid_votes(&self, node_ids: &[String]) -> bool {
+        node_ids.iter().filter(|id| self.votes.contains(id)).count() == self.votes.len()
+    }
 }
 
 impl Effect {
@@ -52,6 +100,12 @@ impl Effect {
             ["log", line] => Self::Log(text(line)?.into()),
             ["show", label, color] => Self::Show(text(label)?.into(), color.parse().ok()?),
             ["applied", index, value] => Self::Applied(index.parse().ok()?, value.into()),
+            ["restored", index] => Self::Restored(index.parse().ok()?),
+            ["status", term, role, votes] => Self::Status(Status::parse(
+                term,
+                role,
+                votes.split_terminator(',').map(str::to_owned).collect(),
+            )?),
             _ => return None,
         })
     }

@@ -44,7 +44,7 @@ mod tests;
 
 pub use binary::WAKE_TIMER;
 pub use clock::ClockReading;
-pub use effect::{Effect, Failure, FailureKind};
+pub use effect::{Effect, Failure, FailureKind, Role, Status};
 pub use instance::{LoadError, load};
 pub use limits::SERVICE_IDS;
 pub use process::{BootParams, Event, Process};

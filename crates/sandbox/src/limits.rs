@@ -110,6 +110,10 @@ fn check(effect: &Effect, node_ids: &[String]) -> Result<(), FailureKind> {
         }
         Effect::ClearTimer(name) => check_timer(name),
         Effect::Persist(value) | Effect::Applied(_, value) => require(is_json(value), MALFORMED),
+        Effect::Restored(_) => Ok(()),
+        Effect::Status(status) => {
+            require(status.has_valid_votes(node_ids), "votes must be different members of node.nodeIds")
+        }
         Effect::Log(line) => {
             require(fits(line, MAX_LOG_LENGTH), "a log line may have at most 500 characters")
         }

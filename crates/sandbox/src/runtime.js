@@ -11,6 +11,7 @@
   const MAX_NAME_LENGTH = 100;
   const MAX_TIMERS = 1000;
   const MAX_DELAY_MS = 86_400_000;
+  const ROLES = ['follower', 'candidate', 'leader'];
   const COLORS = ['gray', 'blue', 'orange', 'green', 'pink', 'brown', 'cyan', 'yellow', 'purple', 'red'];
 
   let handlers;
@@ -125,6 +126,16 @@
         throw new TypeError('expected node.applied(index, value), with an integer from 0 and JSON data');
       }
       emit(`applied\t${index}\t${json}`);
+    },
+    restored(index) {
+      if (!Number.isSafeInteger(index) || index < 0) throw new TypeError('expected node.restored(index), with an integer from 0');
+      emit(`restored\t${index}`);
+    },
+    report({ term, role, votes = [] } = {}) {
+      if (!Number.isSafeInteger(term) || term < 0 || !ROLES.includes(role) || !Array.isArray(votes)) {
+        throw new TypeError(`expected node.report({term, role, votes}), with an integer from 0, one of ${ROLES} and an array`);
+      }
+      emit(`status\t${term}\t${role}\t${votes}`);
     },
     now,
     random,

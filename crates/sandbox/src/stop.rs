@@ -45,4 +45,7 @@ pub enum Stop {
     /// The binary is no longer loaded, or the engine could not create an instance.
     #[error("cannot start the program")]
     Unavailable,
+    /// This body of a message to the simulator has an unknown type, or lacks a valid field.
+    #[error("invalid message to faultscope")]
+    InvalidReport(String),
 }

@@ -70,7 +70,12 @@ impl BinaryNode {
         };
         outcome.fuel -= i64::from(output.fuel);
         outcome.output_bytes += output.stdout.len();
-        self.streams.read_messages(&output.stdout, &entry.start.id, &mut outcome.effects)?;
+        self.streams.read_messages(
+            &output.stdout,
+            &entry.start.id,
+            &entry.start.node_ids,
+            &mut outcome.effects,
+        )?;
         if std::mem::replace(&mut self.wake_at_us, wake_at_us) != wake_at_us {
             // A program that is woken early only waits again.
             outcome.effects.push(match wake_at_us {

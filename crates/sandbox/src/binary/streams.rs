@@ -1,10 +1,12 @@
 //! Maelstrom's use of the standard streams: one JSON message per line, and a log on standard error.
+//!
+//! Messages to [`SIMULATOR_ID`] are an extension. They give a binary the disk and the reports of the JavaScript API.
 
 use faultscope_wasi::MAX_OUTPUT_BYTES;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
 use super::Stop;
-use crate::effect::Effect;
+use crate::effect::{Effect, Status};
 use crate::limits::{MAX_LOG_LENGTH, MAX_NAME_LENGTH, is_json};
 
 /// The number of log lines that are kept from each end of a step. Maelstrom's libraries log every message, so a long
@@ -12,6 +14,8 @@ use crate::limits::{MAX_LOG_LENGTH, MAX_NAME_LENGTH, is_json};
 const KEPT_LOG_LINES: usize = 50;
 /// The number of characters that an error quotes from the program's output.
 pub(super) const QUOTE_CHARS: usize = 200;
+/// The recipient of the messages that are not sent over the network.
+const SIMULATOR_ID: &str = "faultscope";
 
 /// The state of one process's streams.
 #[derive(Default)]
@@ -33,6 +37,7 @@ impl Streams {
         &mut self,
         stdout: &[u8],
         id: &str,
+        node_ids: &[String],
         effects: &mut Vec<Effect>,
     ) -> Result<(), Stop> {
         for part in stdout.split_inclusive(|&byte| byte == b'\n') {
@@ -41,7 +46,11 @@ impl Streams {
                 return Err(Stop::TooMuchOutput);
             }
             if part.ends_with(b"\n") {
-                effects.push(parse_message(String::from_utf8_lossy(&self.partial_line).trim(), id)?);
+                effects.push(parse_message(
+                    String::from_utf8_lossy(&self.partial_line).trim(),
+                    id,
+                    node_ids,
+                )?);
                 self.partial_line.clear();
             }
         }
@@ -74,9 +83,8 @@ pub(super) fn shorten(text: &str, max_chars: usize) -> String {
     short
 }
 
-fn parse_message(line: &str, id: &str) -> Result<Effect, Stop> {
+fn parse_message(line: &str, id: &str, node_ids: &[String]) -> Result<Effect, Stop> {
     let quote = || shorten(line, QUOTE_CHARS);
-    let text = |json: Option<&str>| serde_json::from_str::<String>(json?).ok();
     let envelope = members(line, ["src", "dest", "body"]).filter(|_| is_json(line));
     let [src, dest, body] = envelope.ok_or_else(|| Stop::NotJson(quote()))?;
     let body = body.unwrap_or_default();
@@ -85,6 +93,9 @@ fn parse_message(line: &str, id: &str) -> Result<Effect, Stop> {
     else {
         return Err(Stop::NotMessage(quote()));
     };
+    if dest == SIMULATOR_ID {
+        return parse_report(body, node_ids).ok_or_else(|| Stop::InvalidReport(shorten(body, QUOTE_CHARS)));
+    }
     Ok(Effect::Send {
         src: (src != id).then(|| shorten(&src, MAX_NAME_LENGTH)),
         dest: shorten(&dest, MAX_NAME_LENGTH),
@@ -92,6 +103,28 @@ fn parse_message(line: &str, id: &str) -> Result<Effect, Stop> {
         is_reply: in_reply_to.is_some_and(|value| value != "null"),
         body: body.into(),
     })
+}
+
+/// Parses the body of a message to [`SIMULATOR_ID`].
+fn parse_report(body: &str, node_ids: &[String]) -> Option<Effect> {
+    let [kind, index, value, term, role, votes] =
+        members(body, ["type", "index", "value", "term", "role", "votes"])?;
+    Some(match text(kind)?.as_str() {
+        "persist" => Effect::Persist(value?.into()),
+        "applied" => Effect::Applied(index?.parse().ok()?, value?.into()),
+        "restored" => Effect::Restored(index?.parse().ok()?),
+        "status" => {
+            // Go writes an empty slice as `null`.
+            let votes: Option<Vec<String>> = serde_json::from_str(votes.unwrap_or("null")).ok()?;
+            let status = Status::parse(term?, &text(role)?, votes.unwrap_or_default());
+            Effect::Status(status.filter(|status| status.has_valid_votes(node_ids))?)
+        }
+        _ => return None,
+    })
+}
+
+fn text(json: Option<&str>) -> Option<String> {
+    serde_json::from_str(json?).ok()
 }
 
 /// Returns the named members of a valid JSON object as they were written, because parsing would round large numbers.

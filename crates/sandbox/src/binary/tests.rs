@@ -33,7 +33,8 @@ fn boot(program: &Program, cluster_size: usize, seed: u32) -> Process {
 
 fn messages(parts: &[&str]) -> Result<Vec<Effect>, Stop> {
     let (mut streams, mut effects) = (Streams::default(), Vec::new());
-    parts.iter().try_for_each(|part| streams.read_messages(part.as_bytes(), "n0", &mut effects))?;
+    let node_ids = &["n0".to_owned(), "n1".to_owned()];
+    parts.iter().try_for_each(|part| streams.read_messages(part.as_bytes(), "n0", node_ids, &mut effects))?;
     Ok(effects)
 }
 
