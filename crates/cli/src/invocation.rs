@@ -3,7 +3,7 @@
 use std::env;
 
 use clap::{CommandFactory, FromArgMatches};
-use faultscope_labs::LABS;
+use faultscope_labs::all_labs;
 
 use crate::arguments::{Command, CommandLine};
 use crate::prelude::*;
@@ -47,7 +47,7 @@ pub(crate) fn subcommands() -> Vec<String> {
 }
 
 fn tools_help() -> String {
-    let tools = LABS.iter().flat_map(|lab| lab.tools);
+    let tools = all_labs().flat_map(|lab| lab.tools);
     let lines =
         tools.map(|tool| format!("  {} {}\n      {}\n", tool.name, tool.usage, tool.about.get(Lang::En)));
     let lines: String = lines.collect();

@@ -1,8 +1,12 @@
-//! Dispatches to lab-specific tools.
+//! Dispatches to lab-specific tools, and does their I/O.
+
+use std::io::ErrorKind;
+use std::process::Command;
 
 use faultscope_framework::lab::cli_tool;
-use faultscope_framework::lab::cli_tool::ToolError;
-use faultscope_labs::LABS;
+use faultscope_framework::lab::cli_tool::{Host, ToolError};
+use faultscope_labs::all_labs;
+use walkdir::WalkDir;
 
 use crate::input::read_file;
 use crate::invocation::subcommands;
@@ -14,7 +18,7 @@ pub(crate) fn run(argv: &[String], out: &mut dyn Write) -> Result<CliOutcome, Cl
     let Some((name, arguments)) = argv.split_first() else {
         return Err(CliError::Input("missing subcommand; see `faultscope --help`".to_owned()));
     };
-    let mut tools = LABS.iter().flat_map(|lab| lab.tools);
+    let mut tools = all_labs().flat_map(|lab| lab.tools);
     let Some(found) = tools.clone().find(|tool| tool.name == name) else {
         if let Some(suggestion) = suggestions::suggest_command(name) {
             return Err(CliError::Input(format!("unknown command “{name}”; {suggestion}")));
@@ -29,14 +33,61 @@ pub(crate) fn run(argv: &[String], out: &mut dyn Write) -> Result<CliOutcome, Cl
         writeln!(out, "{description}\n\nUsage: faultscope {} {}", found.name, found.usage)?;
         return Ok(CliOutcome::Passed);
     }
-    let mut read = |path: &str| match read_file(path) {
-        Ok(text) => Ok(text),
-        Err(CliError::Input(line)) => Err(ToolError::Input(line)),
-        Err(CliError::Output(error)) => Err(ToolError::Output(error)),
-    };
-    match (found.run)(arguments, &mut read, out) {
+    match (found.run)(arguments, &mut System, out) {
         Ok(()) => Ok(CliOutcome::Passed),
         Err(ToolError::Input(line)) => Err(CliError::Input(format!("{name}: {line}"))),
         Err(ToolError::Output(error)) => Err(CliError::Output(error)),
+    }
+}
+
+/// The files and programs of this computer.
+struct System;
+
+impl Host for System {
+    fn read(&mut self, path: &str) -> Result<String, ToolError> {
+        read_file(path).map_err(|error| match error {
+            CliError::Input(line) => ToolError::Input(line),
+            CliError::Output(error) => ToolError::Output(error),
+        })
+    }
+
+    fn contains_file(&mut self, folder: &str, name: &str) -> Result<bool, ToolError> {
+        std::fs::metadata(folder).map_err(|error| ToolError::Input(format!("{folder}: {error}")))?;
+        // A folder that cannot be read has no file that a tool could use.
+        Ok(WalkDir::new(folder).into_iter().flatten().any(|entry| entry.file_name() == name))
+    }
+
+    fn run_go(&mut self, source: &str, arguments: &[&str]) -> Result<String, ToolError> {
+        let cannot_write = |error| ToolError::Input(format!("cannot write a temporary file: {error}"));
+        let folder = tempfile::tempdir().map_err(cannot_write)?;
+        std::fs::write(folder.path().join("main.go"), source).map_err(cannot_write)?;
+        // `go run` would add a line of its own to the program's errors. The user's settings may be for WebAssembly.
+        let program = folder.path().join("main.exe");
+        let mut build = Command::new("go");
+        build.args(["build", "-o"]).arg(&program).arg("main.go").current_dir(folder.path());
+        build.env_remove("GOOS").env_remove("GOARCH").envs([
+            ("GOFLAGS", "-mod=mod"),
+            ("GOWORK", "off"),
+            ("GO111MODULE", "on"),
+        ]);
+        run_to_end(build.env("CGO_ENABLED", "0"))?;
+        run_to_end(Command::new(program).args(arguments))
+    }
+}
+
+/// Returns a command's standard output, or its standard error if it fails.
+fn run_to_end(command: &mut Command) -> Result<String, ToolError> {
+    let output = command.output().map_err(|error| {
+        let program = command.get_program().display();
+        ToolError::Input(match error.kind() {
+            ErrorKind::NotFound => {
+                format!("{program} is not in PATH; install Go 1.21 or later from https://go.dev/dl")
+            }
+            _ => format!("cannot run {program}: {error}"),
+        })
+    })?;
+    match output.status.success() {
+        true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
+        false => Err(ToolError::Input(String::from_utf8_lossy(&output.stderr).trim_end().to_owned())),
     }
 }

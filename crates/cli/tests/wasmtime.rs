@@ -43,6 +43,7 @@ fn solutions_agree_under_faults() {
         "txn-rw-register",
         "leader-election",
         "lin-kv",
+        "raft",
     ] {
         let spec = format!("playground:{variant};r1;s1;code=solution;@700000crash.n1;@900000restart.n1");
         assert!(compare(&["run", &spec, "--until", "2s"]).contains("no-errors: held"), "{variant}");

@@ -1,14 +1,32 @@
 //! Lab-specific command-line tools.
 //!
-//! A tool parses its own arguments, reads files through a callback and writes to a supplied output. It does
+//! A tool parses its own arguments, reaches files through a [`Host`] and writes to a supplied output. It does
 //! no I/O directly, so it also runs in tests and in the browser.
 
 use std::io::{self, Write};
 
 use crate::lab::i18n::{LocalizedText, closest_match, excerpt};
 
-/// A callback that reads the file at a path.
-pub type ReadFile<'a> = dyn FnMut(&str) -> Result<String, ToolError> + 'a;
+/// The I/O that the command line does for a tool. Each error is a [`ToolError::Input`] that says what is wrong.
+pub trait Host {
+    /// Reads a text file.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read.
+    fn read(&mut self, path: &str) -> Result<String, ToolError>;
+
+    /// Returns whether a folder, or any folder within it, has a file of this name.
+    ///
+    /// # Errors
+    /// Fails if the folder cannot be read.
+    fn contains_file(&mut self, folder: &str, name: &str) -> Result<bool, ToolError>;
+
+    /// Runs a Go program of one file with the `go` in `PATH`, and returns its standard output.
+    ///
+    /// # Errors
+    /// Fails if there is no Go, or with the program's standard error if it fails.
+    fn run_go(&mut self, source: &str, arguments: &[&str]) -> Result<String, ToolError>;
+}
 
 /// A command-line tool that a lab provides.
 #[derive(Clone, Copy, Debug)]
@@ -20,13 +38,13 @@ pub struct Tool {
     /// The argument synopsis.
     pub usage: &'static str,
     /// The entry point.
-    pub run: fn(arguments: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError>,
+    pub run: fn(arguments: &[String], host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError>,
 }
 
 /// An error from running a tool.
 #[derive(Debug, thiserror::Error)]
 pub enum ToolError {
-    /// Invalid input, with a one-line message that states the problem and its location.
+    /// Invalid input, with a message that states the problem and its location.
     #[error("{0}")]
     Input(String),
     /// The output cannot be written.

@@ -38,13 +38,29 @@ pub struct CodingTask {
     /// step.
     pub trace_failure: fn(&Run, &Property, u64, Lang) -> FailureTrace,
     /// Returns the words of a client's command for a request that a check adds to the workload.
-    pub probe: fn(Probe) -> Vec<String>,
+    pub probe: fn(Probe, &Settings) -> Vec<String>,
     /// What a check varies from run to run.
     pub search: SearchSpace,
+    /// Returns whether the settings ask a program to survive crashes, unless they select Maelstrom's conventions.
+    pub requires_crashes: fn(&Settings) -> bool,
+    /// The tool that builds a compiled program, if `go build` does not suffice.
+    pub builder: Option<&'static Builder>,
     /// How the task is checked under Maelstrom's conventions.
     pub maelstrom: MaelstromTest,
     /// The task's efficiency goals, if it has any.
     pub efficiency: Option<&'static EfficiencyTest>,
+}
+
+/// A Go program that compiles someone's solution together with an adapter. The site offers it as a download.
+pub struct Builder {
+    /// The heading under which the page offers it.
+    pub title: LocalizedText,
+    /// What it takes, in a few sentences.
+    pub description: LocalizedText,
+    /// The name of its file in the site.
+    pub file_name: &'static str,
+    /// The command that runs it.
+    pub command: &'static str,
 }
 
 /// What differs when a task follows Maelstrom's conventions.
@@ -137,6 +153,21 @@ pub struct SearchSpace {
     pub is_election: bool,
     /// Whether a check makes two requests arrive at the same instant, so that the clock cannot tell them apart.
     pub needs_simultaneous_requests: bool,
+    /// The shortest round trip that a check reckons with, in microseconds. It bounds the number of actions, and must
+    /// allow for programs that act only when a timer expires.
+    pub min_round_trip_us: u64,
+    /// If servers report their roles, returns the change that a step reports. A check then need not guess the leader
+    /// from the messages, and expects the other servers to refuse requests.
+    pub role_change: Option<fn(&Step) -> Option<RoleChange>>,
+}
+
+/// A server's step towards leadership.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RoleChange {
+    /// It asks for votes.
+    Campaign,
+    /// It has become the leader.
+    Takeover,
 }
 
 /// How the clients behave in a run of a check.

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, unknown_name_message};
+use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
 use faultscope_framework::lab::i18n::excerpt;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::cache::orders::{Counts, Faults, Move, Orders};
@@ -21,7 +21,7 @@ const MAX_ORDERS: u64 = 1_000_000;
 /// The virtual time between the steps of a replay, in microseconds. It is enough for the default latency.
 const STEP_US: u64 = 10_000;
 
-fn run(args: &[String], _: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
+fn run(args: &[String], _: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
     let switches = &["--replica", "--crash", "--eviction", "--json"];
     let arguments = Arguments::parse(args, &["--variant", "--readers", "--writers"], switches)?;
     let params = Params {

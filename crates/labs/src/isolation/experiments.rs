@@ -3,7 +3,7 @@
 
 use std::io::{self, Write};
 
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, unknown_name_message};
+use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
 use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::i18n::excerpt;
 use faultscope_framework::lab::prelude::*;
@@ -42,7 +42,7 @@ pub(super) fn describe_error(error: &ScheduleError, lang: Lang) -> String {
     fill!(strings::MALFORMED, lang, position = error.position, expected)
 }
 
-fn run(args: &[String], _: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
+fn run(args: &[String], _: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
     let (arguments, text) = parse_arguments(args)?;
     let schedule: Schedule =
         text.parse().map_err(|error| ToolError::Input(describe_error(&error, Lang::En)))?;

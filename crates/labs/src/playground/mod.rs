@@ -2,7 +2,8 @@
 //!
 //! Each variant is a challenge, with a workload, properties, and a starter and a solution in `programs`.
 //! The messages follow Maelstrom's protocol (`doc/workloads.md` in jepsen-io/maelstrom),
-//! except for leader election, which Maelstrom does not have.
+//! except for leader election, which Maelstrom does not have. In the Raft challenge, servers also report their roles and
+//! entries, and `experiments` adapts a Go library to it.
 //!
 //! The program travels in the link as a setting. A compiled program, or the setting `conventions`, selects the task's
 //! `MaelstromTest`, which has other defaults, weaker properties and a finite workload. A `WorkloadGate` holds back its
@@ -11,6 +12,7 @@
 //! The playground is not in `LABS`, which lists the labs that the course and the conformance tests cover in full.
 
 mod assumptions;
+mod experiments;
 mod model;
 mod properties;
 mod protocol;
@@ -38,6 +40,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     preview_spec: "playground:broadcast;r1;s1;code=solution;t60",
     opening: "playground:echo;r1;s1",
+    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[experiments::TOOL] },
     ..strings::LAB
 };
 
@@ -67,8 +70,10 @@ macro_rules! challenge {
             has_binary: faultscope_sandbox::binary::is_loaded,
             handler_call,
             trace_failure,
-            probe: |probe| search::probe(Challenge::$challenge, probe),
+            probe: |probe, settings| search::probe(Challenge::$challenge, probe, settings),
             search: search::space(Challenge::$challenge),
+            requires_crashes: search::requires_crashes,
+            builder: experiments::builder(Challenge::$challenge),
             maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
             efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
         };
@@ -140,5 +145,14 @@ static VARIANTS: &[&dyn Variant] = &[
         claims: [LINEARIZABLE, PROGRESS, MAJORITY_SERVES, SAME_ENTRIES],
         commands: [WRITE, READ, CAS],
         preset: &[setting::CLIENTS.preset(3), setting::THINK_US.preset((40_000, 160_000))],
+    ),
+    challenge!(
+        Raft, RAFT, "raft", TASK_RAFT,
+        "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n\
+        leader → leader_ok {term, leader}\n… → error {code}",
+        claims: [REPORTED, ELECTION_SAFETY, SAME_ENTRIES, IN_ORDER, LINEARIZABLE, PROGRESS, MAJORITY_SERVES],
+        commands: [WRITE, READ, CAS, LEADER],
+        // Solutions that were written for a network without latency may give up on a call after 50 ms.
+        preset: &[engine::LATENCY_US.preset((5_000, 15_000))],
     ),
 ];

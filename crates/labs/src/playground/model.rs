@@ -100,6 +100,7 @@ impl ChallengeModel {
             timeout_us: settings.read(setting::TIMEOUT_US),
             is_maelstrom: is_maelstrom(settings),
             rate: settings.read(setting::RATE),
+            part: settings.read(setting::PART),
         }
     }
 
@@ -121,6 +122,8 @@ impl LabModel for ChallengeModel {
             .only_if(self.challenge.is_gossip_glomers(), &[setting::UPDATE_WINDOW.key])
             .only_if(self.task.efficiency.is_some(), &[setting::RATE.key])
             .only_if(self.challenge == Challenge::Transactions, &[setting::CONSISTENCY.key])
+            .only_if(self.challenge == Challenge::Raft, &[setting::PART.key])
+            .only_if(self.challenge != Challenge::Raft, &[setting::CONVENTIONS.key])
             .with_engine((10_000, 30_000), (1_000, 3_000))
     }
 
@@ -146,7 +149,7 @@ impl LabModel for ChallengeModel {
             true => {
                 properties::maelstrom::all(&self.params(settings), settings.read(setting::CLIENTS), model)
             }
-            false => properties::all(self.challenge, model),
+            false => properties::all(&self.params(settings), model),
         };
         // Without clients there are no requests, so liveness has no obligation to meet.
         for property in &mut properties {

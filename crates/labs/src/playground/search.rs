@@ -1,12 +1,13 @@
 //! What a check varies in each challenge, and the requests that it adds to the workload.
 
-use faultscope_framework::lab::coding_task::{Probe, ProbeKind, SearchSpace, Workload};
+use faultscope_framework::lab::coding_task::{Probe, ProbeKind, RoleChange, SearchSpace, Workload};
 use faultscope_framework::lab::prelude::*;
 
-use super::protocol::Challenge;
+use super::Step;
 use super::protocol::client::{MAX_DELTA, MAX_VALUE};
 use super::protocol::kafka::LOG_COUNT;
 use super::protocol::transactions::REGISTER_COUNT;
+use super::protocol::{Challenge, Note, RaftPart};
 use super::strings::{command_name, setting};
 
 /// The key of a check's first item. The clients' own keys stay below it for three minutes.
@@ -57,18 +58,37 @@ pub(super) const fn space(challenge: Challenge) -> SearchSpace {
         Challenge::Broadcast | Challenge::Kafka | Challenge::Transactions => (&[], CONVERGING),
         Challenge::LeaderElection => (FEW_LARGE_SIZES, &[ONE_CLIENT, ONE_CLIENT, USUAL]),
         Challenge::KeyValue => (QUORUM_SIZES, &[SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, BUSY]),
+        Challenge::Raft => (QUORUM_SIZES, &[SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, BUSY]),
     };
+    let is_raft = matches!(challenge, Challenge::Raft);
     SearchSpace {
         sizes,
         workloads,
-        has_keys: matches!(challenge, Challenge::KeyValue),
+        has_keys: is_raft || matches!(challenge, Challenge::KeyValue),
         is_election: matches!(challenge, Challenge::LeaderElection),
         needs_simultaneous_requests: matches!(challenge, Challenge::UniqueIds),
+        // Many Raft servers send entries only with their next heartbeat.
+        min_round_trip_us: if is_raft { 70_000 } else { 30_000 },
+        role_change: if is_raft { Some(role_change) } else { None },
     }
 }
 
+fn role_change(step: &faultscope_sim::Step) -> Option<RoleChange> {
+    let changes = Step::from(step).notes().filter_map(|note| match note {
+        Note::BecameCandidate { .. } => Some(RoleChange::Campaign),
+        Note::BecameLeader { .. } => Some(RoleChange::Takeover),
+        _ => None,
+    });
+    changes.last()
+}
+
+/// Returns whether a program must survive crashes. Only Raft has parts that need not.
+pub(super) fn requires_crashes(settings: &Settings) -> bool {
+    settings.read(setting::PART) >= RaftPart::Persistence
+}
+
 /// Returns the words of the command for a request that a check adds to the workload.
-pub(super) fn probe(challenge: Challenge, probe: Probe) -> Vec<String> {
+pub(super) fn probe(challenge: Challenge, probe: Probe, settings: &Settings) -> Vec<String> {
     use ProbeKind::{Conditional, Query, Update};
     let Probe { server, kind, item, version, is_alternative } = probe;
     let (key, values) = (FIRST_KEY + item % KEY_COUNT, u64::from(MAX_VALUE));
@@ -77,6 +97,9 @@ pub(super) fn probe(challenge: Challenge, probe: Probe) -> Vec<String> {
         (Challenge::Echo, _) => (command_name::ECHO, vec![]),
         (Challenge::UniqueIds, _) => (command_name::REGENERATE, vec![]),
         (Challenge::LeaderElection, _) => (command_name::LEADER, vec![]),
+        (Challenge::Raft, _) if settings.read(setting::PART) == RaftPart::Elections => {
+            (command_name::LEADER, vec![])
+        }
         (Challenge::Broadcast, Update) => (command_name::BROADCAST, vec![]),
         (Challenge::Counter, Update) => {
             (command_name::ADD, vec![1 + (item + version) % u64::from(MAX_DELTA)])
@@ -89,12 +112,12 @@ pub(super) fn probe(challenge: Challenge, probe: Probe) -> Vec<String> {
         (Challenge::Kafka, Conditional) => (command_name::CONSUME, vec![]),
         (Challenge::Kafka, Query) if is_alternative => (command_name::LIST, vec![]),
         (Challenge::Kafka, Query) => (command_name::POLL, vec![]),
-        (Challenge::KeyValue, Update) => (command_name::WRITE, vec![key, value(0)]),
+        (Challenge::KeyValue | Challenge::Raft, Update) => (command_name::WRITE, vec![key, value(0)]),
         // The latest update may or may not have happened.
-        (Challenge::KeyValue, Conditional) => {
+        (Challenge::KeyValue | Challenge::Raft, Conditional) => {
             (command_name::CAS, vec![key, value(1 + u64::from(is_alternative)), value(0)])
         }
-        (Challenge::KeyValue, Query) => (command_name::READ, vec![key]),
+        (Challenge::KeyValue | Challenge::Raft, Query) => (command_name::READ, vec![key]),
     };
     [name.to_owned(), server.to_string()].into_iter().chain(arguments.iter().map(u64::to_string)).collect()
 }

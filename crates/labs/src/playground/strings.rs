@@ -2,6 +2,6 @@
 
 use faultscope_history::workload::transactions::Model;
 
-use super::protocol::{self, Note, Operation};
+use super::protocol::{self, Note, Operation, RaftPart};
 
 include!(concat!(env!("OUT_DIR"), "/playground/playground.rs"));

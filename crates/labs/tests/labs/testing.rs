@@ -9,7 +9,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict::{self, PropertyVerdict};
 use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::cli_tool::ToolError;
+use faultscope_framework::lab::cli_tool::{Host, ToolError};
 use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_framework::lab::experiment::{ProductPreset, TrialSeries};
 use faultscope_framework::lab::interaction::{Interaction, PlacedHotspot};
@@ -401,6 +401,23 @@ pub(crate) fn product_spec(lab: &Lab, name: &str, seed: u64, actions: &str) -> S
     format!("{};{actions}", RunSpec { seed, actions: Vec::new(), ..spec })
 }
 
+/// A computer without Go, whose files a function reads.
+struct Files<F>(F);
+
+impl<F: Fn(&str) -> Result<String, String>> Host for Files<F> {
+    fn read(&mut self, path: &str) -> Result<String, ToolError> {
+        self.0(path).map_err(ToolError::Input)
+    }
+
+    fn contains_file(&mut self, folder: &str, name: &str) -> Result<bool, ToolError> {
+        Ok(self.read(&format!("{folder}/{name}")).is_ok())
+    }
+
+    fn run_go(&mut self, _: &str, _: &[&str]) -> Result<String, ToolError> {
+        Err(ToolError::Input("no Go".to_owned()))
+    }
+}
+
 /// Runs the lab's only command-line tool, and returns its output or its complaint about the input.
 pub(crate) fn tool_output(
     lab: &Lab,
@@ -410,7 +427,7 @@ pub(crate) fn tool_output(
     let [tool] = lab.tools else { panic!("{} should have one tool", lab.id) };
     let args: Vec<String> = args.iter().map(|&word| word.to_owned()).collect();
     let mut out = Vec::new();
-    match (tool.run)(&args, &mut |path: &str| read(path).map_err(ToolError::Input), &mut out) {
+    match (tool.run)(&args, &mut Files(read), &mut out) {
         Ok(()) => Ok(String::from_utf8(out).expect("the output should be text")),
         Err(ToolError::Input(reason)) => Err(reason),
         Err(ToolError::Output(error)) => panic!("{error}"),

@@ -3,7 +3,7 @@
 //! The adversary waits until requests succeed, so that a program cannot sit out the faults. A few seeds then select a
 //! [`lasting`] fault, or faults at random times. The others explore: they play [`terms`] if the program has a leader and
 //! [`races`] if not, with [`interference`] throughout. The adversary knows nothing of the program but the names and
-//! routes of its messages, and the result is an ordinary list of actions.
+//! routes of its messages, and any roles that it reports. The result is an ordinary list of actions.
 
 mod interference;
 mod lasting;
@@ -32,11 +32,10 @@ use crate::lab::liveness_timeout_us;
 const LASTING_LOSS_PPM: u32 = 300_000;
 /// The bounds of the wait for a new leader, in microseconds.
 const ELECTION_TIMEOUT_US: Range<u64> = 1_500_000..8_000_000;
-/// The shortest round trip that the adversary reckons with, in microseconds. It bounds the number of actions.
-const MIN_ROUND_TRIP_US: u64 = 30_000;
 
 struct Adversary<'a> {
     level: FaultLevel,
+    task: &'static CodingTask,
     trial: &'a Trial,
     execution: &'a mut RunningTrial,
     servers: Vec<NodeId>,
@@ -65,18 +64,19 @@ pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTr
     let servers = execution.run.config().servers.to_vec();
     let mut adversary = Adversary {
         level,
+        task,
         trial,
         execution,
         quorum: servers.clone(),
         servers,
         draws: RandomStream::new(trial.seed, "adversary"),
-        traffic: Traffic::default(),
+        traffic: Traffic::new(&task.search),
         interference: Interference::default(),
         items: vec![Item::default()],
         updates_per_item: 1,
         has_leader: false,
         now_us: 0,
-        round_trip_us: trial.settings.round_trip_us().max(MIN_ROUND_TRIP_US),
+        round_trip_us: trial.settings.round_trip_us().max(task.search.min_round_trip_us),
         election_timeout_us: 0,
     };
     if CheckPlan::new(trial.variant, &trial.settings).is_finite {
@@ -93,7 +93,7 @@ pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTr
         (0, _) => adversary.outage(trial.seed / 8),
         (4, FaultLevel::Crashes) => adversary.crash_all(),
         (4, _) => adversary.random_faults(window_us),
-        _ => adversary.explore(task, window_us),
+        _ => adversary.explore(window_us),
     }
     if task.search.has_keys {
         let repaired_us = adversary.pending_actions().last().map_or(0, |last| last.time.at_us);
@@ -105,8 +105,8 @@ pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTr
 
 impl Adversary<'_> {
     /// Plays terms or races for about `window_us`, and repairs their faults.
-    fn explore(&mut self, task: &CodingTask, window_us: u64) {
-        if task.search.is_election {
+    fn explore(&mut self, window_us: u64) {
+        if self.task.search.is_election {
             self.wait_for(ELECTION_TIMEOUT_US.end, &mut |adversary, _| {
                 adversary.traffic.has_leader().is_some()
             });

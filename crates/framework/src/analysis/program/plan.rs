@@ -31,7 +31,13 @@ impl CheckPlan {
             None => Self {
                 levels: FaultLevel::ALL,
                 seeds: DEFAULT_SEEDS,
-                last_required: Crashes,
+                last_required: match variant
+                    .coding_task()
+                    .is_none_or(|task| (task.requires_crashes)(settings))
+                {
+                    true => Crashes,
+                    false => Partitions,
+                },
                 is_finite: false,
             },
             // Maelstrom loses messages only in partitions.

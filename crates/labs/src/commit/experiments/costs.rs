@@ -14,7 +14,7 @@
 use std::io::Write;
 use std::sync::Arc;
 
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool};
+use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool};
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, BeginRecipient, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params,
@@ -356,7 +356,7 @@ fn parse_transfer(args: &[&str]) -> Result<Command, ParseCommandError> {
 pub(in crate::commit) const TOOL: Tool =
     Tool { name: "commit-costs", about: COSTS, usage: "--participants N [--faults F] [--json]", run };
 
-fn run(args: &[String], _: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
+fn run(args: &[String], _: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
     let arguments = Arguments::parse(args, &["--participants", "--faults"], &["--json"])?;
     let number = |flag: &str, text: &str| {
         text.parse().map_err(|_| ToolError::Input(format!("{flag} {text}: expected a number")))

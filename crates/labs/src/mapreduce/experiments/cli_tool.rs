@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool};
+use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool};
 use faultscope_framework::lab::config_builder::{build_config, nemesis};
 use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::SettingValue;
@@ -26,7 +26,7 @@ const TIME_LIMIT_US: u64 = 3_600_000_000;
 /// The simulated time at which fault injection stops.
 const FAULTS_END_US: u64 = 4_000_000;
 
-fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
+fn run(args: &[String], host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
     let arguments = Arguments::parse(args, &["--text", "--faults", "--top"], &["--json"])?;
     let number = |flag: &str| -> Result<Option<u64>, ToolError> {
         let invalid =
@@ -35,7 +35,7 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
     };
     let (faults, top) = (number("--faults")?, number("--top")?);
     let path = arguments.required("--text")?;
-    let text = read(path)?;
+    let text = host.read(path)?;
     if text.len() > MAX_FILE_BYTES {
         let bytes = text.len();
         return Err(ToolError::Input(format!(

@@ -41,6 +41,7 @@ fn describe_stop(stop: &Stop, lang: Lang) -> String {
         Stop::FileOrNetwork(message) => (strings::FILE_OR_NETWORK, message),
         Stop::NotJson(line) => (strings::NOT_JSON, line),
         Stop::NotMessage(line) => (strings::NOT_MESSAGE, line),
+        Stop::InvalidReport(body) => (strings::INVALID_REPORT, body),
         Stop::BusyLoop => (strings::BUSY_LOOP, ""),
         Stop::Spinning => (strings::SPINNING, ""),
         Stop::OutOfMemory => (strings::OUT_OF_MEMORY, &(MAX_MEMORY_BYTES >> 20).to_string()),

@@ -13,7 +13,10 @@ const BEYOND_CHALLENGE: &[PropertyId] =
 
 /// Returns whether a run follows Maelstrom's conventions.
 pub(in crate::playground) fn is_maelstrom(settings: &Settings) -> bool {
-    settings.binary_digest().is_some() || settings.read(setting::CONVENTIONS)
+    // Raft does not offer the setting, because its rules are the same for every kind of program.
+    settings
+        .read_offered(setting::CONVENTIONS.into())
+        .is_some_and(|is_set| is_set || settings.binary_digest().is_some())
 }
 
 /// Lists the defaults of a Gossip Glomers challenge. Maelstrom's links keep order and have no latency of their own, and
@@ -43,7 +46,7 @@ pub(in crate::playground) const fn maelstrom_test(challenge: Challenge) -> Maels
         Challenge::Counter => (true, presets!(servers: 3, requests: 25, max_think_us: 60_000)),
         Challenge::Kafka => (false, presets!(servers: 2, requests: 30, max_think_us: 20_000)),
         Challenge::Transactions => (true, presets!(servers: 2, requests: 50, max_think_us: 6_000)),
-        Challenge::LeaderElection | Challenge::KeyValue => (true, &[]),
+        Challenge::LeaderElection | Challenge::KeyValue | Challenge::Raft => (true, &[]),
     };
     MaelstromTest {
         is_selected: is_maelstrom,

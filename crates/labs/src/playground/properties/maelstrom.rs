@@ -36,7 +36,7 @@ const REPLACED: &[PropertyId] = &[
 
 /// Returns the properties of a run with this many clients.
 pub(in crate::playground) fn all(params: &Params, clients: u16, model: Option<Model>) -> Vec<Property> {
-    let mut properties = super::all(params.challenge, model);
+    let mut properties = super::all(params, model);
     if matches!(params.challenge, Challenge::Echo | Challenge::UniqueIds) {
         properties.push(property::TOTAL_AVAILABILITY.always(false, totally_available));
     }

@@ -1,4 +1,4 @@
-//! The properties of each challenge. Apart from program errors and the entries that a program reports, they judge only
+//! The properties of each challenge. Apart from program errors and what a program reports, they judge only
 //! what clients observe.
 
 pub(super) mod failure;
@@ -7,6 +7,7 @@ pub(super) mod kafka;
 pub(super) mod maelstrom;
 mod majority;
 pub(super) mod monotonic;
+mod raft;
 mod stable_latency;
 pub(super) mod transactions;
 
@@ -24,7 +25,8 @@ use faultscope_sim::{Monitor, StableHasher};
 
 use super::protocol::client::{expected_reply, request_body};
 use super::protocol::{
-    Answer, Challenge, Note, Operation, PlaygroundNode, Reply, Request, abbreviate, is_same_json, message_id,
+    Answer, Challenge, Note, Operation, Params, PlaygroundNode, Reply, Request, abbreviate, is_same_json,
+    message_id,
 };
 use super::strings::{self, evidence, property};
 use super::{Step, World};
@@ -33,11 +35,15 @@ use super::{Step, World};
 const STALL_US: u64 = 3_000_000;
 
 /// Returns the properties of a challenge. Only transactions have a consistency `model`.
-pub(super) fn all(challenge: Challenge, model: Option<Model>) -> Vec<Property> {
+pub(super) fn all(params: &Params, model: Option<Model>) -> Vec<Property> {
+    let challenge = params.challenge;
     let mut properties =
         vec![property::NO_ERRORS.always((), no_errors), property::VALID_REPLIES.always((), valid_replies)];
     // A store may refuse requests while it has no leader, and a send or a transaction may lose a conflict.
-    if !matches!(challenge, Challenge::KeyValue | Challenge::Kafka | Challenge::Transactions) {
+    if !matches!(
+        challenge,
+        Challenge::KeyValue | Challenge::Raft | Challenge::Kafka | Challenge::Transactions
+    ) {
         properties.push(property::AVAILABLE.always(false, available));
     }
     properties.extend(match challenge {
@@ -67,13 +73,8 @@ pub(super) fn all(challenge: Challenge, model: Option<Model>) -> Vec<Property> {
             property::FAILOVER.always((), majority::failover),
             eventually(property::AGREEMENT, LeaderAgreementGoal::default()),
         ],
-        Challenge::KeyValue => vec![
-            linearizability::property(HistoryAdapter::<PlaygroundNode> {
-                operation: key_operation,
-                result: key_result,
-            }),
-            eventually(property::PROGRESS, AvailabilityGoal::of_each_operation()),
-        ],
+        Challenge::KeyValue => store(),
+        Challenge::Raft => raft::all(params.part),
     });
     match challenge {
         Challenge::Echo => {}
@@ -86,8 +87,9 @@ pub(super) fn all(challenge: Challenge, model: Option<Model>) -> Vec<Property> {
     }
     let monotonic = |id: PropertyId| id.always(monotonic::Answers::default(), monotonic::advances);
     properties.extend(match challenge {
-        // Payloads and ids have no order, and the consistency model decides what a transaction may read.
-        Challenge::Echo | Challenge::UniqueIds | Challenge::Transactions => None,
+        // Payloads and ids have no order, the consistency model decides what a transaction may read, and
+        // Raft has stronger properties.
+        Challenge::Echo | Challenge::UniqueIds | Challenge::Transactions | Challenge::Raft => None,
         Challenge::Kafka => Some(monotonic(property::MONOTONIC_OFFSETS)),
         Challenge::Broadcast => Some(monotonic(property::MONOTONIC_MESSAGES)),
         Challenge::Counter => Some(monotonic(property::MONOTONIC_VALUE)),
@@ -95,6 +97,15 @@ pub(super) fn all(challenge: Challenge, model: Option<Model>) -> Vec<Property> {
         Challenge::KeyValue => Some(property::SAME_ENTRIES.always(PersistentMap::default(), same_entries)),
     });
     properties
+}
+
+/// Returns the properties that the clients of a key-value store can observe.
+fn store() -> Vec<Property> {
+    let adapter = HistoryAdapter::<PlaygroundNode> { operation: key_operation, result: key_result };
+    vec![
+        linearizability::property(adapter),
+        eventually(property::PROGRESS, AvailabilityGoal::of_each(&["write", "read", "cas"])),
+    ]
 }
 
 /// Checks that every report for an index has the same value. Keeps each index's value and who first reported it.
@@ -404,18 +415,19 @@ impl<G: Goal> Monitor for GoalMonitor<G> {
 /// The goal that requests keep succeeding at every server, or for every kind of operation.
 #[derive(Clone, Hash)]
 struct AvailabilityGoal {
-    is_per_server: bool,
+    /// The kinds of operation, or none if the goal is for each server.
+    kinds: &'static [&'static str],
     /// The time of the latest success, by server or by kind.
     latest_us: VecMap<String, u64>,
 }
 
 impl AvailabilityGoal {
     const fn of_each_server() -> Self {
-        Self { is_per_server: true, latest_us: VecMap::new() }
+        Self::of_each(&[])
     }
 
-    const fn of_each_operation() -> Self {
-        Self { is_per_server: false, latest_us: VecMap::new() }
+    const fn of_each(kinds: &'static [&'static str]) -> Self {
+        Self { kinds, latest_us: VecMap::new() }
     }
 }
 
@@ -427,8 +439,11 @@ impl Goal for AvailabilityGoal {
     fn record(&mut self, step: Step<'_>) -> bool {
         let Some(reply) = step.reply() else { return false };
         let request = reply.request;
-        let key =
-            if self.is_per_server { request.server.to_string() } else { request.operation.kind().to_owned() };
+        let key = if self.kinds.is_empty() {
+            request.server.to_string()
+        } else {
+            request.operation.kind().to_owned()
+        };
         if reply.is_ok() {
             self.latest_us.insert(key, step.at_us);
         } else if self.latest_us.get(&key).is_some_and(|at_us| step.at_us > at_us + STALL_US) {
@@ -439,13 +454,13 @@ impl Goal for AvailabilityGoal {
 
     fn obligation(&self, world: World<'_>) -> Option<Evidence> {
         let is_stalled = |key: &String| !self.latest_us.contains_key(key);
-        Some(match self.is_per_server {
+        Some(match self.kinds.is_empty() {
             true => {
                 let node = world.servers().map(|server| server.id.to_string()).find(is_stalled)?;
                 evidence::Responsive { node: &node }.into_evidence()
             }
             false => {
-                let operation = ["write", "read", "cas"].map(str::to_owned).into_iter().find(is_stalled)?;
+                let operation = self.kinds.iter().map(|kind| (*kind).to_owned()).find(is_stalled)?;
                 evidence::Progress { operation: &operation }.into_evidence()
             }
         })

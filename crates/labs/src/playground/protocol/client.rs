@@ -9,7 +9,8 @@ use serde_json::Value;
 use super::kafka::{self, Consumer, LOG_COUNT, Offsets};
 use super::transactions::Plan;
 use super::{
-    Answer, Challenge, Message, Note, Operation, Params, PlaygroundNode, Reply, Request, Timer, abbreviate,
+    Answer, Challenge, Message, Note, Operation, Params, PlaygroundNode, RaftPart, Reply, Request, Timer,
+    abbreviate,
 };
 
 const KEY_DOES_NOT_EXIST: u64 = 20;
@@ -28,6 +29,9 @@ pub(in crate::playground) struct Client {
     pub(in crate::playground) pending: VecMap<u64, Request>,
     #[serde(skip)]
     consumers: VecMap<NodeId, Consumer>,
+    /// The 0-based index of the server that gets the requests for the leader.
+    #[serde(skip)]
+    leader_index: u16,
 }
 
 impl Client {
@@ -38,6 +42,9 @@ impl Client {
     ) {
         match input {
             Input::Command { op, body: mut request } => {
+                if request.server.is_client() {
+                    request.server = NodeId::server(self.leader_index + 1);
+                }
                 if request.operation == Operation::Consume {
                     request.operation = self.consumers.entry(request.server).or_default().next_operation();
                 }
@@ -71,19 +78,26 @@ impl Client {
                     consumer.record(request.operation, &answer);
                 }
                 fx.cancel_timer(Timer::Request(op));
-                fx.reply(op, Reply { request, msg_id, answer, excerpt });
+                self.complete(op, Reply { request, msg_id, answer, excerpt }, fx);
             }
             Input::Timer(Timer::Request(op)) => {
                 if let Some(request) = self.pending.remove(&op) {
                     let (answer, excerpt) = (Answer::Timeout, String::new());
-                    fx.reply(
-                        op,
-                        Reply { request, msg_id: request.operation.message_id(op), answer, excerpt },
-                    );
+                    let msg_id = request.operation.message_id(op);
+                    self.complete(op, Reply { request, msg_id, answer, excerpt }, fx);
                 }
             }
             Input::Timer(Timer::Program(_) | Timer::Setup) => {}
         }
+    }
+
+    /// Reports a result. Requests for the leader then stay with a server that has succeeded, and leave one that has not.
+    fn complete(&mut self, op: u64, reply: Reply, fx: &mut Effects<'_, PlaygroundNode>) {
+        let index = reply.request.server.number() - 1;
+        if reply.is_ok() || index == self.leader_index {
+            self.leader_index = (index + u16::from(!reply.is_ok())) % fx.params().servers;
+        }
+        fx.reply(op, reply);
     }
 }
 
@@ -206,7 +220,7 @@ fn interpret(operation: Operation, msg_id: u64, reply: &Value, params: &Params) 
 }
 
 /// Generates a client's request with this 0-based number. Requests other than updates and key-value operations
-/// go to the servers in turn, so that each is polled regularly.
+/// go to the servers in turn, so that each is polled regularly. In Raft, all go to the leader.
 pub(in crate::playground) fn next_request(
     params: &Params,
     client: NodeId,
@@ -233,7 +247,8 @@ pub(in crate::playground) fn next_request(
         Challenge::Transactions if is_update => Operation::Transaction { plan: Plan::random(&mut draw) },
         Challenge::Transactions => Operation::Transaction { plan: Plan::read_all() },
         Challenge::LeaderElection => Operation::GetLeader,
-        Challenge::KeyValue => match draw("operation", 10) {
+        Challenge::Raft if params.part == RaftPart::Elections => Operation::GetLeader,
+        Challenge::KeyValue | Challenge::Raft => match draw("operation", 10) {
             0..3 => Operation::Write { key: current_key, value: 1 + draw("value", MAX_VALUE) },
             3..5 => {
                 let (from, to) = (1 + draw("value", MAX_VALUE), 1 + draw("value", MAX_VALUE));
@@ -244,6 +259,9 @@ pub(in crate::playground) fn next_request(
             _ => Operation::ReadKey { key: current_key },
         },
     };
+    if params.challenge == Challenge::Raft {
+        return Request { server: client, operation };
+    }
     let index = match operation {
         Operation::Echo | Operation::Generate | Operation::GetLeader => in_turn,
         Operation::ReadMessages | Operation::ReadCounter => in_turn,

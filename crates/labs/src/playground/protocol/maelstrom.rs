@@ -21,7 +21,7 @@ const FINAL_POLL_US: u64 = 200_000;
 impl Challenge {
     /// Returns whether this is a Gossip Glomers challenge. Only those have a finite workload.
     pub(in crate::playground) const fn is_gossip_glomers(self) -> bool {
-        !matches!(self, Self::LeaderElection | Self::KeyValue)
+        !matches!(self, Self::LeaderElection | Self::KeyValue | Self::Raft)
     }
 }
 

@@ -104,6 +104,17 @@ pub(super) enum Challenge {
     KeyValue,
     Kafka,
     Transactions,
+    Raft,
+}
+
+/// The parts of Raft, in the order in which they are usually written. Each includes those before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum RaftPart {
+    Elections,
+    Replication,
+    Persistence,
+    #[default]
+    Snapshots,
 }
 
 /// The parameters of a run.
@@ -122,6 +133,8 @@ pub(super) struct Params {
     pub(super) is_maelstrom: bool,
     /// The most requests per second of all clients together, or 0 for no limit.
     pub(super) rate: u64,
+    /// The last part that the Raft challenge checks.
+    pub(super) part: RaftPart,
 }
 
 /// A Maelstrom message body.
@@ -313,6 +326,7 @@ impl Operation {
 /// A client's command: an operation and the server to send it to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Request {
+    /// The recipient. A client's own id stands for the server that it takes to be the leader, which the reply names.
     pub(super) server: NodeId,
     pub(super) operation: Operation,
 }
@@ -430,4 +444,14 @@ pub(super) enum Note {
     StaleRead { read: service::StaleRead },
     /// A service received a message that is not one of its requests. As in Maelstrom, it does not reply.
     Unsupported { from: NodeId },
+    /// The program loaded a snapshot of the entries up to and including an index.
+    Restored { index: u64 },
+    /// The program reported that it follows, and a term or role that it did not have before.
+    BecameFollower { term: u64 },
+    /// The same, for a candidate.
+    BecameCandidate { term: u64 },
+    /// The same, for a leader.
+    BecameLeader { term: u64 },
+    /// The program reported another server's vote for it.
+    GotVote { voter: NodeId, term: u64 },
 }

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_core::{Effects, Input, NodeId};
-use faultscope_sandbox::{BootParams, ClockReading, Effect, Event, Failure, FailureKind, Process};
+use faultscope_sandbox::{
+    BootParams, ClockReading, Effect, Event, Failure, FailureKind, Process, Role, Status,
+};
 use serde::{Serialize, Serializer};
 
 use super::setup::{SETUP_CLIENT, SETUP_TIMEOUT_US, Setup, SetupRequest, grid_topology, server_names};
@@ -21,6 +23,9 @@ pub(in crate::playground) struct Server {
     /// The label and colour from `node.show`.
     pub(in crate::playground) label: Arc<str>,
     pub(in crate::playground) color: u8,
+    /// The latest report of its term, role and votes.
+    #[serde(skip)]
+    pub(in crate::playground) status: Option<Status>,
     setup: Option<Setup>,
     /// A breach of Maelstrom's protocol that has stopped the server.
     #[serde(skip)]
@@ -90,13 +95,14 @@ impl Server {
             log: Vec::new(),
             label: "".into(),
             color: 0,
+            status: None,
             setup,
             breach: None,
         };
         server.apply_effects(fx);
         // Maelstrom sends these once. Here a restarted server gets them again, so that they need not be persisted.
         if server.is_starting() {
-            server.request_setup(SetupRequest::Init, fx);
+            server.request_setup(SetupRequest::Init, stored, fx);
         } else if params.challenge == Challenge::Broadcast && server.failure().is_none() {
             server.run(
                 &Event::Message { src: SETUP_CLIENT, body: &grid_topology(node_ids, 1) },
@@ -167,8 +173,13 @@ impl Server {
         }
     }
 
-    fn request_setup(&mut self, request: SetupRequest, fx: &mut Effects<'_, PlaygroundNode>) {
-        let body = request.body(fx.params(), fx.id());
+    fn request_setup(
+        &mut self,
+        request: SetupRequest,
+        stored: Option<&str>,
+        fx: &mut Effects<'_, PlaygroundNode>,
+    ) {
+        let body = request.body(fx.params(), fx.id(), stored);
         fx.set_timer(Timer::Setup, SETUP_TIMEOUT_US);
         self.run(&Event::Message { src: SETUP_CLIENT, body: &body }, Call::Setup(body.clone()), fx);
     }
@@ -190,7 +201,7 @@ impl Server {
             }
             (Some(_), Some(next)) => {
                 setup.request = next;
-                self.request_setup(next, fx);
+                self.request_setup(next, None, fx);
             }
             (Some(_), None) => {
                 fx.cancel_timer(Timer::Setup);
@@ -259,14 +270,40 @@ impl Server {
                 Effect::ClearTimer(name) => fx.cancel_timer(Timer::Program(name.clone())),
                 Effect::Persist(value) => fx.persist_forced(Some(value.clone())),
                 Effect::Show(label, color) => (self.label, self.color) = (label.clone(), *color),
-                Effect::Log(_) | Effect::Applied(..) => {}
+                Effect::Log(_) | Effect::Applied(..) | Effect::Restored(_) | Effect::Status(_) => {}
             }
         }
-        // These wait for the handler's writes, because nobody can have seen an entry that a crash undoes before then.
-        for effect in self.process.effects() {
-            if let Effect::Applied(index, value) = effect {
-                fx.note(Note::Applied { index: *index, value: value.clone() });
+        // These wait for the handler's writes, because nobody can have seen an entry or a term that a crash undoes before then.
+        for effect in self.process.clone().effects() {
+            match effect {
+                Effect::Applied(index, value) => {
+                    fx.note(Note::Applied { index: *index, value: value.clone() })
+                }
+                Effect::Restored(index) => fx.note(Note::Restored { index: *index }),
+                Effect::Status(status) => self.report(status, fx),
+                _ => {}
             }
+        }
+    }
+
+    /// Notes what is new in a report. The votes come first, unless they follow from standing for election.
+    fn report(&mut self, status: &Status, fx: &mut Effects<'_, PlaygroundNode>) {
+        let term = status.term;
+        let previous = self.status.replace(status.clone()).filter(|previous| previous.term == term);
+        let is_new_role = previous.as_ref().is_none_or(|previous| previous.role != status.role);
+        if is_new_role && status.role == Role::Candidate {
+            fx.note(Note::BecameCandidate { term });
+        }
+        let known = previous.map(|previous| previous.votes).unwrap_or_default();
+        for name in status.votes.iter().filter(|name| !known.contains(name)) {
+            if let Some(voter) = fx.params().node_named(name).filter(|voter| *voter != fx.id()) {
+                fx.note(Note::GotVote { voter, term });
+            }
+        }
+        match status.role {
+            Role::Follower if is_new_role => fx.note(Note::BecameFollower { term }),
+            Role::Leader if is_new_role => fx.note(Note::BecameLeader { term }),
+            _ => {}
         }
     }
 }

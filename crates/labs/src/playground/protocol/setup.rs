@@ -6,12 +6,14 @@ use faultscope_core::NodeId;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use super::{Challenge, Message, Params};
+use super::{Challenge, Message, Params, RaftPart};
 
 /// The sender of these requests. No such client is simulated.
 pub(in crate::playground) const SETUP_CLIENT: &str = "c0";
 /// The time that a program has for each reply, in microseconds. It is Maelstrom's timeout for `init`.
 pub(super) const SETUP_TIMEOUT_US: u64 = 10_000_000;
+/// The number of entries after which a Raft server is asked to take a snapshot.
+const SNAPSHOT_INTERVAL: u64 = 10;
 
 /// A request that prepares a server. Its value is its `msg_id`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -32,13 +34,21 @@ impl SetupRequest {
         (self == Self::Init && challenge == Challenge::Broadcast).then_some(Self::Topology)
     }
 
-    pub(super) fn body(self, params: &Params, id: NodeId) -> Arc<str> {
+    /// Returns the request. `init` carries the JSON value that the server has `stored`, if there is one.
+    pub(super) fn body(self, params: &Params, id: NodeId, stored: Option<&str>) -> Arc<str> {
         let (node_ids, msg_id) = (server_names(params), self as u64);
         match self {
             Self::Init => {
-                json!({"type": "init", "node_id": params.name_of(id), "node_ids": node_ids, "msg_id": msg_id})
-                    .to_string()
-                    .into()
+                let mut body = json!({"type": "init", "node_id": params.name_of(id), "node_ids": node_ids, "msg_id": msg_id});
+                if params.challenge == Challenge::Raft && params.part == RaftPart::Snapshots {
+                    body["snapshot_interval"] = SNAPSHOT_INTERVAL.into();
+                }
+                let body = body.to_string();
+                // Parsing the value would round its large numbers.
+                match stored.zip(body.strip_suffix('}')) {
+                    Some((stored, fields)) => format!(r#"{fields},"stored":{stored}}}"#).into(),
+                    None => body.into(),
+                }
             }
             Self::Topology => grid_topology(&node_ids, msg_id).into(),
         }

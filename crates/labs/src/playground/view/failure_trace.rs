@@ -4,6 +4,7 @@
 //! claimed to be the cause.
 
 mod anomalies;
+mod raft;
 
 use faultscope_framework::lab::failure_trace::{FailureTrace, TracedStep};
 use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories};
@@ -49,6 +50,8 @@ pub(in crate::playground) fn trace_failure(
     ]);
     match (transcript.latest(&|exchange| exchange.end() == last), node.zip(message)) {
         _ if property.id == property::SAME_ENTRIES.as_str() => tracer.different_entries(),
+        _ if property.id == property::ELECTION_SAFETY.as_str() => tracer.two_leaders(),
+        _ if property.id == property::IN_ORDER.as_str() => tracer.entry_out_of_order(),
         _ if property.id == property::VALID_LOGS.as_str() => tracer.invalid_log(),
         _ if is_any(&[property::ISOLATED, property::VALID_READS]) => {
             tracer.isolation_anomaly(evidence("model"));
@@ -229,11 +232,15 @@ impl Tracer<'_> {
             (!is_same_json(&first.value, &later.value)).then_some([first, later])
         });
         let Some([first, later]) = conflict else { return };
-        for Application { at, node, index, value } in [first, later] {
-            let (node, index, value) = (node.to_string(), index.to_string(), abbreviate(value, 80));
-            self.add(*at, strings::TRACE_APPLIES, &[("node", &node), ("index", &index), ("value", &value)]);
-        }
+        self.application(first);
+        self.application(later);
+        self.leaders_since(first.at);
         self.faults_since(0, Some(later.node));
+    }
+
+    fn application(&mut self, Application { at, node, index, value }: &Application) {
+        let (node, index, value) = (node.to_string(), index.to_string(), abbreviate(value, 80));
+        self.add(*at, strings::TRACE_APPLIES, &[("node", &node), ("index", &index), ("value", &value)]);
     }
 
     /// Traces a key-value operation that cannot be ordered to the writes of the values involved.

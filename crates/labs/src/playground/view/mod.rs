@@ -105,7 +105,7 @@ impl LabView for ChallengeModel {
             Challenge::Kafka => "send.n1.0",
             Challenge::Transactions => "txn.n1.0",
             Challenge::LeaderElection => "leader.n1",
-            Challenge::KeyValue => "write.n1.0.1",
+            Challenge::KeyValue | Challenge::Raft => "write.n1.0.1",
         };
         let first = NodeId::server(1);
         let others: Vec<NodeId> = world.servers().map(|server| server.id).skip(1).collect();
@@ -228,7 +228,8 @@ fn describe_message(message: &Message, verbose: bool) -> String {
 }
 
 fn describe_request(request: &Request, lang: Lang) -> String {
-    format!("{} ({})", strings::operation(&request.operation, lang), request.server)
+    let operation = strings::operation(&request.operation, lang);
+    if request.server.is_client() { operation } else { format!("{operation} ({})", request.server) }
 }
 
 fn describe_reply(reply: &Reply, lang: Lang) -> String {

@@ -67,6 +67,8 @@ pub(super) struct Transcript {
     pub(super) transfers: Vec<Transfer>,
     pub(super) crashes: Vec<(Moment, NodeId)>,
     pub(super) applications: Vec<Application>,
+    /// The notes about elections and snapshots.
+    pub(super) reports: Vec<(Moment, NodeId, Note)>,
     /// The stale reads, each with the service that answered it.
     pub(super) stale_reads: Vec<(Moment, NodeId, StaleRead)>,
     /// The steps in which a client ignored a message.
@@ -98,6 +100,8 @@ impl Transcript {
         self.transactions.record(step);
         let Some(node) = step.node else { return };
         if let (Some(&request), Some(op)) = (step.command(), step.op) {
+            let request =
+                Request { server: step.sent().next().map_or(request.server, |sent| sent.to), ..request };
             let exchange = Exchange {
                 op,
                 client: node,
@@ -126,6 +130,9 @@ impl Transcript {
                 Note::StaleRead { read } => self.stale_reads.push((at, node, read.clone())),
                 Note::Applied { index, value } => {
                     self.applications.push(Application { at, node, index: *index, value: value.clone() });
+                }
+                Note::BecameLeader { .. } | Note::GotVote { .. } | Note::Restored { .. } => {
+                    self.reports.push((at, node, note.clone()));
                 }
                 _ => {}
             }

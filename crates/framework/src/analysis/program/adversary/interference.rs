@@ -11,9 +11,9 @@ use faultscope_core::NodeId;
 use faultscope_sim::{Action, MessageId, StepKind};
 
 use super::Adversary;
-use super::traffic::{Broadcast, Event};
+use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
-use crate::lab::coding_task::ProbeKind;
+use crate::lab::coding_task::{ProbeKind, RoleChange};
 
 /// The longest delay that is drawn in advance, in microseconds.
 const MAX_DELAY_US: u64 = 1_500_000;
@@ -63,7 +63,7 @@ impl Adversary<'_> {
         let Some(node) = event.node.filter(|_| !self.interference.faults.is_empty()) else { return };
         // A late message is most easily mistaken for a current one when its recipient has begun something new.
         let begins_anew =
-            event.broadcast == Some(Broadcast::Campaign) || event.is_request && !self.has_leader;
+            event.role_change == Some(RoleChange::Campaign) || event.is_request && !self.has_leader;
         if (begins_anew || event.kind == StepKind::Restart) && !self.draws.one_in(3) {
             self.release(&|message| message.to == node);
         }

@@ -69,7 +69,7 @@ impl Adversary<'_> {
         for node in self.servers.clone() {
             self.act(Action::Restart(node));
         }
-        self.traffic = Traffic::default();
+        self.traffic = Traffic::new(&self.task.search);
         self.await_service();
         self.probe_all(ProbeKind::Query);
         self.probe_until_served(&self.servers.clone(), ProbeKind::Query);

@@ -33,7 +33,7 @@ impl Adversary<'_> {
         self.items[item].version += u64::from(kind != ProbeKind::Query && item != RESERVED_ITEM);
         self.items[item].requests += 1;
         let probe = Probe { server, kind, item: item as u64, version, is_alternative };
-        Some(Action::Command { node, tokens: (self.trial.variant.coding_task()?.probe)(probe) })
+        Some(Action::Command { node, tokens: (self.task.probe)(probe, &self.trial.settings) })
     }
 
     /// Sends a request about an item, and returns its operation id.
@@ -80,7 +80,7 @@ impl Adversary<'_> {
         });
     }
 
-    /// Sends each kind of request to the servers in turn until `is_done`, or for the liveness timeout.
+    /// Sends each kind of request to the reported leader, or else to the servers in turn, until `is_done`, or for the liveness timeout.
     pub(super) fn request_until(&mut self, is_done: &dyn Fn(&Self) -> bool) {
         let start_us = self.now_us;
         let timeout_us = liveness_timeout_us(self.trial.variant, &self.trial.settings);
@@ -90,7 +90,8 @@ impl Adversary<'_> {
                 break;
             }
             let kinds = ProbeKind::ALL.len();
-            let server = self.servers[(turn + turn / kinds) % self.servers.len()];
+            let leader = self.traffic.leader.filter(|_| self.traffic.knows_roles());
+            let server = leader.unwrap_or(self.servers[(turn + turn / kinds) % self.servers.len()]);
             let op = self.request(server, ProbeKind::ALL[turn % kinds]);
             self.await_reply(op);
             if op.is_none_or(|op| !self.traffic.successes.contains(&op)) {
@@ -105,8 +106,11 @@ impl Adversary<'_> {
         let mut query = None;
         for item in 0..self.items.len() {
             if self.successes(item) > 0 {
-                let server =
-                    self.traffic.leader.filter(|_| self.has_leader).unwrap_or_else(|| self.any_server());
+                let server = self
+                    .traffic
+                    .leader
+                    .filter(|_| self.has_leader || self.traffic.knows_roles())
+                    .unwrap_or_else(|| self.any_server());
                 query = self.probe(server, item, ProbeKind::Query);
                 self.wait(self.round_trip_us / 3);
             }

@@ -7,9 +7,9 @@
 use faultscope_core::NodeId;
 
 use super::Adversary;
-use super::traffic::{Broadcast, Event};
+use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
-use crate::lab::coding_task::ProbeKind;
+use crate::lab::coding_task::{ProbeKind, RoleChange};
 
 /// The most updates that a deposed leader gets. They make its log longer than its successor's.
 const MAX_LAST_UPDATES: u64 = 7;
@@ -109,7 +109,7 @@ impl Adversary<'_> {
             self.heal();
             self.partition(vec![leader], vec![favorite]);
             self.wait_for(self.election_timeout_us, &mut |_, event| {
-                event.node == Some(favorite) && event.broadcast == Some(Broadcast::Campaign)
+                event.node == Some(favorite) && event.role_change == Some(RoleChange::Campaign)
             });
         }
         self.separate(quorum);
@@ -143,16 +143,16 @@ impl Adversary<'_> {
     fn await_successor(&mut self, favorite: Option<NodeId>) {
         let (mut may_veto, mut rival) = (favorite.is_some() && self.draws.one_in(2), None);
         let takeover = self.wait_for(self.election_timeout_us, &mut |adversary, event| {
-            let broadcast =
-                event.broadcast.filter(|_| event.node.is_some_and(|it| adversary.quorum.contains(&it)));
-            if broadcast == Some(Broadcast::Campaign) {
+            let change =
+                event.role_change.filter(|_| event.node.is_some_and(|it| adversary.quorum.contains(&it)));
+            if change == Some(RoleChange::Campaign) {
                 rival = event.node.filter(|_| may_veto && event.node != favorite);
                 may_veto &= rival.is_none();
             }
             for &vote in event.sent.iter().filter(|message| Some(message.to) == rival) {
                 adversary.hold(vote);
             }
-            broadcast == Some(Broadcast::Takeover)
+            change == Some(RoleChange::Takeover)
         });
         if takeover.is_none() {
             self.traffic.leader = self.draws.choose(&self.quorum);

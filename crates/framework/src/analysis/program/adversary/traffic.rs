@@ -5,19 +5,12 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{NodeId, Outcome};
 use faultscope_sim::{MessageId, Payload, SimConfig, Step, StepKind};
 
+use crate::lab::coding_task::{RoleChange, SearchSpace};
+
 /// The number of successful requests after which a program counts as serving.
 const MIN_SUCCESSES: u64 = 6;
 /// The number of broadcasts of one name that show whether a program has a leader.
 const MIN_BROADCASTS: u64 = 6;
-
-/// What a broadcast says about its sender.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Broadcast {
-    /// It is not the leader's kind of message, so it may ask for votes.
-    Campaign,
-    /// It is the leader's kind of message, and the sender's previous broadcast was not.
-    Takeover,
-}
 
 /// What the adversary sees of a step.
 pub(super) struct Event {
@@ -31,7 +24,7 @@ pub(super) struct Event {
     pub(super) precedes_write: bool,
     /// The messages that it sent to servers and services.
     pub(super) sent: Vec<MessageId>,
-    pub(super) broadcast: Option<Broadcast>,
+    pub(super) role_change: Option<RoleChange>,
     /// If it sent anything, the number of recent steps with the same behaviour, including this one.
     pub(super) repeats: Option<u64>,
 }
@@ -42,9 +35,11 @@ type Cause = (&'static str, bool);
 /// A summary of the steps so far.
 ///
 /// A *broadcast* is a step that sends messages of one name to several servers. The most frequent one is taken to be
-/// the leader's. A *behaviour* is a [`Cause`] and the name of the first message that follows it.
+/// the leader's, and any other to ask for votes, unless servers report their roles. A *behaviour* is a [`Cause`] and the name of the first message that follows it.
 #[derive(Default)]
 pub(super) struct Traffic {
+    /// See [`SearchSpace::role_change`](crate::lab::coding_task::SearchSpace::role_change).
+    reported_role: Option<fn(&Step) -> Option<RoleChange>>,
     /// The operation ids of the successful requests.
     pub(super) successes: VecSet<u64>,
     /// The operation id of the latest request.
@@ -64,6 +59,10 @@ pub(super) struct Traffic {
 }
 
 impl Traffic {
+    pub(super) fn new(search: &SearchSpace) -> Self {
+        Self { reported_role: search.role_change, ..Self::default() }
+    }
+
     pub(super) fn record(&mut self, step: &Step, config: &SimConfig) -> Event {
         self.record_request(step);
         let node = step.node.filter(|node| !node.is_client());
@@ -77,7 +76,7 @@ impl Traffic {
             sent: sent
                 .map(|sent| MessageId { from: sent.from, to: sent.to, ordinal: sent.ordinal })
                 .collect(),
-            broadcast: node.and_then(|node| self.record_broadcast(node, step, config)),
+            role_change: node.and_then(|node| self.record_role(node, step, config)),
             repeats: node.and_then(|node| self.record_behavior(node, step)),
         }
     }
@@ -99,20 +98,28 @@ impl Traffic {
         }
     }
 
-    fn record_broadcast(&mut self, node: NodeId, step: &Step, config: &SimConfig) -> Option<Broadcast> {
+    fn record_role(&mut self, node: NodeId, step: &Step, config: &SimConfig) -> Option<RoleChange> {
+        let change = match self.reported_role {
+            Some(reported_role) => reported_role(step),
+            None => self.record_broadcast(node, step, config),
+        };
+        if change == Some(RoleChange::Takeover) {
+            self.leader = Some(node);
+        }
+        change
+    }
+
+    fn record_broadcast(&mut self, node: NodeId, step: &Step, config: &SimConfig) -> Option<RoleChange> {
         let mut sent = step.sent.iter().filter(|sent| config.servers.contains(&sent.to));
         let (to, name) = sent.next().map(|first| (first.to, first.body.name()))?;
         sent.find(|other| other.to != to && other.body.name() == name)?;
         *self.broadcasts.entry(name).or_default() += 1;
         let has_changed = self.latest_broadcast.insert(node, name) != Some(name);
         if self.broadcasts.get(&name) != self.broadcasts.values().max() {
-            return Some(Broadcast::Campaign);
+            return Some(RoleChange::Campaign);
         }
         self.streak = (Some(node), if self.streak.0 == Some(node) { self.streak.1 + 1 } else { 1 });
-        has_changed.then(|| {
-            self.leader = Some(node);
-            Broadcast::Takeover
-        })
+        has_changed.then_some(RoleChange::Takeover)
     }
 
     fn record_behavior(&mut self, node: NodeId, step: &Step) -> Option<u64> {
@@ -141,8 +148,16 @@ impl Traffic {
         self.requests.contains_key(&op)
     }
 
-    /// Returns whether one server has sent all the recent broadcasts, or `None` if there have been too few.
+    /// Returns whether servers report their roles.
+    pub(super) const fn knows_roles(&self) -> bool {
+        self.reported_role.is_some()
+    }
+
+    /// Returns whether a server has reported that it leads or has sent all the recent broadcasts, or `None` if there have been too few.
     pub(super) fn has_leader(&self) -> Option<bool> {
+        if self.knows_roles() {
+            return self.leader.map(|_| true);
+        }
         self.broadcasts
             .values()
             .any(|&count| count >= MIN_BROADCASTS)

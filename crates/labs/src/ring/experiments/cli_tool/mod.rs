@@ -17,7 +17,7 @@ mod redis;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, unknown_name_message};
+use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{
     Algorithm, BalanceStats, KETAMA_DIGESTS, MovedKey, Placement, PlacementScheme, SLOTS, moved,
@@ -35,7 +35,7 @@ pub(in crate::ring) const TOOL: Tool = Tool {
     run,
 };
 
-fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<(), ToolError> {
+fn run(args: &[String], host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
     let arguments = Arguments::parse(
         args,
         &[
@@ -56,7 +56,7 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
     let keys_path = arguments.required("--keys")?;
     let program = parse_program(&arguments, scheme.algorithm)?;
     let mut read_cluster = |path: &str| {
-        let text = read(path)?;
+        let text = host.read(path)?;
         let pool = arguments.value("--pool");
         let (placement, hasher) = match program {
             None => return parse_cluster(scheme, path, &text),
@@ -69,7 +69,7 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
     let cluster = read_cluster(arguments.required("--nodes")?)?;
     let later =
         arguments.value("--then").map(read_cluster).transpose()?.map(|later| cluster.change_to(later));
-    let keys = read_keys(keys_path, read)?;
+    let keys = read_keys(keys_path, host)?;
     let before = cluster.owners(&keys);
     let change = later.as_ref().map(|later| Change::new(&cluster, &before, later, &keys));
     if arguments.has("--json") {
@@ -242,8 +242,8 @@ fn input_lines<'a>(path: &str, text: &'a str) -> Result<Vec<InputLine<'a>>, Tool
 }
 
 /// Reads one key per line. Lines that start with `# ` are comments.
-fn read_keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolError> {
-    let text = read(path)?;
+fn read_keys(path: &str, host: &mut dyn Host) -> Result<Vec<String>, ToolError> {
+    let text = host.read(path)?;
     let mut keys = Vec::new();
     for line in input_lines(path, &text)? {
         if line.text == "#" || line.text.starts_with("# ") {

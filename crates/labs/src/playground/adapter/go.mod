@@ -1,0 +1,3 @@
+module lab/faultscope
+
+go 1.15

@@ -1,0 +1,136 @@
+package server
+
+import (
+	"fmt"
+	"reflect"
+	"runtime"
+	"strings"
+	"sync"
+)
+
+// election follows the server's term and role. GetState gives the term and the leader, on which verdicts depend. Being
+// a candidate and its votes are inferred from the RPCs whose names contain "vote".
+type election struct {
+	mutex sync.Mutex
+	// The latest term in which the server asked for votes, and those that it got.
+	term  int
+	votes []string
+	// Whether it has since led, or heard from a leader of that term.
+	isDecided bool
+	reported  status
+	// Wakes the goroutine that calls GetState.
+	mayHaveChanged chan struct{}
+}
+
+type status struct {
+	term      int
+	role      string
+	voteCount int
+}
+
+// check schedules a report of any change. The caller may hold the solution's lock, which GetState takes.
+func (e *election) check() {
+	select {
+	case e.mayHaveChanged <- struct{}{}:
+	default:
+	}
+}
+
+// noteRequest records an outgoing request. It returns the term of a request for a vote, or else 0.
+func (e *election) noteRequest(self, name string, args interface{}) int {
+	e.check()
+	if name = strings.ToLower(name); !strings.Contains(name, "vote") || strings.Contains(name, "pre") {
+		return 0
+	}
+	term, isPreVote := termAndFlag(args)
+	if isPreVote {
+		return 0
+	}
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	if term > e.term {
+		e.term, e.votes, e.isDecided = term, []string{self}, false
+	}
+	return term
+}
+
+// noteReply records the reply to a request for which noteRequest returned term.
+func (e *election) noteReply(peer string, term int, reply interface{}) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	if term == 0 || term != e.term {
+		return
+	}
+	_, isNewVote := termAndFlag(reply)
+	for _, voter := range e.votes {
+		isNewVote = isNewVote && voter != peer
+	}
+	if isNewVote {
+		e.votes = append(e.votes, peer)
+	}
+}
+
+// noteReceipt records an incoming request. Only a leader sends any but those for votes.
+func (e *election) noteReceipt(name string, args interface{}) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	if !e.isDecided && !strings.Contains(strings.ToLower(name), "vote") {
+		term, _ := termAndFlag(args)
+		e.isDecided = term >= e.term
+	}
+}
+
+// termAndFlag returns a struct's first integer that is named like a sender's term, or 0, and whether it has a true
+// field.
+func termAndFlag(pointer interface{}) (term int, flag bool) {
+	value := reflect.ValueOf(pointer)
+	for value.Kind() == reflect.Ptr {
+		value = value.Elem()
+	}
+	for index := 0; value.Kind() == reflect.Struct && index < value.NumField(); index++ {
+		field, name := value.Field(index), strings.ToLower(value.Type().Field(index).Name)
+		isOfEntry := strings.Contains(name, "last") || strings.Contains(name, "prev") || strings.Contains(name, "log")
+		switch {
+		case field.Kind() == reflect.Bool:
+			flag = flag || field.Bool()
+		case term != 0 || isOfEntry || !strings.Contains(name, "term"):
+		case field.CanInt():
+			term = int(field.Int())
+		case field.CanUint():
+			term = int(field.Uint())
+		}
+	}
+	return term, flag
+}
+
+func (s *server) watchRole() {
+	s.reportRole()
+	for range s.election.mayHaveChanged {
+		// The solution's goroutines must first act on what has happened.
+		runtime.Gosched()
+		s.reportRole()
+	}
+}
+
+// reportRole reports the term, role and votes if they have changed, and returns the result of GetState.
+func (s *server) reportRole() (int, bool) {
+	term, isLeader := s.raft.GetState()
+	e := &s.election
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	role, votes := "follower", e.votes
+	if term != e.term {
+		votes = nil
+	}
+	if isLeader {
+		role, e.isDecided = "leader", true
+	} else if votes != nil && !e.isDecided {
+		role = "candidate"
+	}
+	// Some solutions start at term -1.
+	if current := (status{term, role, len(votes)}); current != e.reported && term >= 0 {
+		e.reported = current
+		s.send(simulator, fmt.Sprintf(`"type":"status","term":%d,"role":"%s","votes":%s`, term, role, toJSON(votes)))
+	}
+	return term, isLeader
+}
