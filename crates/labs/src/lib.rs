@@ -50,6 +50,7 @@ pub mod queue;
 pub mod quorum;
 #[cfg(lab = "raft")]
 pub mod raft;
+mod raft_diagram;
 #[cfg(lab = "recovery")]
 pub mod recovery;
 #[cfg(lab = "replication")]

@@ -9,6 +9,7 @@ use super::tally::Tally;
 use crate::raft::query::is_writing;
 use crate::raft::strings::{self, format_op_short, timer_name};
 use crate::raft::{Node, World};
+use crate::raft_diagram::{self, term_label};
 
 /// Returns each server's term, using the durable term for crashed servers.
 pub(super) fn terms(world: World<'_>) -> impl Iterator<Item = u64> {
@@ -41,18 +42,22 @@ pub(super) fn durable_state(node: Node<'_>, server: &Server) -> DurableState {
     DurableState { term: disk.current_term, voted_for, log: disk.log }
 }
 
+pub(super) const fn shown_role(server: &Server) -> raft_diagram::Role {
+    match server.role {
+        Role::Follower => raft_diagram::Role::Follower,
+        Role::PreCandidate => raft_diagram::Role::PreCandidate,
+        Role::Candidate => raft_diagram::Role::Candidate,
+        Role::Leader => raft_diagram::Role::Leader,
+    }
+}
+
 pub(super) fn server_appearance(
     world: World<'_>,
     node: Node<'_>,
     server: &Server,
     lang: Lang,
 ) -> NodeAppearance {
-    let (role, outline) = match server.role {
-        Role::Follower => (strings::FOLLOWER, Outline::Plain),
-        Role::Candidate => (strings::CANDIDATE, Outline::Tentative),
-        Role::PreCandidate => (strings::PRECANDIDATE, Outline::Tentative),
-        Role::Leader => (strings::LEADER, Outline::Thick),
-    };
+    let role = shown_role(server);
     let durable = node.durable().map_or(0, |stable| stable.log.last_index());
     let (remark, severity) = match Tally::new(world, &RaftHistory::default(), node.id, server) {
         _ if is_non_member(world, node.id) => (strings::NOT_A_MEMBER.get(lang).to_owned(), Severity::Normal),
@@ -62,8 +67,8 @@ pub(super) fn server_appearance(
     NodeAppearance {
         epoch: server.current_term,
         epoch_label: term_label(server.current_term),
-        outline,
-        role: role.get(lang).to_owned(),
+        outline: role.outline(),
+        role: role.title().get(lang).to_owned(),
         remark,
         severity,
         cells: cells(&server.log, server.commit_index.min(durable)),
@@ -91,10 +96,6 @@ pub(super) fn follower_status(server: &Server, lang: Lang) -> String {
         (None, None) if server.current_term > 0 => strings::NOT_VOTED.get(lang).to_owned(),
         (None, None) => strings::NO_LEADER.get(lang).to_owned(),
     }
-}
-
-fn term_label(term: u64) -> String {
-    if term == 0 { String::new() } else { format!("T{term}") }
 }
 
 fn hidden_entry_count(log: &Log) -> usize {

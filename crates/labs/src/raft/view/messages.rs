@@ -7,6 +7,7 @@ use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
 use super::log::entry_chip;
 use crate::raft::strings::{self, format_op_short};
 use crate::raft::{Node, World};
+use crate::raft_diagram::strings::VOTE_REFUSED;
 
 pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
     let (from, to, message) = (sent.from, sent.to, sent.body);
@@ -25,7 +26,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
             MessageStyle { is_background: is_late, ..localized(strings::VOTE) }
         }
         Message::PreVoteReply { vote_granted: true, .. } => localized(strings::PRE_VOTE),
-        Message::RequestVoteReply { .. } | Message::PreVoteReply { .. } => localized(strings::VOTE_REFUSED),
+        Message::RequestVoteReply { .. } | Message::PreVoteReply { .. } => localized(VOTE_REFUSED),
         Message::AppendEntries { ref entries, prev_log_index, .. } if !entries.is_empty() => {
             let mut chip = entries.last().map(entry_chip).unwrap_or_default();
             if entries.len() > 1 {

@@ -10,7 +10,6 @@
 mod appearance;
 mod fields;
 mod history;
-mod layout;
 mod log;
 mod messages;
 mod picture;
@@ -26,6 +25,7 @@ use self::history::RaftHistory;
 use super::model::RaftModel;
 use super::strings::{self, command};
 use super::{Node, World, query};
+use crate::raft_diagram;
 
 impl LabView for RaftModel {
     type History = RaftHistory;
@@ -33,9 +33,7 @@ impl LabView for RaftModel {
     const FORMATTERS: Formatters<Raft> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Raft> = state;
-    const EPOCH_LABEL: fn(u64) -> String = |epoch| {
-        if epoch == 0 { String::new() } else { format!("T{epoch}") }
-    };
+    const EPOCH_LABEL: fn(u64) -> String = raft_diagram::term_label;
     const PARTS: &'static [&'static str] = &["refills", "roles", "seats", "deciding", "reached", "crown"];
     const ANSWER_PARTS: &'static [&'static str] = &["majority"];
 
@@ -89,24 +87,15 @@ impl LabView for RaftModel {
         let writer = world.clients().next().map(|node| node.id).or(leader);
         let logs = world.servers().filter_map(|node| node.machine()?.as_server());
         let value = logs.map(|server| server.log.last_index()).max().unwrap_or(0) % 99 + 1;
-        vec![
-            Control::crash(strings::CRASH_LEADER, &world, leader),
-            Control::command(strings::SEND_WRITE, &world, writer, &format!("write.x.{value}")),
-            Control::partition(strings::PARTITION_NETWORK, &world, minority(world, leader)),
-            Control::heal(&world),
-        ]
+        let label = raft_diagram::strings::SEND_WRITE;
+        raft_diagram::controls(
+            &world,
+            leader,
+            Control::command(label, &world, writer, &format!("write.x.{value}")),
+        )
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         appearance::terms(world).max().unwrap_or(0)
     }
-}
-
-/// Returns the leader and its clockwise neighbours, as many as possible without forming a majority.
-fn minority(world: World<'_>, leader: Option<NodeId>) -> Vec<NodeId> {
-    let mut servers: Vec<NodeId> = world.servers().map(|node| node.id).collect();
-    let first = servers.iter().position(|&id| Some(id) == leader).unwrap_or(0);
-    servers.rotate_left(first);
-    servers.truncate(servers.len() / 2);
-    servers
 }

@@ -6,86 +6,67 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Command, Raft, Reply, Role, Rule, Server, Value, key_name};
 
 use super::appearance::{follower_status, is_non_member};
-use super::history::{LatestCommand, RaftHistory};
-use super::log::Logs;
+use super::history::{CommittedEntry, LatestCommand, RaftHistory};
 use super::tally::Tally;
 use crate::raft::strings::{self, format_op_short, property};
 use crate::raft::{Node, World};
+use crate::raft_diagram::Remark;
+use crate::raft_diagram::strings::SPLIT_BRAIN;
 
-/// A remark about a node.
-pub(super) struct Remark {
-    /// The wording, and one that is shorter or the same.
-    pub(super) texts: [String; 2],
-    pub(super) tint: Tint,
-}
-
-impl Remark {
-    fn new(text: impl Into<String>, tint: Tint) -> Self {
-        let text = text.into();
-        Self { texts: [text.clone(), text], tint }
+/// Returns a node's remark. A violation comes first, then a lease or the result of a request, then an obstacle.
+pub(super) fn remark(
+    diagram: &Diagram<'_>,
+    world: World<'_>,
+    history: &RaftHistory,
+    node: Node<'_>,
+    lost: &[&CommittedEntry],
+) -> Option<Remark> {
+    let (lang, raft) = (diagram.lang(), node.machine()?);
+    let request = history.requests.get(&node.id);
+    if let Some(request) = request.filter(|request| is_stale_read(diagram, node.id, request)) {
+        return Some(Remark::new(
+            fill!(strings::STALE, lang, result = format_request(request, lang)),
+            Tint::Danger,
+        ));
     }
-
-    /// Returns the longer wording if it fits in `width` pixels, and otherwise the shorter.
-    pub(super) fn text(&self, width: f64) -> &str {
-        &self.texts[usize::from(font::CAPTION.width_of(&self.texts[0]) > width)]
+    let Some(server) = raft.as_server() else {
+        return request.map(|request| Remark::new(format_request(request, lang), Tint::Neutral));
+    };
+    // A server's own writes are already visible in its log.
+    let read = request.filter(|request| matches!(request.command, Command::Read { .. }));
+    // The log and the seats mark these violations too, but nothing else shows what a read returned.
+    if !read.is_some_and(|read| matches!(read.reply, Some(Reply::Done(_)))) {
+        if let Some(commit) = lost.last() {
+            let entry = format_op_short(&commit.entry.op);
+            return Some(Remark::new(fill!(strings::LOST_COMMITTED, lang, entry), Tint::Danger));
+        }
+        if rival(diagram, world, node).is_some() {
+            return Some(Remark::new(SPLIT_BRAIN.get(lang), Tint::Danger));
+        }
     }
-
-    /// Returns a node's remark. A violation comes first, then a lease or the result of a request, then an obstacle.
-    pub(super) fn of(
-        diagram: &Diagram<'_>,
-        world: World<'_>,
-        history: &RaftHistory,
-        logs: &Logs<'_>,
-        node: Node<'_>,
-    ) -> Option<Self> {
-        let (lang, raft) = (diagram.lang(), node.machine()?);
-        let request = history.requests.get(&node.id);
-        if let Some(request) = request.filter(|request| is_stale_read(diagram, node.id, request)) {
-            return Some(Self::new(
-                fill!(strings::STALE, lang, result = format_request(request, lang)),
-                Tint::Danger,
-            ));
+    let lease = server.reads.lease_until_us.filter(|_| server.role == Role::Leader).map(|until_us| {
+        let now_us = node.clock.wall_us(diagram.now_us());
+        match elapsed_us(now_us, until_us).div_ceil(1_000) {
+            0 => strings::LEASE_EXPIRED.get(lang).to_owned(),
+            left_ms => fill!(strings::LEASE_LEFT, lang, ms = left_ms),
         }
-        let Some(server) = raft.as_server() else {
-            return request.map(|request| Self::new(format_request(request, lang), Tint::Neutral));
-        };
-        // A server's own writes are already visible in its log.
-        let read = request.filter(|request| matches!(request.command, Command::Read { .. }));
-        // The log and the seats mark these violations too, but nothing else shows what a read returned.
-        if !read.is_some_and(|read| matches!(read.reply, Some(Reply::Done(_)))) {
-            if let Some(commit) = logs.lost_commits(node).last() {
-                let entry = format_op_short(&commit.entry.op);
-                return Some(Self::new(fill!(strings::LOST_COMMITTED, lang, entry), Tint::Danger));
-            }
-            if rival(diagram, world, node).is_some() {
-                return Some(Self::new(strings::SPLIT_BRAIN.get(lang), Tint::Danger));
-            }
-        }
-        let lease = server.reads.lease_until_us.filter(|_| server.role == Role::Leader).map(|until_us| {
-            let now_us = node.clock.wall_us(diagram.now_us());
-            match elapsed_us(now_us, until_us).div_ceil(1_000) {
-                0 => strings::LEASE_EXPIRED.get(lang).to_owned(),
-                left_ms => fill!(strings::LEASE_LEFT, lang, ms = left_ms),
-            }
-        });
-        let facts: Vec<String> =
-            lease.into_iter().chain(read.map(|read| format_request(read, lang))).collect();
-        if let Some(first) = facts.first() {
-            return Some(Self { texts: [facts.join(" · "), first.clone()], tint: Tint::Neutral });
-        }
-        if is_non_member(world, node.id) {
-            return Some(Self::new(strings::NOT_A_MEMBER.get(lang), Tint::Neutral));
-        }
-        if let Some(tally) = Tally::new(world, history, node.id, server) {
-            return tally
-                .obstacle(lang)
-                .filter(|_| !diagram.is_masked(parts::COUNTS))
-                .map(|texts| Self { texts, tint: Tint::Warn });
-        }
-        let may_forget = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
-        (may_forget && server.current_term > 0 && server.leader_id.is_none())
-            .then(|| Self::new(follower_status(server, lang), Tint::Neutral))
+    });
+    let facts: Vec<String> = lease.into_iter().chain(read.map(|read| format_request(read, lang))).collect();
+    if let Some(first) = facts.first() {
+        return Some(Remark { texts: [facts.join(" · "), first.clone()], tint: Tint::Neutral });
     }
+    if is_non_member(world, node.id) {
+        return Some(Remark::new(strings::NOT_A_MEMBER.get(lang), Tint::Neutral));
+    }
+    if let Some(tally) = Tally::new(world, history, node.id, server) {
+        return tally
+            .obstacle(lang)
+            .filter(|_| !diagram.is_masked(parts::COUNTS))
+            .map(|texts| Remark { texts, tint: Tint::Warn });
+    }
+    let may_forget = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
+    (may_forget && server.current_term > 0 && server.leader_id.is_none())
+        .then(|| Remark::new(follower_status(server, lang), Tint::Neutral))
 }
 
 /// Returns another leader in the same term as the leader `node`.

@@ -1,12 +1,12 @@
 //! What a candidate or leader is counting towards a majority: first votes, then the replicas of its newest entry.
 
-use faultscope_framework::lab::diagram::Seats;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{MemberSet, Message, Role, Server, Value};
 
-use super::history::{Arrivals, RaftHistory, Subject, supporters};
+use super::history::{RaftHistory, Subject, supporters};
 use crate::raft::World;
 use crate::raft::strings::{self, format_op_short};
+use crate::raft_diagram::strings::VOTES;
 
 /// Returns whether `to` is `from`, or else is running and receives its messages.
 fn can_deliver(world: World<'_>, from: NodeId, to: NodeId) -> bool {
@@ -21,8 +21,7 @@ pub(super) fn is_reachable(world: World<'_>, from: NodeId, to: NodeId) -> bool {
 
 /// The tally of a candidate or leader.
 pub(super) struct Tally<'a> {
-    pub(super) id: NodeId,
-    pub(super) server: &'a Server,
+    server: &'a Server,
     subject: Subject,
     /// What the server itself is counting, whether or not it is cut off.
     pub(super) supported: Subject,
@@ -63,7 +62,7 @@ impl<'a> Tally<'a> {
             subject = if server.config.is_majority(receives) { Subject::Heard } else { Subject::Reachable };
             counted = server.config.voters().iter().filter(|&other| is_reachable(other)).collect();
         }
-        Some(Self { id, server, subject, supported, counted, is_stuck })
+        Some(Self { server, subject, supported, counted, is_stuck })
     }
 
     /// Returns the number of voters that count, and the number of all voters.
@@ -86,7 +85,7 @@ impl<'a> Tally<'a> {
         let text = match self.subject {
             Subject::Votes if server.role == Role::Leader => strings::ELECTED,
             Subject::Votes if server.role == Role::PreCandidate => strings::PRE_VOTES,
-            Subject::Votes => strings::VOTES,
+            Subject::Votes => VOTES,
             Subject::Reachable => strings::REACHES,
             Subject::Heard => strings::HEARS,
             Subject::Replicas if self.is_stuck => strings::CANNOT_COMMIT,
@@ -101,77 +100,5 @@ impl<'a> Tally<'a> {
             fill!(text, lang, entry, n = count, m = voters, t = server.current_term),
             if self.is_stuck { Severity::Warn } else { Severity::Normal },
         )
-    }
-
-    /// Returns whether two configurations must agree, so that no single count is a majority.
-    pub(super) fn is_joint(&self) -> bool {
-        !self.server.config.outgoing.is_empty()
-    }
-
-    /// Returns the number of seats, which is one for each member of each configuration that must agree.
-    pub(super) fn seat_count(&self) -> usize {
-        (self.server.config.outgoing.len() + self.server.config.members.len()) as usize
-    }
-
-    /// Returns the number of supporters and of voters, as in "3 of 5".
-    pub(super) fn figure(&self, arrivals: &Arrivals, lang: Lang) -> String {
-        let voters = self.server.config.voters();
-        let count = arrivals.servers.iter().filter(|&&voter| voters.contains(voter)).count();
-        fill!(strings::N_OF_M, lang, n = count, m = voters.len())
-    }
-
-    /// Draws the seats, and the outline of a majority of each configuration. `double_voters` have also voted for
-    /// another leader in this term.
-    pub(super) fn draw(
-        &self,
-        diagram: &mut Diagram<'_>,
-        seats: &Seats,
-        arrivals: &Arrivals,
-        double_voters: MemberSet,
-    ) {
-        let (tint, is_reached) = (Tint::Epoch(self.server.current_term), arrivals.succeeded_us.is_some());
-        let is_filled = is_reached && !diagram.is_masked("majority") && !diagram.is_hidden("majority");
-        let mut first = 0;
-        for members in [self.server.config.outgoing, self.server.config.members] {
-            let (count, needed) = (members.len() as usize, members.len() as usize / 2 + 1);
-            if count == 0 {
-                continue;
-            }
-            let voters: Vec<NodeId> =
-                arrivals.servers.iter().copied().filter(|&voter| members.contains(voter)).collect();
-            let name = (self.supported == Subject::Votes, first);
-            diagram.part("seats", |diagram| {
-                diagram.part("majority", |diagram| {
-                    diagram.part(if is_reached { "reached" } else { "majority" }, |diagram| {
-                        diagram.widgets(self.id).named(name).majority(
-                            seats,
-                            first..first + needed,
-                            tint,
-                            is_reached,
-                        );
-                    });
-                });
-                for index in 0..count {
-                    let (vote, part) = match voters.get(index) {
-                        Some(&voter) => {
-                            let state =
-                                if double_voters.contains(voter) { VoteState::No } else { VoteState::Yes };
-                            (Vote { label: voter.to_string(), state, tint }, "votes")
-                        }
-                        None if index == voters.len() && index + 1 == needed => (Vote::default(), "deciding"),
-                        None => (Vote::default(), "seats"),
-                    };
-                    diagram.part(part, |diagram| {
-                        diagram.widgets(self.id).named(name).seat(
-                            seats,
-                            first + index,
-                            &vote,
-                            is_filled && index < needed,
-                        );
-                    });
-                }
-            });
-            first += count;
-        }
     }
 }

@@ -1,22 +1,25 @@
 //! Places the servers on an ellipse, a panel for each one's role and log, and the clients.
 //!
 //! The layout depends only on the size of the diagram and of the cluster, so nothing moves during a run. Where the
-//! panels are too small for logs, or the variant is about comparing logs, those form a table instead.
+//! panels are too small for logs, or the logs are to be compared, those form a table instead.
 
 use faultscope_framework::lab::diagram::Seats;
 use faultscope_framework::lab::diagram::layout::largest_part_outside;
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::raft::{Params, Rule};
 
-use crate::raft::World;
+use super::values::Cluster;
 
 const MAX_RADIUS: f64 = 52.0;
 /// The width and height of the smallest panel, which holds two entries of a log.
 const MIN_PANEL: (f64, f64) = (66.0, 20.0);
+/// The most servers that have panels. Among more, a panel could be taken for a neighbour's.
+const MAX_PANELS: usize = 12;
 /// The space between a server and the panel beside it.
 const GAP: f64 = 7.0;
 /// The distance by which seats and halos may extend into the diagram's margin.
 pub(super) const OVERHANG: f64 = 9.0;
+/// The height of the table's title, and of its row of indexes.
+pub(super) const HEADING_HEIGHT: f64 = 14.0;
 /// The sizes of a client, from one with two lines of caption to a bare disc.
 const CLIENT_SIZES: [(f64, f64); 4] = [(120.0, 84.0), (88.0, 68.0), (60.0, 50.0), (BARE_CLIENT, BARE_CLIENT)];
 /// The diameter of a client without a caption.
@@ -53,7 +56,7 @@ pub(super) struct Layout {
 }
 
 /// What has to be placed.
-struct Cluster {
+struct Contents {
     /// The unit vector from the middle to each server.
     directions: Vec<Point>,
     /// The largest number of seats above one server.
@@ -62,28 +65,30 @@ struct Cluster {
 }
 
 impl Layout {
-    pub(super) fn new(world: World<'_>, mut area: Rect) -> Self {
-        let (count, params) = (world.servers().len(), world.params().copied().unwrap_or_default());
-        let cluster = Cluster {
-            directions: directions(world.config().servers.len().min(count), count),
-            // A joint configuration has two sets of seats.
-            seats: if params.allows_membership_changes() { 2 * count } else { count },
-            clients: world.clients().len(),
+    pub(super) fn new(cluster: &Cluster<'_>, mut area: Rect) -> Self {
+        let count = cluster.servers.len();
+        let contents = Contents {
+            directions: directions(cluster.initial_servers.min(count), count),
+            seats: cluster.max_seats,
+            clients: cluster.clients.len(),
         };
-        let beside = (!compares_logs(&params)).then(|| cluster.fit(area, None, 25.0)).flatten();
+        let beside = (!cluster.table.is_preferred).then(|| contents.fit(area, None, 25.0)).flatten();
         if let Some(layout) = beside {
             return layout;
         }
+        let headings = if cluster.table.title.is_empty() { 1.0 } else { 2.0 };
+        let table_height = cluster.table.rows.len() as f64 * 24.0 + headings * HEADING_HEIGHT;
         let table = Some(match area.width >= 490.0 {
             true => area.take_right((0.3 * area.width).clamp(190.0, 280.0)).inset(4.0, 0.0),
-            false => area.take_bottom((count as f64 * 24.0 + 14.0).min(0.34 * area.height)),
+            false => area.take_bottom(table_height.min(0.34 * area.height)),
         });
         area.take_bottom(4.0);
-        cluster.fit(area, table, 14.0).unwrap_or_else(|| {
+        contents.fit(area, table, 14.0).unwrap_or_else(|| {
             // The servers leave no corner free, so the clients get a row above them.
-            let mut row = area.take_top(if cluster.clients > 0 { BARE_CLIENT } else { 0.0 });
-            let clients = (0..cluster.clients).map(|_| row.take_left(BARE_CLIENT + GAP)).collect();
-            let servers = Cluster { clients: 0, ..cluster };
+            let mut row = area.take_top(if contents.clients > 0 { BARE_CLIENT } else { 0.0 });
+            let pitch = (BARE_CLIENT + GAP).min(row.width / contents.clients as f64);
+            let clients = (0..contents.clients).map(|_| row.take_left(pitch)).collect();
+            let servers = Contents { clients: 0, ..contents };
             let fitted = servers.fit(area, table, 6.0);
             Self { clients, ..fitted.unwrap_or_else(|| servers.arrange(area, table, 6.0)) }
         })
@@ -95,14 +100,6 @@ impl Layout {
     }
 }
 
-/// Returns whether a variant is about the contents of logs at particular indexes.
-fn compares_logs(params: &Params) -> bool {
-    params.allows_membership_changes()
-        || params.snapshot_after > 0
-        || !params.is_enabled(Rule::Leaders4)
-        || !params.is_enabled(Rule::UpToDate)
-}
-
 /// Returns the direction of each of `count` servers, clockwise from the top. Up to two that have joined the
 /// `initial` ones go into the gaps on the right and left, so that the others keep their directions.
 fn directions(initial: usize, count: usize) -> Vec<Point> {
@@ -112,7 +109,7 @@ fn directions(initial: usize, count: usize) -> Vec<Point> {
     turns.take(count).map(|turn| Point::default().polar(1.0, turn)).collect()
 }
 
-impl Cluster {
+impl Contents {
     /// Returns the layout with the largest servers, of at least `min_radius`, in which everything has room.
     fn fit(&self, area: Rect, table: Option<Rect>, min_radius: f64) -> Option<Layout> {
         let largest =
@@ -188,6 +185,9 @@ impl Cluster {
         let mut order: Vec<(i32, usize)> =
             layout.servers.iter().map(|place| -place.center.y as i32).zip(0..).collect();
         sort(&mut order);
+        if order.len() > MAX_PANELS {
+            order.clear();
+        }
         for (_, index) in order {
             let (place, direction) = (&mut layout.servers[index], self.directions[index]);
             let (x, anchor) = match direction.x < -0.01 {

@@ -1,0 +1,40 @@
+//! The diagram that the Raft lab and the playground's Raft challenge share: servers on a disc in the colour of their
+//! term, each with its role, votes and entries.
+//!
+//! It is drawn from the plain values in a [`Cluster`], and knows no protocol.
+
+mod layout;
+mod log;
+mod picture;
+mod tally;
+mod values;
+
+pub(crate) mod strings {
+    include!(concat!(env!("OUT_DIR"), "/raft_diagram/raft_diagram.rs"));
+}
+
+use faultscope_framework::lab::prelude::*;
+use faultscope_sim::World;
+
+pub(crate) use self::picture::draw;
+pub(crate) use self::values::{Cluster, Electorate, Log, Remark, Role, Server, Table, Tally, Timer};
+
+/// Returns the short name of a term, such as `T3`, or an empty string for term 0.
+pub(crate) fn term_label(term: u64) -> String {
+    if term == 0 { String::new() } else { format!("T{term}") }
+}
+
+/// Returns the direct controls, of which `request` is the one that sends a request.
+pub(crate) fn controls(world: &World, leader: Option<NodeId>, request: Control) -> Vec<Control> {
+    // The leader and its clockwise neighbours, as many as possible without forming a majority.
+    let mut minority: Vec<NodeId> = world.servers().map(|node| node.id).collect();
+    let first = minority.iter().position(|&id| Some(id) == leader).unwrap_or(0);
+    minority.rotate_left(first);
+    minority.truncate(minority.len() / 2);
+    vec![
+        Control::crash(strings::CRASH_LEADER, world, leader),
+        request,
+        Control::partition(strings::PARTITION_NETWORK, world, minority),
+        Control::heal(world),
+    ]
+}

@@ -1,0 +1,148 @@
+//! Draws the servers' logs, which all show the same indexes: beside each server, or as the rows of a table.
+
+use faultscope_framework::lab::prelude::*;
+
+use super::layout::{HEADING_HEIGHT, Layout};
+use super::strings;
+use super::values::Cluster;
+
+const MIN_CELL_WIDTH: f64 = 30.0;
+/// The largest distance from one entry to the next, unless their labels need more.
+const MAX_PITCH: f64 = 46.0;
+/// The number of entries at the end of each log that determine the width of the cells.
+const MEASURED_ENTRIES: u64 = 8;
+/// The width of the servers' names in the table.
+const NAME_WIDTH: f64 = 28.0;
+
+/// The part of the logs that one frame shows.
+pub(super) struct Logs<'a> {
+    cluster: &'a Cluster<'a>,
+    /// The last index of the longest log.
+    last_index: u64,
+    /// The visible indexes, or `None` while no log has an entry.
+    pub(super) window: Option<StripWindow>,
+    /// The distance from one entry to the next, in pixels.
+    pitch: f64,
+}
+
+fn title_height(cluster: &Cluster<'_>) -> f64 {
+    if cluster.table.title.is_empty() { 0.0 } else { HEADING_HEIGHT }
+}
+
+/// Returns the number of columns of logs in the table. Two keep the rows tall enough for their labels.
+fn table_columns(table: Rect, cluster: &Cluster<'_>) -> usize {
+    if table.height - title_height(cluster) - HEADING_HEIGHT < 16.0 * cluster.table.rows.len() as f64 {
+        2
+    } else {
+        1
+    }
+}
+
+impl<'a> Logs<'a> {
+    pub(super) fn new(cluster: &'a Cluster<'a>, layout: &Layout, diagram: &Diagram<'_>) -> Self {
+        let last_indexes = cluster.servers.iter().map(|server| server.log.last_index);
+        let (last_index, longest) = last_indexes.zip(0..).max().unwrap_or_default();
+        let cell_width = (last_index.saturating_sub(MEASURED_ENTRIES)..=last_index)
+            .filter_map(|index| (cluster.entry)(longest, index))
+            .map(|chip| font::CAPTION.width_of(&chip.label) + 1.0)
+            .fold(MIN_CELL_WIDTH, f64::max);
+        let (width, cell_width) = match layout.table {
+            Some(table) => {
+                (table.column(0, table_columns(table, cluster), 6.0).width - NAME_WIDTH, cell_width)
+            }
+            None => {
+                let narrowest = layout.servers.iter().map(|place| place.panel.width).fold(f64::MAX, f64::min);
+                (narrowest, cell_width.max(0.62 * layout.radius))
+            }
+        };
+        // Empty logs get one empty slot each if a lesson or a title refers to them.
+        let is_named = diagram.is_lit("logs") || layout.table.is_some() && title_height(cluster) > 0.0;
+        let end = last_index.max(u64::from(is_named)) + 1;
+        let widest = StripWindow::newest(1..end, width, cell_width);
+        let first = cluster.pinned_index.map_or(widest.first, |index| index.clamp(1, widest.first));
+        let window = StripWindow { first, slots: end - widest.first };
+        Self {
+            cluster,
+            last_index,
+            window: (window.slots > 0 && !diagram.is_hidden("logs")).then_some(window),
+            pitch: (width / widest.slots as f64).min(MAX_PITCH.max(cell_width + 3.0)),
+        }
+    }
+
+    /// Draws the log of the server at `position` in `row`. `alignment` is 0 for the left end of the row and 1 for the
+    /// right.
+    pub(super) fn draw(&self, diagram: &mut Diagram<'_>, position: usize, row: Rect, alignment: f64) {
+        let Some(window) = self.window else { return };
+        let width = self.pitch * window.slots as f64;
+        let rect = Rect { x: row.x + alignment * (row.width - width), width, ..row };
+        let (id, log) = (self.cluster.servers[position].id, self.cluster.servers[position].log);
+        diagram.part("logs", |diagram| {
+            if window.first > 1 && log.last_index < window.first {
+                return self.draw_lag(diagram, id, log.last_index, rect);
+            }
+            let snapshot = diagram.localize(strings::SNAPSHOT);
+            let mut widgets = diagram.widgets(id);
+            widgets.strip(rect, window, &|index| (self.cluster.entry)(position, index));
+            if log.snapshot_index >= window.first {
+                let width = window.edge_x(rect, log.snapshot_index + 1) - rect.x;
+                let range = format!("≤{}", log.snapshot_index);
+                let labels = [format!("{snapshot} {range}"), snapshot.to_owned()];
+                let fitting = labels.into_iter().find(|label| font::CAPTION.width_of(label) + 3.0 <= width);
+                let chip = Chip::new(fitting.unwrap_or(range), Tint::Neutral);
+                widgets.named("snapshot").chip(Rect { width, ..rect }.inset(1.5, 0.0), &chip);
+            }
+            if log.is_lagging && log.last_index + 1 < window.indices().end {
+                let x = window.edge_x(rect, log.last_index + 1);
+                self.draw_lag(diagram, id, log.last_index, Rect { x, width: rect.right() - x, ..rect });
+            }
+        });
+    }
+
+    /// Writes in `rect` how many entries follow `last_index` in the longest log.
+    fn draw_lag(&self, diagram: &mut Diagram<'_>, id: NodeId, last_index: u64, rect: Rect) {
+        let missing = self.last_index - last_index;
+        let labels = [&*fill!(strings::BEHIND, diagram.lang(), n = missing), &format!("−{missing}")];
+        let mut widgets = diagram.widgets(id).named("behind");
+        widgets.pen().rect(rect.inset(1.5, 0.0), 3.0, Style::fill(ColorToken::Sunk));
+        widgets.first_fitting(rect, &labels, font::BODY.middle(), ColorToken::Warn);
+    }
+
+    /// Draws the table's title, a row of indexes, and the servers' rows.
+    pub(super) fn draw_table(&self, diagram: &mut Diagram<'_>, table: Rect) {
+        let Some(window) = self.window else { return };
+        let cluster = self.cluster;
+        let columns = table_columns(table, cluster);
+        let lines = cluster.table.rows.len().div_ceil(columns);
+        let mut rows =
+            table.centered(table.width, title_height(cluster) + HEADING_HEIGHT + 30.0 * lines as f64);
+        let (title, header) = (rows.take_top(title_height(cluster)), rows.take_top(HEADING_HEIGHT));
+        diagram.part("logs", |diagram| {
+            diagram.widgets(None).named("title").text(
+                title,
+                cluster.table.title,
+                font::BODY,
+                ColorToken::InkSoft,
+            );
+            for column in 0..columns {
+                let mut header = header.column(column, columns, 6.0);
+                header.take_left(NAME_WIDTH);
+                for index in window.indices() {
+                    let mut widgets = diagram.widgets(None).named(("index", column, index));
+                    let (rect, label) = (header.take_left(self.pitch), index.to_string());
+                    widgets.first_fitting(rect, &[&label], font::CAPTION.middle(), ColorToken::Quiet);
+                }
+            }
+            for (index, &position) in cluster.table.rows.iter().enumerate() {
+                let mut row = rows.row(index % lines, lines, 3.0).column(index / lines, columns, 6.0);
+                let (rect, server) = (row.take_left(NAME_WIDTH), &cluster.servers[position]);
+                diagram.widgets(server.id).named("row").text(
+                    rect,
+                    &server.name,
+                    font::BODY.bold(),
+                    ColorToken::Ink,
+                );
+                self.draw(diagram, position, row, 0.0);
+            }
+        });
+    }
+}

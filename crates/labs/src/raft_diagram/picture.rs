@@ -1,0 +1,359 @@
+//! Draws one frame: the disc on which the servers stand, each server with its panel, and the clients.
+
+use faultscope_framework::lab::diagram::Seats;
+use faultscope_framework::lab::prelude::*;
+
+use super::layout::{Layout, OVERHANG};
+use super::log::Logs;
+use super::strings;
+use super::values::{Cluster, Electorate, Remark, Role, Server, Tally, Timer};
+
+const REMARK_HEIGHT: f64 = 16.0;
+/// The smallest height of a row of seats, which then have no names.
+const MIN_SEATS_HEIGHT: f64 = 16.0;
+/// The smallest font size of the count in the middle of the disc, in pixels.
+const MIN_FIGURE_SIZE: f32 = 20.0;
+
+/// The inputs to one frame.
+struct Picture<'a> {
+    cluster: &'a Cluster<'a>,
+    layout: Layout,
+    logs: Logs<'a>,
+}
+
+/// Draws a cluster. Returns, for each server, the unused part of its panel and the alignment of text in it.
+pub(crate) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anchor)> {
+    let layout = Layout::new(cluster, diagram.area());
+    let picture = Picture { cluster, logs: Logs::new(cluster, &layout, diagram), layout };
+    picture.draw_disc(diagram);
+    let tallies = cluster.servers.iter().filter_map(|server| Some((server.id, server.tally.as_ref()?)));
+    let victory = tallies.filter(|(_, tally)| tally.is_victory).max_by_key(|(_, tally)| tally.succeeded_us);
+    let (mut unplaced, mut unused) = (Vec::new(), Vec::new());
+    for (position, (server, place)) in cluster.servers.iter().zip(&picture.layout.servers).enumerate() {
+        let leftover = picture.draw_server(diagram, position, victory);
+        unplaced.extend(leftover.remark.map(|remark| (server.id, server.name.clone(), remark)));
+        unused.push((leftover.space, place.anchor));
+    }
+    for ((id, remark), &rect) in cluster.clients.iter().zip(&picture.layout.clients) {
+        let remark = draw_client(diagram, *id, remark.as_ref(), rect);
+        unplaced.extend(remark.map(|remark| (*id, id.to_string(), remark)));
+    }
+    if let Some(table) = picture.layout.table {
+        picture.logs.draw_table(diagram, table);
+    }
+    picture.draw_zones(diagram);
+    picture.draw_unplaced(diagram, &unplaced);
+    if let Some((_, tally)) = victory
+        && let Some(electorate) = tally.sole_electorate()
+    {
+        picture.draw_figure(diagram, electorate, tally.term);
+    }
+    unused
+}
+
+/// What a panel had no room for, and the room that it did not need.
+struct Leftover<'a> {
+    tally: Option<&'a Tally>,
+    remark: Option<&'a Remark>,
+    space: Rect,
+}
+
+/// Draws a client with its latest request. Returns a violation for which its caption has no room.
+fn draw_client<'a>(
+    diagram: &mut Diagram<'_>,
+    id: NodeId,
+    remark: Option<&'a Remark>,
+    rect: Rect,
+) -> Option<&'a Remark> {
+    let mut style = diagram.node_style(id, NodeShape::Disc);
+    if let Some(remark) =
+        remark.filter(|remark| remark.tint == Tint::Danger || style.status_tint == Tint::Neutral)
+    {
+        remark.text(rect.width).clone_into(&mut style.status);
+        (style.tint, style.status_tint) = (remark.tint, remark.tint);
+    }
+    if rect.width < 70.0 {
+        style.name.clear();
+    }
+    diagram.captioned_disc(id, rect, &style);
+    remark.filter(|remark| remark.tint == Tint::Danger && font::CAPTION.width_of(&style.status) > rect.width)
+}
+
+impl<'a> Picture<'a> {
+    /// Draws the disc, with a gap around each server.
+    fn draw_disc(&self, diagram: &mut Diagram<'_>) {
+        diagram.backdrop(self.layout.ellipse);
+        for (server, place) in self.cluster.servers.iter().zip(&self.layout.servers) {
+            let mut widgets = diagram.widgets(server.id).behind().named("gap");
+            widgets.pen().circle(place.center, 1.1 * self.layout.radius, Style::fill(ColorToken::Sheet));
+        }
+    }
+
+    /// Divides the disc between the zones, if there are several, and names each.
+    fn draw_zones(&self, diagram: &mut Diagram<'_>) {
+        let middle = self.layout.ellipse.center();
+        let servers: Vec<_> = self.cluster.servers.iter().zip(&self.layout.servers).collect();
+        if servers.iter().all(|(server, _)| server.zone == 0) {
+            return;
+        }
+        let mut previous = servers.last().map_or(middle, |(_, place)| place.center);
+        for zone in servers.chunk_by(|(one, _), (other, _)| one.zone == other.zone) {
+            let (first, count) = (zone[0], zone.len());
+            let border = middle.lerp(previous.lerp(first.1.center, 0.5), 1.05);
+            let mut widgets = diagram.widgets(None).behind();
+            widgets.pen().line(middle, border, Style::stroke(ColorToken::Rule, 1.0).dashed(2.0, 4.0));
+            let rim = zone[(count - 1) / 2].1.center.lerp(zone[count / 2].1.center, 0.5);
+            let rect = Rect::from_center(rim.towards(middle, self.layout.radius + 22.0), 24.0, REMARK_HEIGHT);
+            if diagram.is_free(rect) {
+                let (name, font) = (format!("z{}", first.0.zone + 1), font::TITLE.middle());
+                diagram.widgets(None).named(("zone", first.0.id)).text(
+                    rect,
+                    &name,
+                    font,
+                    ColorToken::InkSoft,
+                );
+            }
+            previous = zone[count - 1].1.center;
+        }
+    }
+
+    /// Draws the server at `position` and its panel. `victory` is the latest tally that has just succeeded, with its owner.
+    fn draw_server(
+        &self,
+        diagram: &mut Diagram<'_>,
+        position: usize,
+        victory: Option<(NodeId, &Tally)>,
+    ) -> Leftover<'a> {
+        let (server, radius) = (&self.cluster.servers[position], self.layout.radius);
+        let (id, center) = (server.id, self.layout.servers[position].center);
+        let mut style = diagram.node_style(id, NodeShape::Disc);
+        if let Some(term) = server.term {
+            style.subtitle = fill!(strings::TERM, diagram.lang(), term);
+            if font::CAPTION.width_of(&style.subtitle) > 1.44 * radius {
+                style.subtitle = format!("T{term}");
+            }
+        }
+        if server.role == Some(Role::Stopped) {
+            style.tint = Tint::Danger;
+        }
+        style.timer_arc = style.timer_arc.filter(|_| server.timer.is_some());
+        // A lesson holds an election at the winning vote, and crowns the winner in its next beat.
+        let held = victory.filter(|(_, tally)| diagram.has_focus() && tally.is_vote);
+        let is_held = held.is_some_and(|(winner, _)| winner == id);
+        if is_held {
+            style.outline = Outline::Tentative;
+        }
+        diagram.server_disc(id, center, radius, &style);
+        if server.timer.is_some() || is_held {
+            self.draw_timer(diagram, id, center, server.timer.unwrap_or_default(), style.tint);
+        }
+        let title = match held {
+            _ if is_held => None,
+            Some((_, tally)) if tally.is_supported_by(id) => {
+                Some((diagram.localize(strings::VOTE_COUNTED), self.title_font(0.24), style.tint.text()))
+            }
+            _ => server.role.and_then(|role| self.title(diagram, role, style.tint)),
+        };
+        let leftover = self.draw_panel(diagram, position, title);
+        if let Some(tally) = leftover.tally {
+            let seats = Seats::above(center, radius, tally.seat_count());
+            tally.draw(diagram, id, &seats, self.cluster.servers);
+            if let Some(electorate) = tally.sole_electorate().filter(|_| tally.is_victory) {
+                let needed = electorate.size / 2 + 1;
+                diagram.part("majority", |diagram| diagram.widgets(id).rays(&seats, needed, style.tint));
+            }
+        } else if style.outline == Outline::Thick {
+            diagram.part("crown", |diagram| self.draw_crown(diagram, id, center, style.tint));
+        }
+        leftover
+    }
+
+    fn draw_crown(&self, diagram: &mut Diagram<'_>, id: NodeId, center: Point, tint: Tint) {
+        diagram.widgets(id).crown(center, self.layout.radius, tint);
+        if diagram.is_lit("crown") {
+            // The halo of a server at the edge is narrower, so that it stays in view.
+            let (view, radius) = (diagram.area().inflated(OVERHANG), self.layout.radius);
+            let room_x = (center.x - view.x).min(view.right() - center.x);
+            let room_y = (center.y - view.y).min(view.bottom() - center.y);
+            let width = (room_x.min(room_y) - radius).min(0.45 * radius);
+            let mut widgets = diagram.widgets(id).behind().named("halo");
+            for (share, opacity) in [(1.0, 0.45), (0.45, 0.9)] {
+                widgets.pen().circle(center, radius + share * width, Style::fill(tint.fill()).faded(opacity));
+            }
+        }
+    }
+
+    /// Draws the ring around a server, on which an arc shows the part of its timeout that is left.
+    fn draw_timer(&self, diagram: &mut Diagram<'_>, id: NodeId, center: Point, timer: Timer, tint: Tint) {
+        let (radius, width) = (0.96 * self.layout.radius, (0.07 * self.layout.radius as f32).max(2.0));
+        let Timer { remaining, refilled_from } = timer;
+        let lit = Style::stroke(ColorToken::Accent, 1.7 * width).rounded();
+        let style = match diagram.is_lit("timers") {
+            true => lit,
+            false => Style::stroke(tint.stroke(), width).rounded().faded(0.7),
+        };
+        diagram.part("timers", |diagram| {
+            diagram.widgets(id).named("ring").pen().circle(
+                center,
+                radius,
+                Style::stroke(ColorToken::Sunk, width),
+            );
+            diagram.widgets(id).exact().pen().arc(center, radius, 0.0, remaining, style);
+            let refilled = refilled_from.filter(|&from| from < remaining && diagram.is_lit("refills"));
+            let Some(from) = refilled else { return };
+            diagram.part("refills", |diagram| {
+                for style in [Style::stroke(ColorToken::WashStrong, 3.4 * width).rounded(), lit] {
+                    diagram.widgets(id).exact().pen().arc(center, radius, from, remaining - from, style);
+                }
+            });
+        });
+    }
+
+    /// Returns a font whose size is a fraction of the servers' radius.
+    fn title_font(&self, fraction: f64) -> TextStyle {
+        TextStyle::sans(((fraction * self.layout.radius) as f32).round().max(font::TITLE.size))
+    }
+
+    /// Returns a server's role or fault. While a lesson points to something else, followers have no title.
+    fn title(
+        &self,
+        diagram: &Diagram<'_>,
+        role: Role,
+        tint: Tint,
+    ) -> Option<(&'static str, TextStyle, ColorToken)> {
+        let (plain, bold) = (self.title_font(0.26), self.title_font(0.28).bold());
+        let (font, color) = match role {
+            Role::Frozen => (plain.bold(), ColorToken::Warn),
+            Role::Crashed | Role::Stopped => (plain.bold(), ColorToken::Danger),
+            Role::Leader => (self.title_font(0.33).bold(), tint.text()),
+            Role::Candidate | Role::PreCandidate => (bold, tint.text()),
+            Role::Follower if diagram.has_focus() && !diagram.is_lit("roles") => return None,
+            Role::Follower => (plain, ColorToken::InkSoft),
+        };
+        Some((diagram.localize(role.title()), font, color))
+    }
+
+    /// Draws a server's title, log, count of replicas and remark, from the top. If space is short, the title is left
+    /// out first and the log last.
+    fn draw_panel(
+        &self,
+        diagram: &mut Diagram<'_>,
+        position: usize,
+        title: Option<(&str, TextStyle, ColorToken)>,
+    ) -> Leftover<'a> {
+        let (Server { id, tally, remark, .. }, place) =
+            (&self.cluster.servers[position], &self.layout.servers[position]);
+        let (id, tally, remark) = (*id, tally.as_ref(), remark.as_ref());
+        let replicas = tally.filter(|tally| !tally.is_vote);
+        let (mut panel, row) = (place.panel, self.layout.row_height());
+        diagram.panel(id, Rect { height: panel.height.min(2.0 * row), ..panel });
+        let mut spare = panel.height;
+        let mut claim = |is_wanted: bool, min: f64, max: f64| {
+            let height = if is_wanted && spare >= min { spare.min(max) } else { 0.0 };
+            spare -= height;
+            height
+        };
+        let has_log = self.logs.window.is_some() && self.layout.table.is_none();
+        let log_height = claim(has_log, 0.0, row);
+        let seats_height = claim(replicas.is_some(), MIN_SEATS_HEIGHT, row + 6.0);
+        let has_width = |remark: &Remark| font::CAPTION.width_of(remark.text(panel.width)) <= panel.width;
+        let remark_height = claim(remark.is_some_and(has_width), 13.0, REMARK_HEIGHT);
+        let title_height = claim(true, 15.0, if place.anchor == Anchor::Middle { 0.8 * row } else { row });
+        if !has_log && place.anchor != Anchor::Middle {
+            // The title is level with the server.
+            panel.take_top((place.center.y - title_height / 2.0 - panel.y).min(spare));
+        }
+        let alignment = match place.anchor {
+            Anchor::Start => 0.0,
+            Anchor::Middle => 0.5,
+            Anchor::End => 1.0,
+        };
+        let title_row = panel.take_top(title_height);
+        if let Some((text, font, color)) = title.filter(|_| title_height > 0.0) {
+            let font = TextStyle { size: font.size.min((title_height / 1.15) as f32), ..font };
+            let font = if font.width_of(text) > panel.width {
+                TextStyle { size: font::CAPTION.size, ..font }
+            } else {
+                font
+            };
+            diagram.part("roles", |diagram| {
+                let mut widgets = diagram.widgets(id).named(text);
+                widgets.first_fitting(title_row.inset(1.5, 0.0), &[text], font.anchored(place.anchor), color);
+            });
+        }
+        if has_log {
+            self.logs.draw(diagram, position, panel.take_top(log_height).inset(0.0, 0.5), alignment);
+        }
+        if let Some(tally) = replicas.filter(|_| seats_height > 0.0) {
+            let mut rect = panel.take_top(seats_height).inset(1.5, 0.0);
+            rect.take_top(3.0);
+            let seats = Seats::in_row(rect, tally.seat_count(), alignment);
+            tally.draw(diagram, id, &seats, self.cluster.servers);
+        }
+        if let Some(remark) = remark.filter(|_| remark_height > 0.0) {
+            let (rect, font) = (panel.take_top(remark_height), font::BODY.anchored(place.anchor));
+            let font =
+                if remark_height < REMARK_HEIGHT { font::CAPTION.anchored(place.anchor) } else { font };
+            diagram.widgets(id).named("remark").text(rect, remark.text(rect.width), font, remark.tint.text());
+        }
+        Leftover {
+            tally: tally.filter(|_| seats_height == 0.0),
+            remark: remark.filter(|_| remark_height == 0.0),
+            space: panel,
+        }
+    }
+
+    /// Lists remarks that did not fit beside their nodes in the middle of the disc, those about a violation or a term
+    /// first. Each comes with its node's id and name.
+    fn draw_unplaced(&self, diagram: &mut Diagram<'_>, remarks: &[(NodeId, String, &Remark)]) {
+        let (middle, width) =
+            (self.layout.ellipse.center(), self.layout.ellipse.width - 2.0 * self.layout.radius);
+        let is_first =
+            |(.., remark): &&(NodeId, String, &Remark)| matches!(remark.tint, Tint::Danger | Tint::Epoch(_));
+        let ordered = remarks.iter().filter(is_first).chain(remarks.iter().filter(|it| !is_first(it)));
+        for (id, name, remark) in ordered.take(3) {
+            let text = format!("{name}: {}", remark.text(width - 28.0));
+            let line = |offset: f64| {
+                let center = middle + Point::new(0.0, offset * REMARK_HEIGHT);
+                Rect::from_center(center, font::CAPTION.width_of(&text), REMARK_HEIGHT)
+            };
+            if let Some(rect) = [0.0, 1.0, -1.0].map(line).into_iter().find(|rect| diagram.is_free(*rect)) {
+                diagram.widgets(*id).named("remark").text(rect, &text, font::CAPTION, remark.tint.text());
+            }
+        }
+    }
+
+    /// Writes "3 of 5" and "a majority" in the middle of the disc. Where titles or seats are in the way, they shrink,
+    /// then move up, and at last leave only the numbers.
+    fn draw_figure(&self, diagram: &mut Diagram<'_>, electorate: &Electorate, term: u64) {
+        let ellipse = self.layout.ellipse;
+        let figure =
+            fill!(strings::N_OF_M, diagram.lang(), n = electorate.supporters.len(), m = electorate.size);
+        let texts = [figure.as_str(), diagram.localize(strings::A_MAJORITY)];
+        let color = Tint::Epoch(term).text();
+        let full_size = 0.16 * ellipse.width.min(ellipse.height) as f32;
+        for (line_count, level) in [(2, 0.54), (2, 0.42), (1, 0.54), (1, 0.42)] {
+            for scale in [1.0_f32, 0.85, 0.7] {
+                let size = (scale * full_size).round().max(MIN_FIGURE_SIZE);
+                let fonts = [
+                    TextStyle { size, ..font::NUMERAL },
+                    TextStyle { size: (0.3 * size).max(15.0), ..font::NOTE },
+                ];
+                let lines = || texts.into_iter().zip(fonts).take(line_count);
+                let height_of = |font: TextStyle| 1.15 * f64::from(font.size);
+                let width = lines().map(|(text, font)| font.width_of(text)).fold(0.0, f64::max);
+                let height: f64 = lines().map(|(_, font)| height_of(font)).sum();
+                let mut rect = Rect::from_center(ellipse.at(0.5, level), width, height);
+                if diagram.is_free(rect) {
+                    diagram.part("majority", |diagram| {
+                        for (text, font) in lines() {
+                            let line = rect.take_top(height_of(font));
+                            diagram.widgets(None).named(text).text(line, text, font.middle(), color);
+                        }
+                    });
+                    return;
+                }
+            }
+        }
+    }
+}

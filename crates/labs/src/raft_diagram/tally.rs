@@ -1,0 +1,71 @@
+//! Draws a tally as seats, which fill up to the outline of a majority.
+
+use faultscope_framework::lab::diagram::Seats;
+use faultscope_framework::lab::prelude::*;
+
+use super::values::{Electorate, Server, Tally};
+
+impl Tally {
+    /// Returns the only electorate, or `None` if two must agree, so that no single count is a majority.
+    pub(super) fn sole_electorate(&self) -> Option<&Electorate> {
+        self.electorates.first().filter(|_| self.electorates.len() == 1)
+    }
+
+    pub(super) fn seat_count(&self) -> usize {
+        self.electorates.iter().map(|electorate| electorate.size).sum()
+    }
+
+    pub(super) fn is_supported_by(&self, id: NodeId) -> bool {
+        self.electorates.iter().any(|electorate| electorate.supporters.contains(&id))
+    }
+
+    /// Draws the seats of the server `id`, and the outline of a majority of each electorate.
+    pub(super) fn draw(&self, diagram: &mut Diagram<'_>, id: NodeId, seats: &Seats, servers: &[Server]) {
+        let (tint, is_reached) = (Tint::Epoch(self.term), self.succeeded_us.is_some());
+        let is_filled = is_reached && !diagram.is_masked("majority") && !diagram.is_hidden("majority");
+        let mut first = 0;
+        for Electorate { size, supporters } in &self.electorates {
+            let (needed, name) = (size / 2 + 1, (self.is_vote, first));
+            diagram.part("seats", |diagram| {
+                diagram.part("majority", |diagram| {
+                    diagram.part(if is_reached { "reached" } else { "majority" }, |diagram| {
+                        diagram.widgets(id).named(name).majority(
+                            seats,
+                            first..first + needed,
+                            tint,
+                            is_reached,
+                        );
+                    });
+                });
+                for index in 0..*size {
+                    let (vote, part) = match supporters.get(index) {
+                        Some(voter) => {
+                            let state = if self.double_voters.contains(voter) {
+                                VoteState::No
+                            } else {
+                                VoteState::Yes
+                            };
+                            let server = servers.iter().find(|server| server.id == *voter);
+                            let label =
+                                server.map_or_else(|| voter.to_string(), |server| server.name.clone());
+                            (Vote { label, state, tint }, "votes")
+                        }
+                        None if index == supporters.len() && index + 1 == needed => {
+                            (Vote::default(), "deciding")
+                        }
+                        None => (Vote::default(), "seats"),
+                    };
+                    diagram.part(part, |diagram| {
+                        diagram.widgets(id).named(name).seat(
+                            seats,
+                            first + index,
+                            &vote,
+                            is_filled && index < needed,
+                        );
+                    });
+                }
+            });
+            first += size;
+        }
+    }
+}
