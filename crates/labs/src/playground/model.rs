@@ -14,7 +14,7 @@ use super::protocol::server::Call;
 use super::protocol::service::ServiceKind;
 use super::protocol::setup::SETUP_CLIENT;
 use super::protocol::transactions::Plan;
-use super::protocol::{Challenge, Operation, Params, PlaygroundNode, Request, abbreviate};
+use super::protocol::{Challenge, Operation, Params, PlaygroundNode, Request, abbreviate, parse_body};
 use super::strings::command::Parsed;
 use super::strings::{command, setting};
 use super::{World, properties};
@@ -64,7 +64,11 @@ pub(super) fn handler_call(
     let current = servers().find(|(id, _)| runs_handler && step.node == Some(*id));
     let (node, server) = current.or_else(|| servers().find(|(_, server)| server.failure().is_some()))?;
     let params = world.params()?;
-    let message = |src: &str, body| format!(r#"{{"src":"{src}","body":{}}}"#, abbreviate(body, 400));
+    let message = |src: &str, body: &str| {
+        // Parsing changes how some numbers are written, so it is avoided where nothing is hidden.
+        let visible = body.contains(r#""_"#).then(|| parse_body(body).to_string());
+        format!(r#"{{"src":"{src}","body":{}}}"#, abbreviate(visible.as_deref().unwrap_or(body), 400))
+    };
     let argument = match &server.call {
         Call::Init => String::new(),
         Call::Topology => r#"{"body":{"type":"topology",…}}"#.to_owned(),

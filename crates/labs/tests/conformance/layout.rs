@@ -12,6 +12,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(small_diagrams_never_cut_off_a_value),
     once!(small_diagrams_keep_the_main_values),
     once!(playground_services_and_large_clusters_are_legible),
+    once!(playground_raft_is_legible),
     per_lab!(uniquely_named_nodes_do_not_show_their_ids),
     per_lab!(diagrams_aggregate_at_the_largest_settings),
     per_lab!(diagrams_are_the_same_after_seeking_back),
@@ -78,6 +79,21 @@ fn playground_services_and_large_clusters_are_legible() {
         let mut session = faultscope_labs::open(&spec).expect("the run should open");
         session.advance(1_000_000, 1_000);
         assert_eq!(layout_problems(&session, session.now_us(), true), [], "{servers} servers");
+    }
+}
+
+/// The other checks run the starter, which neither replicates entries nor loads snapshots.
+fn playground_raft_is_legible() {
+    for servers in [1, 3, 4, 7, 25] {
+        let faults = "@1000000cut.n1;@1500000crash.n1;@1800000restart.n1;@2000000heal";
+        let spec =
+            format!("playground:raft;r1;s1;servers={servers};code=solution;think_us=1000-2000;{faults}");
+        let mut session = faultscope_labs::open(&spec).expect("the run should open");
+        session.seek_step(0);
+        for at_us in [1_400_000, 1_700_000, 2_100_000] {
+            session.advance(at_us, 1_000);
+            assert_eq!(layout_problems(&session, session.now_us(), true), [], "{spec};t{}", session.step());
+        }
     }
 }
 

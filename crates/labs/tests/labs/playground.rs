@@ -4,6 +4,7 @@ mod conventions;
 mod monotonic;
 mod mutants;
 mod names;
+mod raft_diagram;
 mod search;
 mod service_replies;
 mod services;

@@ -184,7 +184,7 @@ impl faultscope_core::Message for Message {
 impl Serialize for Message {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(Some(1))?;
-        map.serialize_entry(faultscope_core::Message::name(self), &parse_for_display(&self.json))?;
+        map.serialize_entry(faultscope_core::Message::name(self), &parse_body(&self.json))?;
         map.end()
     }
 }
@@ -203,6 +203,16 @@ pub(super) fn parse_for_display(json: &str) -> Value {
     let mut value = serde_json::from_str(json).unwrap_or_else(|_| json.into());
     quote_floats(&mut value);
     value
+}
+
+/// Like [`parse_for_display`], for a message's body. Omits the fields whose names begin with an underscore, in which
+/// programs send what is not meant to be read.
+pub(super) fn parse_body(json: &str) -> Value {
+    let mut body = parse_for_display(json);
+    if let Some(fields) = body.as_object_mut() {
+        fields.retain(|name, _| !name.starts_with('_'));
+    }
+    body
 }
 
 /// Returns whether two JSON texts have the same value. The order of an object's fields does not matter.

@@ -2,10 +2,11 @@
 
 use faultscope_framework::lab::prelude::*;
 
+use super::reports::{status_of, voters};
 use crate::playground::Node;
-use crate::playground::protocol::{PlaygroundNode, parse_for_display};
+use crate::playground::protocol::{Challenge, PlaygroundNode, parse_for_display};
 
-/// Returns whether a node has the JavaScript API, and so a label, a state and a disk.
+/// Returns whether a node has the JavaScript API, and so a label and a state.
 fn runs_javascript(node: Node<'_>) -> bool {
     let params = node.params().filter(|_| !node.id.is_client());
     params.is_some_and(|params| !params.program.is_binary() && params.service_at(node.id).is_none())
@@ -19,6 +20,13 @@ pub(super) fn cheap_state(node: Node<'_>) -> Map<String, Value> {
             fields.insert("pending".to_owned(), client.pending.len().into());
         }
         Some(PlaygroundNode::Server(server)) => {
+            if let Some(params) = node.params().filter(|params| params.challenge == Challenge::Raft) {
+                let status = status_of(node);
+                let votes = voters(node).into_iter().map(|id| Value::from(params.name_of(id)));
+                fields.insert("role".to_owned(), status.map_or(Value::Null, |it| it.role.name().into()));
+                fields.insert("term".to_owned(), status.map_or(Value::Null, |it| it.term.into()));
+                fields.insert("votes".to_owned(), votes.collect());
+            }
             match runs_javascript(node) {
                 true => fields.insert("label".to_owned(), json!(server.label)),
                 false => fields.insert("stderr".to_owned(), json!(server.log)),
@@ -32,12 +40,10 @@ pub(super) fn cheap_state(node: Node<'_>) -> Map<String, Value> {
         }
         None => {}
     }
-    if runs_javascript(node) {
-        let stored = if node.machine().is_some() { node.newest_stable() } else { node.durable() };
-        fields.insert(
-            "stored".to_owned(),
-            stored.and_then(Option::as_deref).map_or(Value::Null, parse_for_display),
-        );
+    let stored = if node.machine().is_some() { node.newest_stable() } else { node.durable() };
+    let stored = stored.and_then(Option::as_deref);
+    if runs_javascript(node) || stored.is_some() {
+        fields.insert("stored".to_owned(), stored.map_or(Value::Null, parse_for_display));
     }
     fields
 }

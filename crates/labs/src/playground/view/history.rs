@@ -5,20 +5,24 @@ use std::sync::Arc;
 use faultscope_framework::lab::operation_cost::OperationCost;
 use faultscope_framework::lab::prelude::*;
 
+use super::reports::Reports;
 use crate::playground::protocol::go_log::without_timestamp;
-use crate::playground::protocol::{Answer, Note, Operation, PlaygroundNode, Reply};
+use crate::playground::protocol::{Answer, Challenge, Note, Operation, PlaygroundNode, Reply};
 use crate::playground::{Step, World};
 
 /// The clients' view of the run.
 #[derive(Clone, Default)]
 pub(in crate::playground) struct Observations {
     pub(super) cost: OperationCost,
-    /// Each server's latest reply, excluding acknowledgements of broadcasts and additions.
+    /// Each server's latest reply, excluding acknowledgements of broadcasts and additions. In the Raft challenge, it
+    /// is each client's instead.
     pub(super) latest: VecMap<NodeId, Observation>,
     /// Each server's latest line on standard error since it started, apart from the Go library's log of messages.
     pub(super) logged: VecMap<NodeId, Arc<str>>,
     /// The messages that each server has acknowledged since it started, or returned in its latest read.
     pub(super) confirmed: VecMap<NodeId, VecSet<u64>>,
+    /// What the servers of the Raft challenge have reported.
+    pub(super) reports: Reports,
     /// The messages whose broadcast was acknowledged. The workload bounds their number.
     acknowledged: VecSet<u64>,
     /// The sum of the acknowledged additions.
@@ -70,6 +74,10 @@ impl History<PlaygroundNode> for Observations {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         self.cost.record(&step);
         self.record_log(step);
+        let is_raft = world.params().is_some_and(|params| params.challenge == Challenge::Raft);
+        if is_raft {
+            self.reports.record(world, step);
+        }
         let Some(reply) = step.reply() else { return };
         if world.node(reply.request.server).is_some_and(|node| node.status != Status::Down) {
             self.record_confirmation(reply);
@@ -82,7 +90,7 @@ impl History<PlaygroundNode> for Observations {
                     |message: &u64| matches!(answer, Answer::Messages(read) if !read.contains(message));
                 let missing = self.acknowledged.iter().copied().filter(is_missing).collect();
                 self.latest.insert(
-                    reply.request.server,
+                    step.node.filter(|_| is_raft).unwrap_or(reply.request.server),
                     Observation { reply: reply.clone(), missing, sum: self.sum },
                 );
             }

@@ -1,9 +1,12 @@
-//! The view, whose diagram shows the cost of operations, above the servers, the services and the clients.
+//! The view, whose diagram shows the cost of operations, above the servers, the services and the clients. The
+//! Raft challenge has the Raft lab's diagram instead.
 
 mod failure_trace;
 mod fields;
 mod history;
 mod holdings;
+mod raft;
+mod reports;
 mod servers;
 mod services;
 mod transcript;
@@ -17,10 +20,10 @@ use self::history::{Observation, Observations};
 use super::model::ChallengeModel;
 use super::properties::leader_name;
 use super::protocol::{
-    Answer, Challenge, Message, Operation, Params, PlaygroundNode, Reply, Request, abbreviate,
-    parse_for_display,
+    Answer, Challenge, Message, Operation, Params, PlaygroundNode, Reply, Request, abbreviate, parse_body,
 };
 use super::{Node, World, strings};
+use crate::raft_diagram;
 
 /// The longest payload shown on a message, in characters.
 const MAX_PAYLOAD_CHARS: usize = 14;
@@ -34,6 +37,7 @@ impl LabView for ChallengeModel {
     const FORMATTERS: Formatters<PlaygroundNode> =
         Formatters::new(describe_message, strings::note, describe_request, describe_reply);
     const STATE: StateFn<PlaygroundNode> = state;
+    const EPOCH_LABEL: fn(u64) -> String = raft_diagram::term_label;
     const PARTS: &'static [&'static str] = &["holdings", "cost"];
 
     fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, Value> {
@@ -48,13 +52,14 @@ impl LabView for ChallengeModel {
         params.map(|params| params.name_of(node.id)).unwrap_or_default()
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         match node.machine().and_then(PlaygroundNode::server) {
             Some(server) if server.failure().is_some() => NodeAppearance {
                 remark: strings::STOPPED.get(lang).to_owned(),
                 severity: Severity::Danger,
                 ..NodeAppearance::default()
             },
+            Some(_) if self.challenge == Challenge::Raft => raft::appearance(world, node, lang),
             Some(server) => NodeAppearance { role: server.label.to_string(), ..NodeAppearance::default() },
             None => services::appearance(node, lang),
         }
@@ -62,6 +67,9 @@ impl LabView for ChallengeModel {
 
     /// Draws the whole diagram.
     fn draw(&self, world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
+        if self.challenge == Challenge::Raft {
+            return raft::draw(world, history, diagram);
+        }
         let mut area = diagram.area();
         diagram.part("cost", |diagram| draw_cost(history, diagram, area.take_top(2.0 * LINE_HEIGHT + 6.0)));
         let clients: Vec<NodeId> = world.clients().map(|client| client.id).collect();
@@ -81,15 +89,19 @@ impl LabView for ChallengeModel {
     }
 
     /// Labels a message with its type, and with its first short field as the payload.
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let body: Value = serde_json::from_str(&sent.body.json).unwrap_or_default();
-        let is_data =
-            |(key, _): &(&String, &Value)| !["type", "msg_id", "in_reply_to"].contains(&key.as_str());
+        let style = MessageStyle::labeled(abbreviate(sent.body.name(), 20));
+        if self.challenge == Challenge::Raft {
+            return raft::message_style(world, sent, &body, style, lang);
+        }
+        let is_data = |(key, _): &(&String, &Value)| {
+            !key.starts_with('_') && !["type", "msg_id", "in_reply_to"].contains(&key.as_str())
+        };
         let field = body
             .as_object()
             .and_then(|fields| fields.iter().find(is_data))
             .map(|(key, value)| format!("{key}={value}"));
-        let style = MessageStyle::labeled(abbreviate(sent.body.name(), 20));
         match field.filter(|text| text.chars().count() <= MAX_PAYLOAD_CHARS) {
             Some(text) => style.with_payload(Chip::new(text, Tint::Neutral)),
             None => style,
@@ -105,7 +117,8 @@ impl LabView for ChallengeModel {
             Challenge::Kafka => "send.n1.0",
             Challenge::Transactions => "txn.n1.0",
             Challenge::LeaderElection => "leader.n1",
-            Challenge::KeyValue | Challenge::Raft => "write.n1.0.1",
+            Challenge::KeyValue => "write.n1.0.1",
+            Challenge::Raft => return raft::controls(world),
         };
         let first = NodeId::server(1);
         let others: Vec<NodeId> = world.servers().map(|server| server.id).skip(1).collect();
@@ -127,6 +140,16 @@ impl LabView for ChallengeModel {
             Control::crash(crash_label, &world, Some(first)),
             Control::heal(&world),
         ]
+    }
+
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let statuses =
+            world.servers().filter_map(reports::status_of).filter(|_| self.challenge == Challenge::Raft);
+        statuses.map(|status| status.term).max().unwrap_or(0)
+    }
+
+    fn may_change_epoch(&self, _: &faultscope_sim::Step) -> bool {
+        self.challenge == Challenge::Raft
     }
 }
 
@@ -217,7 +240,7 @@ fn describe_message(message: &Message, verbose: bool) -> String {
     if !verbose {
         return message.name().to_owned();
     }
-    let mut body = parse_for_display(&message.json);
+    let mut body = parse_body(&message.json);
     if let Some(fields) = body.as_object_mut() {
         fields.retain(|key, _| !["type", "msg_id", "in_reply_to"].contains(&key.as_str()));
     }

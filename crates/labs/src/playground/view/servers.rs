@@ -120,10 +120,15 @@ fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>,
         }
     }
     if let Some(text) = logged {
-        // The toolkit would drop the first words, but the start of a log line says the most.
-        let font = font::CAPTION.anchored(slot.anchor);
-        let mut prefixes = (12..40).rev().map(|chars| abbreviate(text, chars));
-        let fitting = prefixes.find(|prefix| font.width_of(prefix) <= lines.width);
-        widgets.text(lines, &fitting.unwrap_or_default(), font, ColorToken::Quiet);
+        draw_log_line(&mut widgets, lines, text, slot.anchor);
     }
+}
+
+/// Draws as much of the start of a program's log line as fits.
+pub(super) fn draw_log_line(widgets: &mut WidgetPainter<'_>, rect: Rect, text: &str, anchor: Anchor) {
+    // The toolkit would drop the first words, but the start of a log line says the most.
+    let font = font::CAPTION.anchored(anchor);
+    let mut prefixes = (12..40).rev().map(|chars| abbreviate(text, chars));
+    let fitting = prefixes.find(|prefix| font.width_of(prefix) <= rect.width);
+    widgets.text(rect, &fitting.unwrap_or_default(), font, ColorToken::Quiet);
 }
