@@ -109,7 +109,7 @@ func Run(makeRaft interface{}, hasConditionalSnapshots bool) {
 
 // start restores the disk, calls Make and answers init.
 func (s *server) start(makeRaft reflect.Value, msg *message) {
-	s.id, s.written, s.store.snapshotInterval = msg.Body.NodeID, msg.Body.Stored, msg.Body.SnapshotInterval
+	s.id, s.written = msg.Body.NodeID, msg.Body.Stored
 	var peers []*labrpc.ClientEnd
 	me := 0
 	for index, peer := range msg.Body.NodeIDs {
@@ -125,7 +125,12 @@ func (s *server) start(makeRaft reflect.Value, msg *message) {
 	if len(s.written.Snapshot) > 0 {
 		s.restore(s.written.Snapshot)
 	}
-	applied := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
+	applyMsg := makeRaft.Type().In(3).Elem()
+	// Until 2020, snapshots were part of a later lab, and each solution had its own API for them.
+	if _, ok := applyMsg.FieldByName("SnapshotValid"); ok {
+		s.store.snapshotInterval = msg.Body.SnapshotInterval
+	}
+	applied := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, applyMsg), 0)
 	// Some solutions apply entries before Make returns.
 	go s.applyAll(applied)
 	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), reflect.ValueOf(s.persister), applied}
@@ -147,8 +152,10 @@ func newPersister(pointer reflect.Type, contents disk) persister {
 		value.SaveStateAndSnapshot(contents.State, contents.Snapshot)
 	case interface{ Save(state, snapshot []byte) }:
 		value.Save(contents.State, contents.Snapshot)
+	case interface{ SaveRaftState(state []byte) }:
+		value.SaveRaftState(contents.State)
 	default:
-		panic("the persister has neither Save nor SaveStateAndSnapshot; restore the course's persister.go")
+		panic("the persister has neither Save nor SaveRaftState; restore the course's persister.go")
 	}
 	return value.(persister)
 }

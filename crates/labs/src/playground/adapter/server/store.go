@@ -77,8 +77,11 @@ func (s *server) applyAll(channel reflect.Value) {
 		if isSnapshot := msg.FieldByName("SnapshotValid"); isSnapshot.IsValid() && isSnapshot.Bool() {
 			term, index := msg.FieldByName("SnapshotTerm").Int(), msg.FieldByName("SnapshotIndex").Int()
 			s.install(int(term), int(index), msg.FieldByName("Snapshot").Bytes())
+		} else if command := msg.FieldByName("Command").Interface(); !msg.FieldByName("CommandValid").IsValid() {
+			// The form until 2017.
+			s.apply(int(msg.FieldByName("Index").Int()), command)
 		} else if msg.FieldByName("CommandValid").Bool() {
-			s.apply(int(msg.FieldByName("CommandIndex").Int()), msg.FieldByName("Command").Interface())
+			s.apply(int(msg.FieldByName("CommandIndex").Int()), command)
 		}
 	}
 }
