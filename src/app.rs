@@ -82,7 +82,7 @@ pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
 
 async fn open_initial(spec: String) -> Option<SharedRun> {
     let loader = lazy_runs::load_runs().await.ok()?;
-    if let Some(lab) = loader.unloaded_lab(&spec) {
+    while let Some(lab) = loader.unloaded_lab(&spec) {
         catalogue::load_lab(&lab).await.ok()?;
     }
     if loader.needs_binary(&spec) {

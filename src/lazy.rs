@@ -3,9 +3,9 @@
 //! The program is split into chunks at functions marked `wasm_split`, and `static/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk.
 //!
-//! The other such functions are in the labs' `catalogue` module, the other `lazy_*` modules, `src/worker.rs`,
-//! `src/pages/lab/embedded.rs` and `src/components/panels/animation_files.rs`. `cargo xtask sizes` checks each chunk's
-//! budget.
+//! The other such functions are in the labs' `catalogue` and `playground::model::code` modules, the other `lazy_*`
+//! modules, `src/worker.rs`, `src/pages/lab/embedded.rs` and `src/components/panels/animation_files.rs`.
+//! `cargo xtask sizes` checks each chunk's budget.
 
 use std::cell::Cell;
 

@@ -1,7 +1,8 @@
 // For a link to a run, shows only the linked lab in the app shell.
 
 {
-  const lab = /^#([a-z-]+)(?::|$)/.exec(location.hash)?.[1];
+  // Only the playground's variants have chunks, and it opens with `echo`.
+  const [, lab, variant = 'echo'] = /^#([a-z-]+)(?::([\w-]*)|$)/.exec(location.hash) ?? [];
   const card = lab && document.querySelector(`.shell .lab-card[href="#${lab}"]`);
   if (card) {
     const summary = document.createElement('div');
@@ -24,7 +25,7 @@
   if (dataset.start === 'run') dataset.start = 'lab';
 
   // Prefetch this URL's chunks while the main module downloads. `static/chunk-loader.js` consumes the responses.
-  const neededChunks = location.hash.length > 1 ? ['runs', lab] : ['home'];
+  const neededChunks = location.hash.length > 1 ? ['runs', lab, `${lab}_${variant.replaceAll('-', '_')}`] : ['home'];
   if (dataset.embed !== undefined) neededChunks.push('embed');
   globalThis.faultscopePrefetched = new Map();
   for (const link of document.querySelectorAll('link[rel=chunk]')) {

@@ -202,6 +202,7 @@ async fn load(file: &File) -> Result<Loaded, LocalizedString> {
     let digest = binary::load(Uint8Array::new(&buffer).to_vec(), None).await;
     let digest = digest.map_err(|error| LocalizedString::from_fn(&|lang| error.message(lang)))?;
     binary_store::keep(&digest, &file.name(), &buffer).await;
-    let lab = catalogue::load_lab(CODING_LAB.id).await.ok().flatten();
+    // Opening the run loads its challenge.
+    let lab = catalogue::load_lab(&format!("{}:", CODING_LAB.id)).await.ok().flatten();
     Ok(Loaded { lab: lab.ok_or_else(|| error(LoadFailure::last().message()))?, digest })
 }

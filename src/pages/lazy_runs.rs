@@ -19,7 +19,7 @@ type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;
 
 /// The interface to the chunk that opens and imports runs.
 pub(crate) trait RunLoader {
-    /// Returns the id of the lab that a link needs, if it is not loaded yet.
+    /// Returns the next argument for `catalogue::load_lab` that a link needs, if any.
     fn unloaded_lab(&self, link: &str) -> Option<String>;
     /// Returns whether a link names a compiled program that is not loaded yet.
     fn needs_binary(&self, link: &str) -> bool;

@@ -5,7 +5,7 @@
 //! Development and single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
 //!
 //! A lab's file has its own copy of the code that it shares with other labs, so a link to one lab downloads nothing for
-//! the others.
+//! the others. A variant's chunk, named `LAB_VARIANT`, has only what its lab's chunk lacks.
 
 mod import_names;
 mod packing;
@@ -38,7 +38,7 @@ const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 /// The chunk that loads and runs a user's compiled program.
 pub(crate) const BINARY_CHUNK: &str = "binary";
 
-/// The UI chunks. Every other chunk is a lab.
+/// The UI chunks. Every other chunk is a lab, or a variant of one.
 const UI_CHUNKS: [&str; 14] = [
     "home",
     "previews",
@@ -88,7 +88,34 @@ pub(crate) fn split(splitter: &Path, wasm: &Path, folder: &Path) -> Result<Vec<F
             chunks: fields.collect(),
         })
     };
-    output.lines().map(|line| parse(line).with_context(|| format!("invalid fragment: {line}"))).collect()
+    let fragments =
+        output.lines().map(|line| parse(line).with_context(|| format!("invalid fragment: {line}")));
+    let mut fragments = fragments.collect::<Result<Vec<_>>>()?;
+    move_from_variants_to_labs(&mut fragments);
+    Ok(fragments)
+}
+
+/// Gives a lab what all its variants need, and takes from them what it has, because they are loaded only after it.
+fn move_from_variants_to_labs(fragments: &mut [Fragment]) {
+    let mut variants_by_lab: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for chunk in fragments.iter().flat_map(|fragment| &fragment.chunks) {
+        if let Some(lab) = lab_of_variant(chunk) {
+            variants_by_lab.entry(lab.to_owned()).or_default().insert(chunk.clone());
+        }
+    }
+    for (lab, variants) in variants_by_lab {
+        for Fragment { chunks, .. } in &mut *fragments {
+            if chunks.contains(&lab) || variants.iter().all(|variant| chunks.contains(variant)) {
+                chunks.retain(|chunk| *chunk != lab && !variants.contains(chunk));
+                chunks.push(lab.clone());
+            }
+        }
+    }
+}
+
+/// Returns the lab's chunk, if `chunk` is that of a variant.
+pub(crate) fn lab_of_variant(chunk: &str) -> Option<&str> {
+    chunk.split_once('_').map(|(lab, _)| lab)
 }
 
 /// Merges fragments into chunk files and adds the manifest and loader to the site's script. `site` must
@@ -277,6 +304,18 @@ mod tests {
         assert_eq!(bundles("a b panels", true), "state state state");
         assert_eq!(bundles("a", true), "a");
         assert_eq!(bundles("binary worker", false), "binary worker");
+    }
+
+    #[test]
+    fn variants_do_not_repeat_their_lab() {
+        let mut fragments = ["a a_one panels", "a_one a_two b", "a_two b"].map(|names| Fragment {
+            name: String::new(),
+            is_stateful: false,
+            chunks: names.split(' ').map(str::to_owned).collect(),
+        });
+        move_from_variants_to_labs(&mut fragments);
+        assert_eq!(fragments.map(|it| it.chunks.join(" ")), ["panels a", "b a", "a_two b"]);
+        assert_eq!(bundles("a_one a_two b", false), "a_one a_two b");
     }
 
     #[test]

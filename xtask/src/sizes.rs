@@ -19,7 +19,7 @@ use crate::workspace::APP_NAME;
 use crate::{brotli, chunks, single_file, workspace};
 
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
-/// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
+/// Brotli-compressed bytes. "LAB" stands for any lab's chunk together with that of any one of its variants.
 const TRANSFER_BUDGETS: [(&str, &[&str], usize); 4] = [
     ("home", &["home"], 200_000),
     ("lab, first render", &["runs", "LAB"], 670_000),
@@ -124,7 +124,7 @@ fn initial_files(page: &str) -> BTreeSet<String> {
     urls.map(file).chain(["index.html".to_owned()]).collect()
 }
 
-/// Returns the bytes needed to load the given chunks, substituting the largest lab for "LAB".
+/// Returns the bytes needed to load the given chunks, substituting the largest lab and variant for "LAB".
 fn transfer_bytes(
     initial: &BTreeSet<String>,
     manifest: &BTreeMap<String, Vec<[String; 2]>>,
@@ -133,6 +133,7 @@ fn transfer_bytes(
 ) -> usize {
     let total_for_lab = |lab: &str| {
         let chunks = needed.iter().map(|chunk| if *chunk == "LAB" { lab } else { chunk });
+        let chunks = chunks.flat_map(|chunk| chunks::lab_of_variant(chunk).into_iter().chain([chunk]));
         let files = chunks.filter_map(|chunk| manifest.get(chunk)).flatten().map(|[url, _]| url);
         let files: BTreeSet<&String> = initial.iter().chain(files).collect();
         files.into_iter().filter_map(|file| file_sizes.get(file.as_str())).sum()
@@ -259,6 +260,14 @@ mod tests {
             [("index.html", 1), ("a.css", 2), ("s", 10), ("shared", 20), ("1", 100), ("2", 200)].into();
         assert_eq!(transfer_bytes(&initial, &manifest, &[], &file_sizes), 3);
         assert_eq!(transfer_bytes(&initial, &manifest, &["runs", "LAB"], &file_sizes), 233);
+    }
+
+    #[test]
+    fn variant_is_counted_with_its_lab() {
+        let sizes = [("a", 100), ("a_one", 20), ("a_two", 30), ("b", 110)];
+        let manifest =
+            sizes.map(|(name, _)| (name.to_owned(), vec![[name.to_owned(), String::new()]])).into();
+        assert_eq!(transfer_bytes(&BTreeSet::new(), &manifest, &["LAB"], &sizes.into()), 130);
     }
 
     #[test]

@@ -2,7 +2,8 @@
 //! lab.
 //!
 //! The home page needs only each lab's [`LabSummary`], which is extracted at compile time. On the web, the
-//! lab itself is loaded on demand as a separate chunk. Native builds include all labs.
+//! lab itself is loaded on demand as a separate chunk, and so is a variant's [own code](Variant::pending_code).
+//! Native builds include all labs.
 
 pub mod bench;
 pub mod binary;
@@ -13,8 +14,9 @@ use std::sync::Mutex;
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun};
 use faultscope_framework::lab::experiment::Experiment;
 use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::model::CodeLoader;
 use faultscope_framework::lab::open_error::OpenError;
-use faultscope_framework::lab::{Lab, LabFamily};
+use faultscope_framework::lab::{Lab, LabFamily, Variant};
 use faultscope_framework::run::comparison::{self, ComparisonSpec};
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
 use faultscope_framework::run::session::{Session, SessionEvent};
@@ -139,11 +141,8 @@ macro_rules! catalogue {
             }
         }
 
-        /// Loads a lab, or returns `None` if the id is unknown.
-        ///
-        /// # Errors
-        /// Returns [`ChunkLoadError`] if the chunk fails to load. The call can be retried.
-        pub async fn load_lab(id: &str) -> Result<Option<&'static Lab>, ChunkLoadError> {
+        /// Loads a lab's own chunk, or returns `None` if the id is unknown.
+        async fn load_chunk(id: &str) -> Result<Option<&'static Lab>, ChunkLoadError> {
             if let Some(lab) = lab(id) {
                 return Ok(Some(lab));
             }
@@ -189,23 +188,70 @@ catalogue! {
     "cache" => cache: "lease",
 }
 
-/// Loads the lab that `link` refers to, if any. An invalid link is reported later, when the run is opened.
+/// Loads a lab, or returns `None` if it is unknown. `name` is a lab's id, which loads all its variants, or starts like
+/// a plain run spec with `LAB:VARIANT`, which is enough for the runs of that variant. `LAB:` loads no variant.
 ///
 /// # Errors
-/// Returns [`ChunkLoadError`] if the chunk fails to load. The call can be retried.
-pub async fn load_lab_for(link: &str) -> Result<(), ChunkLoadError> {
-    match pending_lab(link) {
-        Some(id) => load_lab(&id).await.map(drop),
-        None => Ok(()),
+/// Returns [`ChunkLoadError`] if a chunk fails to load. The call can be retried.
+pub async fn load_lab(name: &str) -> Result<Option<&'static Lab>, ChunkLoadError> {
+    let Some(lab) = load_chunk(split_name(name).0).await? else { return Ok(None) };
+    while let Some(load) = pending_code(lab, name) {
+        if !load().await {
+            return Err(ChunkLoadError);
+        }
+    }
+    Ok(Some(lab))
+}
+
+/// Returns the ids of the lab and, if there is one, the variant in an argument of [`load_lab`].
+fn split_name(name: &str) -> (&str, Option<&str>) {
+    match name.split_once(':') {
+        Some((lab, rest)) => (lab.trim(), rest.split(';').next().map(str::trim)),
+        None => (name, None),
     }
 }
 
-/// Returns the id of the lab that `link` refers to, if it exists and is not loaded yet.
+fn pending_code(lab: &Lab, name: &str) -> Option<CodeLoader> {
+    let (_, id) = split_name(name);
+    let is_named = |variant: &&dyn Variant| id.is_none_or(|id| id == variant.info().id);
+    lab.variants.iter().copied().filter(is_named).find_map(Variant::pending_code)
+}
+
+/// Returns whether [`load_lab`] has anything to load for `name`.
+pub fn is_pending(name: &str) -> bool {
+    let (id, _) = split_name(name);
+    match lab(id) {
+        Some(lab) => pending_code(lab, name).is_some(),
+        None => OPENINGS.iter().any(|(known, _)| *known == id),
+    }
+}
+
+/// Loads the lab and the variants that `link` refers to, if any. An invalid link is reported later, when the run is opened.
+///
+/// # Errors
+/// Returns [`ChunkLoadError`] if a chunk fails to load. The call can be retried.
+pub async fn load_lab_for(link: &str) -> Result<(), ChunkLoadError> {
+    while let Some(name) = pending_lab(link) {
+        load_lab(&name).await?;
+    }
+    Ok(())
+}
+
+/// Returns the next argument for [`load_lab`] that `link` needs: for its run, and then for its comparison.
 pub fn pending_lab(link: &str) -> Option<String> {
-    let unpacked = link::decompress(link).ok().flatten().or_else(|| link::decompress_prefix(link));
-    // The lab id is a prefix, so the rest of the spec need not parse.
-    let id = unpacked.as_deref().unwrap_or(link).split_once(':')?.0.trim().to_owned();
-    (lab(&id).is_none() && OPENINGS.iter().any(|(known, _)| *known == id)).then_some(id)
+    let (first, second) = comparison::split(link);
+    let unpacked = link::decompress(first).ok().flatten().or_else(|| link::decompress_prefix(first));
+    // The ids are a prefix, so the rest of the spec need not parse.
+    let (lab, variant) = split_name(unpacked.as_deref().unwrap_or(first));
+    let pending = |variant: &str| Some(format!("{lab}:{variant}")).filter(|name| is_pending(name));
+    pending(variant?).or_else(|| pending(ComparisonSpec::parse(second?).ok()?.variant()?))
+}
+
+/// Returns the next argument for [`load_lab`] that the runs of a lesson need, given its text.
+pub fn pending_for_lesson(text: &str) -> Option<String> {
+    let lesson = Lesson::parse(text).ok()?;
+    let runs = lesson.steps.iter().filter_map(|step| step.run.as_ref()).chain([&lesson.run]);
+    runs.map(|run| format!("{}:{}", lesson.run.lab, run.variant)).find(|name| is_pending(name))
 }
 
 /// Returns the lab with this id, if it is loaded.

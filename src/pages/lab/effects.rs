@@ -1,6 +1,7 @@
 //! Performs the controller's effects in the browser.
 
 use faultscope_controller::{Effect, Input};
+use faultscope_labs::catalogue;
 use gloo::render::request_animation_frame;
 use gloo::timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;
@@ -54,6 +55,12 @@ impl LabPage {
                 Effect::FetchLesson(lab, id) => spawn_local(async move {
                     let path = format!("lessons/{lab}.json");
                     let text = fetch_lesson_source(&path, id).await.ok_or(path);
+                    if let Some(text) = text.as_ref().ok().filter(|_| catalogue::is_pending(lab)) {
+                        // After a failure the lesson does not open, and the controller says why.
+                        while let Some(name) = catalogue::pending_for_lesson(text)
+                            && catalogue::load_lab(&name).await.is_ok()
+                        {}
+                    }
                     send(Input::LessonLoaded(id, text));
                 }),
                 Effect::StoreCompletedLesson(lab, id) => progress::mark_completed(lab, id),

@@ -30,7 +30,8 @@ pub(crate) struct Loader;
 
 impl RunLoader for Loader {
     fn unloaded_lab(&self, link: &str) -> Option<String> {
-        catalogue::pending_lab(&import::resolve_link(link).ok()?.0)
+        let (link, user_lesson) = import::resolve_link(link).ok()?;
+        catalogue::pending_lab(&link).or_else(|| catalogue::pending_for_lesson(&user_lesson?))
     }
 
     fn needs_binary(&self, link: &str) -> bool {

@@ -35,8 +35,7 @@ pub async fn load_and_handle(text: String, read_binary: impl AsyncFn(String) -> 
     let response = async {
         let request = parse_request(&text)?;
         if let Some(name) = required_lab(&request) {
-            let id = name.split(':').next().unwrap_or_default();
-            if catalogue::load_lab(id).await.is_err() || catalogue::load_lab_for(name).await.is_err() {
+            if catalogue::load_lab(name).await.is_err() || catalogue::load_lab_for(name).await.is_err() {
                 return Err(format!("failed to load the lab of `{name}`"));
             }
             while let Some(digest) = catalogue::binary::missing(name) {

@@ -1,5 +1,7 @@
 //! The typed traits for what a lab simulates and assumes.
 
+use std::pin::Pin;
+
 use faultscope_core::Protocol;
 use faultscope_sim::{FaultKind, InterchangeableNodes, Property, TypedFactory, TypedNode, TypedWorld};
 
@@ -16,6 +18,9 @@ use crate::lab::{
 
 /// A cluster whose nodes all run the protocol `P`.
 pub type TypedCluster<P> = ClusterSpec<TypedFactory<P>>;
+
+/// Downloads a variant's own code. The future returns whether that succeeded, and the call can be retried.
+pub type CodeLoader = fn() -> Pin<Box<dyn Future<Output = bool>>>;
 
 /// The simulation shared by the variants that run one protocol: settings, cluster, commands and properties.
 ///
@@ -82,6 +87,12 @@ pub trait LabModel: Sync {
 
     /// Returns the coding task, if the variant's servers run a user's program.
     fn coding_task(&self) -> Option<&'static CodingTask> {
+        None
+    }
+
+    /// Returns the function that downloads the variant's own code, unless it has all of its code. Until then, its runs
+    /// do not open.
+    fn pending_code(&self) -> Option<CodeLoader> {
         None
     }
 

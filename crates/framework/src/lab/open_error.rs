@@ -32,6 +32,8 @@ pub enum OpenError {
     CursorTooFar(u64),
     /// The run needs the binary with this digest, which is not loaded.
     MissingBinary(String),
+    /// The [code](crate::lab::Variant::pending_code) of the variant with this id has not been downloaded.
+    MissingCode(&'static str),
 }
 
 impl OpenError {
@@ -70,6 +72,7 @@ impl OpenError {
             Self::MissingBinary(digest) => {
                 fill!(strings::MISSING_BINARY, lang, digest = excerpt(digest))
             }
+            Self::MissingCode(variant) => fill!(strings::MISSING_CODE, lang, variant),
             Self::CursorTooFar(limit) => {
                 fill!(strings::CURSOR_OUT_OF_RANGE, lang, limit)
             }

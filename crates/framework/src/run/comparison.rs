@@ -38,6 +38,15 @@ impl Display for ComparisonSpec {
 }
 
 impl ComparisonSpec {
+    /// Returns the id of the second run's variant, unless that run only changes a setting.
+    pub fn variant(&self) -> Option<&str> {
+        match self {
+            Self::Variant(id) => Some(id),
+            Self::Setting(..) => None,
+            Self::Run(spec) => Some(&spec.variant),
+        }
+    }
+
     /// Parses the comparison part of a link. Variants and settings are validated only when the run is opened.
     ///
     /// # Errors

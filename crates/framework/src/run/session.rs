@@ -215,6 +215,9 @@ impl Session {
             let known = lab.variants.iter().map(|variant| variant.info().id).collect();
             OpenError::UnknownVariant(spec.variant.clone(), known)
         })?;
+        if variant.pending_code().is_some() {
+            return Err(OpenError::MissingCode(variant.info().id));
+        }
         let mut schema = variant.settings();
         let (applicable, inapplicable): (Vec<_>, Vec<_>) =
             spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));

@@ -1,13 +1,17 @@
 //! The model: each challenge's settings, cluster and commands.
 
+pub(super) mod code;
+
 use std::sync::Arc;
 
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
+use faultscope_framework::lab::model::CodeLoader;
 use faultscope_framework::lab::prelude::*;
 use faultscope_sandbox::Program;
 use faultscope_sim::{ClientWorkload, SERVICE_ROLE};
 
-use super::properties::gossip_glomers::is_maelstrom;
+use self::code::CodeSource;
+use super::properties::gossip_glomers::{efficiency_test, is_maelstrom};
 use super::protocol::kafka::Offsets;
 use super::protocol::maelstrom::{gate, next_request};
 use super::protocol::server::Call;
@@ -19,9 +23,9 @@ use super::strings::command::Parsed;
 use super::strings::{command, setting};
 use super::{World, properties};
 
-pub(super) struct ChallengeModel {
+pub(super) struct ChallengeModel<D: 'static> {
     pub(super) challenge: Challenge,
-    pub(super) task: &'static CodingTask,
+    pub(super) code: CodeSource<D>,
     pub(super) commands: &'static [CommandSchema],
     pub(super) parse_command: fn(&[&str]) -> Result<Request, ParseCommandError>,
 }
@@ -86,12 +90,12 @@ pub(super) fn handler_call(
     })
 }
 
-impl ChallengeModel {
+impl<D> ChallengeModel<D> {
     fn params(&self, settings: &Settings) -> Params {
         let servers = settings.read(setting::SERVERS);
-        let program = settings
-            .binary_digest()
-            .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary);
+        // No run opens without the task.
+        let source = || self.coding_task().map(|task| task.source(settings)).unwrap_or_default();
+        let program = settings.binary_digest().map_or_else(|| Program::new(&source()), Program::binary);
         Params {
             challenge: self.challenge,
             services: ServiceKind::offered(self.challenge, &program, is_maelstrom(settings)),
@@ -118,13 +122,13 @@ impl ChallengeModel {
     }
 }
 
-impl LabModel for ChallengeModel {
+impl<D> LabModel for ChallengeModel<D> {
     type Machine = PlaygroundNode;
 
     fn settings(&self) -> Vec<Setting> {
         setting::all()
             .only_if(self.challenge.is_gossip_glomers(), &[setting::UPDATE_WINDOW.key])
-            .only_if(self.task.efficiency.is_some(), &[setting::RATE.key])
+            .only_if(efficiency_test(self.challenge).is_some(), &[setting::RATE.key])
             .only_if(self.challenge == Challenge::Transactions, &[setting::CONSISTENCY.key])
             .only_if(self.challenge == Challenge::Raft, &[setting::PART.key])
             .only_if(self.challenge != Challenge::Raft, &[setting::CONVENTIONS.key])
@@ -148,12 +152,16 @@ impl LabModel for ChallengeModel {
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
+        let Ok(code) = (self.code)() else { return Vec::new() };
         let model = settings.read_offered(setting::CONSISTENCY.into());
         let mut properties = match is_maelstrom(settings) {
-            true => {
-                properties::maelstrom::all(&self.params(settings), settings.read(setting::CLIENTS), model)
-            }
-            false => properties::all(&self.params(settings), model),
+            true => properties::maelstrom::all(
+                [code.monitors, code.maelstrom_monitors],
+                &self.params(settings),
+                settings.read(setting::CLIENTS),
+                model,
+            ),
+            false => (code.monitors)(&self.params(settings), model),
         };
         // Without clients there are no requests, so liveness has no obligation to meet.
         for property in &mut properties {
@@ -163,7 +171,11 @@ impl LabModel for ChallengeModel {
     }
 
     fn coding_task(&self) -> Option<&'static CodingTask> {
-        Some(self.task)
+        (self.code)().ok().map(|code| &code.task)
+    }
+
+    fn pending_code(&self) -> Option<CodeLoader> {
+        (self.code)().err()
     }
 
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {

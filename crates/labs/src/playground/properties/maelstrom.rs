@@ -8,7 +8,7 @@ use faultscope_history::workload::set::SetChecker;
 use faultscope_history::workload::transactions::Model;
 
 use super::kafka::NoLossGoal;
-use super::{Goal, describe_response, eventually, totally_available, transactions};
+use super::{Goal, Monitors, describe_response, eventually, totally_available, transactions};
 use crate::playground::protocol::client::expected_reply;
 use crate::playground::protocol::maelstrom::QUIET_US;
 use crate::playground::protocol::{Answer, Challenge, Operation, Params, Reply};
@@ -34,9 +34,27 @@ const REPLACED: &[PropertyId] = &[
     property::REPLICATED,
 ];
 
-/// Returns the properties of a run with this many clients.
-pub(in crate::playground) fn all(params: &Params, clients: u16, model: Option<Model>) -> Vec<Property> {
-    let mut properties = super::all(params, model);
+/// Returns the function that creates a challenge's own replacements for its properties.
+pub(in crate::playground) const fn monitors(challenge: Challenge) -> Monitors {
+    match challenge {
+        Challenge::Broadcast => |_, _| vec![property::DELIVERED.always(Default::default(), delivered)],
+        Challenge::Counter => |_, _| vec![property::CONVERGES.always(Default::default(), converges)],
+        Challenge::Kafka => |_, _| vec![eventually(property::NO_LOST_WRITES, NoLossGoal::default())],
+        Challenge::Transactions => {
+            |_, model| model.into_iter().flat_map(transactions::split_isolation).collect()
+        }
+        _ => |_, _| Vec::new(),
+    }
+}
+
+/// Returns the properties of a run with this many clients, given the challenge's usual and its own [`monitors`].
+pub(in crate::playground) fn all(
+    [usual, replacements]: [Monitors; 2],
+    params: &Params,
+    clients: u16,
+    model: Option<Model>,
+) -> Vec<Property> {
+    let mut properties = usual(params, model);
     if matches!(params.challenge, Challenge::Echo | Challenge::UniqueIds) {
         properties.push(property::TOTAL_AVAILABILITY.always(false, totally_available));
     }
@@ -44,13 +62,7 @@ pub(in crate::playground) fn all(params: &Params, clients: u16, model: Option<Mo
     // A malformed reply is a request of unknown outcome, which only total availability forbids.
     let replies = (params.is_finite() && !is_total).then_some(&property::VALID_REPLIES);
     properties.retain(|it| !REPLACED.iter().chain(replies).any(|id| id.as_str() == it.id));
-    properties.extend(match params.challenge {
-        Challenge::Broadcast => Some(property::DELIVERED.always(Default::default(), delivered)),
-        Challenge::Counter => Some(property::CONVERGES.always(Default::default(), converges)),
-        Challenge::Kafka => Some(eventually(property::NO_LOST_WRITES, NoLossGoal::default())),
-        _ => None,
-    });
-    properties.extend(model.into_iter().flat_map(transactions::split_isolation));
+    properties.extend(replacements(params, model));
     let remaining = u64::from(clients) * params.update_window;
     let success = |is_listing| SuccessGoal { is_listing, remaining, failures: VecMap::new() };
     if params.is_finite() {

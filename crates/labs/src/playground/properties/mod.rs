@@ -34,69 +34,88 @@ use super::{Step, World};
 /// The time without a success after which a server or a kind of operation counts as stalled, in microseconds.
 const STALL_US: u64 = 3_000_000;
 
-/// Returns the properties of a challenge. Only transactions have a consistency `model`.
-pub(super) fn all(params: &Params, model: Option<Model>) -> Vec<Property> {
-    let challenge = params.challenge;
-    let mut properties =
-        vec![property::NO_ERRORS.always((), no_errors), property::VALID_REPLIES.always((), valid_replies)];
-    // A store may refuse requests while it has no leader, and a send or a transaction may lose a conflict.
-    if !matches!(
-        challenge,
-        Challenge::KeyValue | Challenge::Raft | Challenge::Kafka | Challenge::Transactions
-    ) {
-        properties.push(property::AVAILABLE.always(false, available));
-    }
-    properties.extend(match challenge {
-        Challenge::Echo => vec![eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server())],
-        Challenge::UniqueIds => {
-            vec![
+/// Creates properties of a challenge. Only transactions have a consistency model.
+pub(super) type Monitors = fn(&Params, Option<Model>) -> Vec<Property>;
+
+/// Returns the function that creates all properties of a challenge.
+///
+/// A store may refuse requests while it has no leader, and a send or a transaction may lose a conflict, so these need not
+/// be `available`. Some challenges have no `monotonic` property: payloads and ids have no order, the consistency model
+/// decides what a transaction may read, and Raft has stronger properties.
+pub(super) const fn monitors(challenge: Challenge) -> Monitors {
+    match challenge {
+        Challenge::Echo => |_, _| {
+            after_basic([vec![
+                property::AVAILABLE.always(false, available),
+                eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server()),
+            ]])
+        },
+        Challenge::UniqueIds => |_, _| {
+            after_basic([vec![
+                property::AVAILABLE.always(false, available),
                 property::UNIQUE.always(IdChecker::default(), unique),
                 eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server()),
-            ]
-        }
-        Challenge::Broadcast => {
-            vec![
+                majority_serves(),
+            ]])
+        },
+        Challenge::Broadcast => |_, _| {
+            after_basic([vec![
+                property::AVAILABLE.always(false, available),
                 property::INTEGRITY.always(SetChecker::default(), integrity),
                 eventually(property::DELIVERED, BroadcastDeliveryGoal::default()),
-            ]
-        }
-        Challenge::Counter => {
-            vec![
+                majority_serves(),
+                monotonic(property::MONOTONIC_MESSAGES),
+            ]])
+        },
+        Challenge::Counter => |_, _| {
+            after_basic([vec![
+                property::AVAILABLE.always(false, available),
                 property::NO_OVERCOUNT.always(CounterChecker::default(), no_overcount),
                 eventually(property::CONVERGES, CounterConvergenceGoal::default()),
-            ]
-        }
-        Challenge::Kafka => kafka::all(),
-        Challenge::Transactions => model.map(transactions::all).unwrap_or_default(),
-        Challenge::LeaderElection => vec![
-            property::ONE_LEADER.always(PersistentMap::default(), one_leader),
-            property::FAILOVER.always((), majority::failover),
-            eventually(property::AGREEMENT, LeaderAgreementGoal::default()),
-        ],
-        Challenge::KeyValue => store(),
-        Challenge::Raft => raft::all(params.part),
-    });
-    match challenge {
-        Challenge::Echo => {}
-        Challenge::LeaderElection => {
-            properties.push(property::MAJORITY_ELECTS.always(VecMap::new(), majority::elects));
-        }
-        _ => {
-            properties.push(property::MAJORITY_SERVES.always(majority::Service::default(), majority::serves));
-        }
+                majority_serves(),
+                monotonic(property::MONOTONIC_VALUE),
+            ]])
+        },
+        Challenge::Kafka => |_, _| {
+            after_basic([kafka::all(), vec![majority_serves(), monotonic(property::MONOTONIC_OFFSETS)]])
+        },
+        Challenge::Transactions => |_, model| {
+            after_basic([model.map(transactions::all).unwrap_or_default(), vec![majority_serves()]])
+        },
+        Challenge::LeaderElection => |_, _| {
+            after_basic([vec![
+                property::AVAILABLE.always(false, available),
+                property::ONE_LEADER.always(PersistentMap::default(), one_leader),
+                property::FAILOVER.always((), majority::failover),
+                eventually(property::AGREEMENT, LeaderAgreementGoal::default()),
+                property::MAJORITY_ELECTS.always(VecMap::new(), majority::elects),
+                monotonic(property::MONOTONIC_TERM),
+            ]])
+        },
+        Challenge::KeyValue => |_, _| {
+            let entries = property::SAME_ENTRIES.always(PersistentMap::default(), same_entries);
+            after_basic([store(), vec![majority_serves(), entries]])
+        },
+        Challenge::Raft => |params, _| after_basic([raft::all(params.part), vec![majority_serves()]]),
     }
-    let monotonic = |id: PropertyId| id.always(monotonic::Answers::default(), monotonic::advances);
-    properties.extend(match challenge {
-        // Payloads and ids have no order, the consistency model decides what a transaction may read, and
-        // Raft has stronger properties.
-        Challenge::Echo | Challenge::UniqueIds | Challenge::Transactions | Challenge::Raft => None,
-        Challenge::Kafka => Some(monotonic(property::MONOTONIC_OFFSETS)),
-        Challenge::Broadcast => Some(monotonic(property::MONOTONIC_MESSAGES)),
-        Challenge::Counter => Some(monotonic(property::MONOTONIC_VALUE)),
-        Challenge::LeaderElection => Some(monotonic(property::MONOTONIC_TERM)),
-        Challenge::KeyValue => Some(property::SAME_ENTRIES.always(PersistentMap::default(), same_entries)),
-    });
+}
+
+/// Returns the properties of every challenge, followed by these.
+fn after_basic<const N: usize>(lists: [Vec<Property>; N]) -> Vec<Property> {
+    let mut properties =
+        vec![property::NO_ERRORS.always((), no_errors), property::VALID_REPLIES.always((), valid_replies)];
+    for list in lists {
+        properties.extend(list);
+    }
     properties
+}
+
+fn majority_serves() -> Property {
+    property::MAJORITY_SERVES.always(majority::Service::default(), majority::serves)
+}
+
+fn monotonic(id: PropertyId) -> Property {
+    id.always(monotonic::Answers::default(), monotonic::advances)
 }
 
 /// Returns the properties that the clients of a key-value store can observe.

@@ -14,7 +14,7 @@ use faultscope_sim::MonitorStatus;
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
 use super::{describe_answer, describe_message};
 use crate::playground::properties::monotonic::Progress;
-use crate::playground::protocol::{Answer, Note, Operation, abbreviate, is_same_json, message_id};
+use crate::playground::protocol::{Answer, Challenge, Note, Operation, abbreviate, is_same_json, message_id};
 use crate::playground::strings::{self, property};
 
 /// The maximum number of crashes listed.
@@ -22,8 +22,60 @@ const MAX_CRASHES: usize = 3;
 /// The maximum number of stale reads listed.
 const MAX_STALE_READS: usize = 3;
 
-/// Finds the steps that led to the failure of `property` at the step `last`.
-pub(in crate::playground) fn trace_failure(
+/// Returns the function that traces a challenge's failures.
+pub(in crate::playground) const fn failure_tracer(
+    challenge: Challenge,
+) -> fn(&Run, &Property, u64, Lang) -> FailureTrace {
+    // Tries these methods of `Tracer` in order, before those for every challenge.
+    macro_rules! with {
+        ($($own:ident),*) => {
+            |run, property, last, lang| {
+                trace_failure(|_tracer, _it| false $(|| _tracer.$own(_it))*, run, property, last, lang)
+            }
+        };
+    }
+    match challenge {
+        Challenge::Echo | Challenge::UniqueIds | Challenge::KeyValue => with!(),
+        Challenge::Broadcast => with!(regression, undelivered),
+        Challenge::Counter | Challenge::LeaderElection => with!(regression),
+        Challenge::Kafka => with!(log_anomaly, regression),
+        Challenge::Transactions => with!(isolation_anomaly),
+        Challenge::Raft => with!(wrong_report),
+    }
+}
+
+/// A property that has failed.
+struct Failure<'a> {
+    property: &'a Property,
+    /// Whether an invariant is violated. Otherwise a goal is unmet.
+    is_violated: bool,
+    evidence: Option<Evidence>,
+    /// The request whose result the client reported in the last step.
+    exchange: Option<&'a Exchange>,
+}
+
+impl Failure<'_> {
+    fn is_any(&self, ids: &[PropertyId]) -> bool {
+        ids.iter().any(|id| self.property.id == id.as_str())
+    }
+
+    fn field(&self, name: &str) -> Option<&str> {
+        self.evidence.as_ref()?.iter().find(|(key, _)| *key == name).map(|(_, value)| value)
+    }
+
+    fn node(&self) -> Option<NodeId> {
+        self.field("node")?.parse().ok()
+    }
+
+    fn message(&self) -> Option<u64> {
+        self.field("message")?.parse().ok()
+    }
+}
+
+/// Finds the steps that led to the failure of `property` at the step `last`. `trace_own` traces the failures that only
+/// some challenges have, and returns whether this is one.
+fn trace_failure(
+    trace_own: fn(&mut Tracer<'_>, &Failure<'_>) -> bool,
     run: &Run,
     property: &Property,
     last: u64,
@@ -33,39 +85,24 @@ pub(in crate::playground) fn trace_failure(
     let mut tracer = Tracer { transcript: &transcript, lang, trace: FailureTrace::default() };
     // Under Maelstrom's conventions, a final read violates these as invariants.
     let is_goal = [property::DELIVERED, property::CONVERGES].iter().any(|id| property.id == id.as_str());
-    let is_violated = property.is_violated() && !is_goal;
-    let obligation = match &property.status {
-        MonitorStatus::Triggered { evidence, .. } => Some(evidence.clone()),
-        _ => property.obligation(),
+    let failure = Failure {
+        property,
+        is_violated: property.is_violated() && !is_goal,
+        evidence: match &property.status {
+            MonitorStatus::Triggered { evidence, .. } => Some(evidence.clone()),
+            _ => property.obligation(),
+        },
+        exchange: transcript.latest(&|exchange| exchange.end() == last),
     };
-    let evidence = |name| obligation.as_ref()?.iter().find(|(key, _)| *key == name).map(|(_, value)| value);
-    let node = evidence("node").and_then(|node| node.parse().ok());
-    let message = evidence("message").and_then(|message| message.parse().ok());
-    let is_any = |ids: &[PropertyId]| ids.iter().any(|id| property.id == id.as_str());
-    let is_monotonic = is_any(&[
-        property::MONOTONIC_MESSAGES,
-        property::MONOTONIC_VALUE,
-        property::MONOTONIC_TERM,
-        property::MONOTONIC_OFFSETS,
-    ]);
-    match (transcript.latest(&|exchange| exchange.end() == last), node.zip(message)) {
-        _ if property.id == property::SAME_ENTRIES.as_str() => tracer.different_entries(),
-        _ if property.id == property::ELECTION_SAFETY.as_str() => tracer.two_leaders(),
-        _ if property.id == property::IN_ORDER.as_str() => tracer.entry_out_of_order(),
-        _ if property.id == property::VALID_LOGS.as_str() => tracer.invalid_log(),
-        _ if is_any(&[property::ISOLATED, property::VALID_READS]) => {
-            tracer.isolation_anomaly(evidence("model"));
-        }
-        _ if is_any(&[property::POLLED, property::NO_LOST_WRITES]) => tracer.unpolled_message(node, message),
-        _ if is_any(&[property::VALID_COMMITS, property::COMMITS_KEPT]) => tracer.wrong_commits(node),
-        (Some(exchange), _) if is_monotonic => tracer.regressed_reply(exchange),
-        (Some(exchange), _) if is_violated => tracer.wrong_reply(exchange),
-        _ if is_violated => {
+    match failure.exchange {
+        _ if trace_own(&mut tracer, &failure) => {}
+        _ if failure.is_any(&[property::SAME_ENTRIES]) => tracer.different_entries(),
+        Some(exchange) if failure.is_violated => tracer.wrong_reply(exchange),
+        _ if failure.is_violated => {
             tracer.faults_since(0, None);
             tracer.add(transcript.last, strings::TRACE_VIOLATED, &[]);
         }
-        (_, Some((node, message))) => tracer.missing_message(node, message),
-        _ => tracer.unmet_goal(&run.config().servers, node, evidence("operation")),
+        _ => tracer.unmet_goal(&run.config().servers, failure.node(), failure.field("operation")),
     }
     tracer.stale_reads();
     tracer.trace
@@ -205,6 +242,19 @@ impl Tracer<'_> {
         }
     }
 
+    /// Traces a violation of monotonicity. Returns whether the failure is one.
+    fn regression(&mut self, failure: &Failure<'_>) -> bool {
+        let is_monotonic = failure.is_any(&[
+            property::MONOTONIC_MESSAGES,
+            property::MONOTONIC_VALUE,
+            property::MONOTONIC_TERM,
+            property::MONOTONIC_OFFSETS,
+        ]);
+        let Some(wrong) = failure.exchange.filter(|_| is_monotonic) else { return false };
+        self.regressed_reply(wrong);
+        true
+    }
+
     /// Traces a reply back to the earlier reply of the same server, part of which it has lost.
     fn regressed_reply(&mut self, wrong: &Exchange) {
         let server = wrong.request.server;
@@ -291,6 +341,14 @@ impl Tracer<'_> {
             _ => strings::TRACE_POSSIBLE_VALUES,
         };
         self.trace.detail = (!possible.is_empty()).then(|| text.fill(self.lang, &values));
+    }
+
+    /// Traces an unmet goal of delivery. Returns whether the failure is one.
+    fn undelivered(&mut self, failure: &Failure<'_>) -> bool {
+        let missing = failure.node().zip(failure.message()).filter(|_| !failure.is_violated);
+        let Some((node, message)) = missing else { return false };
+        self.missing_message(node, message);
+        true
     }
 
     /// Traces an acknowledged broadcast that `node` does not return.

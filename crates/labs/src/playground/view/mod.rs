@@ -14,7 +14,7 @@ mod transcript;
 use faultscope_core::Message as _;
 use faultscope_framework::lab::prelude::*;
 
-pub(super) use self::failure_trace::trace_failure;
+pub(super) use self::failure_trace::failure_tracer;
 use self::fields::{cheap_state, state};
 use self::history::{Observation, Observations};
 use super::model::ChallengeModel;
@@ -31,7 +31,7 @@ const MAX_PAYLOAD_CHARS: usize = 14;
 const MAX_CAPTIONED_CLIENTS: usize = 4;
 const LINE_HEIGHT: f64 = 16.0;
 
-impl LabView for ChallengeModel {
+impl LabView for ChallengeModel<Drawing> {
     type History = Observations;
 
     const FORMATTERS: Formatters<PlaygroundNode> =
@@ -67,25 +67,9 @@ impl LabView for ChallengeModel {
 
     /// Draws the whole diagram.
     fn draw(&self, world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
-        if self.challenge == Challenge::Raft {
-            return raft::draw(world, history, diagram);
+        if let Ok(code) = (self.code)() {
+            (code.draw)(world, history, diagram);
         }
-        let mut area = diagram.area();
-        diagram.part("cost", |diagram| draw_cost(history, diagram, area.take_top(2.0 * LINE_HEIGHT + 6.0)));
-        let clients: Vec<NodeId> = world.clients().map(|client| client.id).collect();
-        if !clients.is_empty() {
-            let is_crowded = world.servers().len() > servers::MAX_ON_CIRCLE
-                || (world.services().len() > 0 && !diagram.is_wide());
-            let strip = area.take_bottom(if diagram.is_short() || is_crowded { 36.0 } else { 72.0 });
-            if clients.len() <= MAX_CAPTIONED_CLIENTS {
-                diagram.clients(strip, &clients);
-            } else {
-                diagram.disc_grid(strip, &clients, None);
-            }
-            area.take_bottom(if diagram.is_wide() && !diagram.is_short() { 20.0 } else { 0.0 });
-        }
-        services::draw(world, diagram, &mut area);
-        servers::draw(world, history, diagram, area);
     }
 
     /// Labels a message with its type, and with its first short field as the payload.
@@ -151,6 +135,33 @@ impl LabView for ChallengeModel {
     fn may_change_epoch(&self, _: &faultscope_sim::Step) -> bool {
         self.challenge == Challenge::Raft
     }
+}
+
+/// Draws a challenge's whole diagram.
+pub(super) type Drawing = fn(World<'_>, &Observations, &mut Diagram<'_>);
+
+/// Returns the function that draws a challenge.
+pub(super) const fn drawing(challenge: Challenge) -> Drawing {
+    if matches!(challenge, Challenge::Raft) { raft::draw } else { draw_cluster }
+}
+
+fn draw_cluster(world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
+    let mut area = diagram.area();
+    diagram.part("cost", |diagram| draw_cost(history, diagram, area.take_top(2.0 * LINE_HEIGHT + 6.0)));
+    let clients: Vec<NodeId> = world.clients().map(|client| client.id).collect();
+    if !clients.is_empty() {
+        let is_crowded = world.servers().len() > servers::MAX_ON_CIRCLE
+            || (world.services().len() > 0 && !diagram.is_wide());
+        let strip = area.take_bottom(if diagram.is_short() || is_crowded { 36.0 } else { 72.0 });
+        if clients.len() <= MAX_CAPTIONED_CLIENTS {
+            diagram.clients(strip, &clients);
+        } else {
+            diagram.disc_grid(strip, &clients, None);
+        }
+        area.take_bottom(if diagram.is_wide() && !diagram.is_short() { 20.0 } else { 0.0 });
+    }
+    services::draw(world, diagram, &mut area);
+    servers::draw(world, history, diagram, area);
 }
 
 fn draw_cost(history: &Observations, diagram: &mut Diagram<'_>, mut rect: Rect) {

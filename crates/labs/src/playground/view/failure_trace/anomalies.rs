@@ -3,9 +3,10 @@
 use faultscope_framework::lab::prelude::*;
 use faultscope_history::workload::transactions::{self, Model};
 
-use super::Tracer;
+use super::{Failure, Tracer};
 use crate::playground::protocol::kafka::Offsets;
 use crate::playground::protocol::{Operation, message_id};
+use crate::playground::strings::property;
 
 impl Tracer<'_> {
     /// Adds the operations with these ids, and the faults since the first of them.
@@ -15,13 +16,27 @@ impl Tracer<'_> {
         involved.for_each(|exchange| self.exchange(exchange));
     }
 
-    pub(super) fn invalid_log(&mut self) {
+    /// Traces a failure of the logs or their offsets. Returns whether the failure is one.
+    pub(super) fn log_anomaly(&mut self, failure: &Failure<'_>) -> bool {
+        if failure.is_any(&[property::VALID_LOGS]) {
+            self.invalid_log();
+        } else if failure.is_any(&[property::POLLED, property::NO_LOST_WRITES]) {
+            self.unpolled_message(failure.node(), failure.message());
+        } else if failure.is_any(&[property::VALID_COMMITS, property::COMMITS_KEPT]) {
+            self.wrong_commits(failure.node());
+        } else {
+            return false;
+        }
+        true
+    }
+
+    fn invalid_log(&mut self) {
         let Some(anomaly) = self.transcript.logs.anomaly() else { return };
         self.operations(&anomaly.operations());
     }
 
     /// Traces an acknowledged message to the latest poll from the beginning, at `node` or anywhere.
-    pub(super) fn unpolled_message(&mut self, node: Option<NodeId>, message: Option<u64>) {
+    fn unpolled_message(&mut self, node: Option<NodeId>, message: Option<u64>) {
         let send = self.transcript.latest(&|it| match message {
             Some(message) => message_id(it.op) == message,
             None => matches!(it.request.operation, Operation::Send { .. }),
@@ -34,7 +49,7 @@ impl Tracer<'_> {
     }
 
     /// Traces wrong committed offsets to the latest commit, and the latest list of `node` or of any server.
-    pub(super) fn wrong_commits(&mut self, node: Option<NodeId>) {
+    fn wrong_commits(&mut self, node: Option<NodeId>) {
         let commit =
             self.transcript.latest(&|it| matches!(it.request.operation, Operation::CommitOffsets { .. }));
         let list = self.transcript.latest(&|it| {
@@ -44,8 +59,17 @@ impl Tracer<'_> {
         self.operations(&commit.into_iter().chain(list).map(|it| it.op).collect::<Vec<_>>());
     }
 
+    /// Traces a violation of isolation. Returns whether the failure is one.
+    pub(super) fn isolation_anomaly(&mut self, failure: &Failure<'_>) -> bool {
+        let is_anomaly = failure.is_any(&[property::ISOLATED, property::VALID_READS]);
+        if is_anomaly {
+            self.forbidden_anomaly(failure.field("model"));
+        }
+        is_anomaly
+    }
+
     /// Traces the anomaly that the model with this id forbids.
-    pub(super) fn isolation_anomaly(&mut self, model: Option<&str>) {
+    fn forbidden_anomaly(&mut self, model: Option<&str>) {
         let Some(model) = Model::ALL.into_iter().find(|it| Some(it.id()) == model) else { return };
         let Ok(Some(anomaly)) = transactions::check(&self.transcript.transactions.0, model) else { return };
         self.operations(&anomaly.transactions);

@@ -2,9 +2,9 @@
 
 use faultscope_framework::lab::prelude::*;
 
-use super::Tracer;
+use super::{Failure, Tracer};
 use crate::playground::protocol::Note;
-use crate::playground::strings;
+use crate::playground::strings::{self, property};
 use crate::playground::view::transcript::Moment;
 
 /// The maximum number of elections listed.
@@ -26,8 +26,20 @@ impl Tracer<'_> {
         }
     }
 
+    /// Traces reports that contradict each other. Returns whether the failure is of that kind.
+    pub(super) fn wrong_report(&mut self, failure: &Failure<'_>) -> bool {
+        if failure.is_any(&[property::ELECTION_SAFETY]) {
+            self.two_leaders();
+        } else if failure.is_any(&[property::IN_ORDER]) {
+            self.entry_out_of_order();
+        } else {
+            return false;
+        }
+        true
+    }
+
     /// Traces the second leader of a term to the votes for both, and to the crashes in between.
-    pub(super) fn two_leaders(&mut self) {
+    fn two_leaders(&mut self) {
         let reports = &self.transcript.reports;
         let won = |note: &Note| if let Note::BecameLeader { term } = note { Some(*term) } else { None };
         let Some(term) = reports.iter().rev().find_map(|(.., note)| won(note)) else { return };
@@ -56,7 +68,7 @@ impl Tracer<'_> {
     }
 
     /// Traces an entry that is out of order to what its server applied or restored before.
-    pub(super) fn entry_out_of_order(&mut self) {
+    fn entry_out_of_order(&mut self) {
         let transcript = self.transcript;
         let Some(node) = transcript.applications.last().map(|last| last.node) else { return };
         let own = || transcript.applications.iter().filter(|it| it.node == node);

@@ -1,0 +1,46 @@
+//! The code that only one challenge needs. On the web, each challenge has it in a chunk of its own, so that a link
+//! to one downloads nothing for the others.
+//!
+//! A function stays out of the lab's chunk only if nothing but a [`ChallengeCode`] refers to it. Select such functions
+//! with a `const fn` of the challenge, because a `match` at run time refers to all its arms.
+
+use faultscope_framework::lab::coding_task::CodingTask;
+use faultscope_framework::lab::model::CodeLoader;
+
+use crate::playground::properties::Monitors;
+
+/// The task, the monitors and the diagram of a challenge. The view defines `D`, the type of the function that draws.
+pub(in crate::playground) struct ChallengeCode<D> {
+    pub(in crate::playground) task: CodingTask,
+    pub(in crate::playground) monitors: Monitors,
+    /// The properties that replace some of those under Maelstrom's conventions.
+    pub(in crate::playground) maelstrom_monitors: Monitors,
+    pub(in crate::playground) draw: D,
+}
+
+/// Returns a challenge's code, or the function that downloads it.
+pub(in crate::playground) type CodeSource<D> = fn() -> Result<&'static ChallengeCode<D>, CodeLoader>;
+
+/// Returns the [`CodeSource`] of a static of the type `Code`. The chunk must be named `playground_ID`, with `_` for each
+/// `-` in the challenge's id.
+macro_rules! code_source {
+    ($code:ident, $chunk:ident) => {{
+        #[cfg(target_family = "wasm")]
+        let source: code::CodeSource<_> = {
+            static LOADED: std::sync::OnceLock<&Code> = std::sync::OnceLock::new();
+
+            #[wasm_split_helpers::wasm_split($chunk, fallible)]
+            fn $chunk() -> Result<&'static Code, crate::ChunkLoadError> {
+                Ok(&$code)
+            }
+
+            const LOAD: faultscope_framework::lab::model::CodeLoader =
+                || Box::pin(async { $chunk().await.map(|code| LOADED.get_or_init(|| code)).is_ok() });
+            || LOADED.get().copied().ok_or(LOAD)
+        };
+        #[cfg(not(target_family = "wasm"))]
+        let source: code::CodeSource<_> = || Ok(&$code);
+        source
+    }};
+}
+pub(in crate::playground) use code_source;
