@@ -21,6 +21,30 @@ fn an_echo_server_passes() {
 }
 
 #[test]
+fn building_a_raft_lab_names_what_is_missing() {
+    let folder =
+        std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("lab-{}", std::process::id()));
+    std::fs::create_dir_all(folder.join("src/raft")).unwrap();
+    let path = folder.to_str().unwrap();
+    assert_rejected(&["build-raft"], &["DIR is missing"]);
+    assert_rejected(&["build-raft", "--output", "raft.wasm", path], &[path, "no raft.go"]);
+    assert_rejected(&["build-raft", path, "--outptu", "raft.wasm"], &["did you mean “--output”"]);
+    std::fs::write(folder.join("src/raft/raft.go"), "package raft\n").unwrap();
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_faultscope"));
+    let output = command.args(["build-raft", path]).env("PATH", path).output().unwrap();
+    std::fs::remove_dir_all(&folder).unwrap();
+    assert_eq!(output.status.code(), Some(2));
+    assert!(
+        String::from_utf8_lossy(&output.stderr).contains("go is not in PATH; install Go 1.21"),
+        "{output:?}"
+    );
+    let source = stdout_of(&["build-raft", "--print-source"]);
+    assert!(
+        source.contains("func main()") && source.contains(r#"adapter["server/server.go"] = `// Package"#)
+    );
+}
+
+#[test]
 fn a_run_reaches_the_final_reads_by_default() {
     let spec = "playground:broadcast;conventions=maelstrom";
     assert!(stdout_of(&["run", spec]).contains("\ndelivered: held"));

@@ -4,6 +4,7 @@ mod conventions;
 mod monotonic;
 mod mutants;
 mod names;
+mod raft;
 mod raft_diagram;
 mod search;
 mod service_replies;
@@ -89,6 +90,7 @@ fn starters_fail_at_their_level() {
         ("kafka", FaultLevel::None, "valid-logs"),
         ("txn-rw-register", FaultLevel::None, "isolated"),
         ("lin-kv", FaultLevel::None, "linearizable"),
+        ("raft", FaultLevel::Partitions, "same-entries|linearizable"),
     ] {
         assert_fails(id, task(id).starter, level, property);
         if level != FaultLevel::None {
@@ -118,7 +120,7 @@ fn programs_that_answer_nothing_or_only_errors_fail() {
                 source,
                 FaultLevel::None,
                 match id {
-                    "lin-kv" => "progress|majority-serves",
+                    "lin-kv" | "raft" => "progress|majority-serves",
                     "kafka" => "polled|majority-serves",
                     "txn-rw-register" => "total-availability",
                     _ => "available",

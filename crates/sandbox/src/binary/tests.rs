@@ -39,6 +39,42 @@ fn messages(parts: &[&str]) -> Result<Vec<Effect>, Stop> {
 }
 
 #[test]
+fn messages_to_the_simulator_are_writes_and_reports() {
+    let parse = |fields: &str| messages(&[r#"{"src":"n0","dest":"faultscope","body":{"#, fields, "}}\n"]);
+    let status = |role, votes: &[&str]| {
+        Effect::Status(crate::Status {
+            term: 3,
+            role,
+            votes: votes.iter().map(ToString::to_string).collect(),
+        })
+    };
+    for (fields, effect) in [
+        (r#""type":"persist","value":[1e400, null]"#, Effect::Persist("[1e400, null]".into())),
+        (r#""value":"x","index":7,"type":"applied""#, Effect::Applied(7, r#""x""#.into())),
+        (r#""type":"restored","index":10"#, Effect::Restored(10)),
+        (r#""type":"status","term":3,"role":"follower""#, status(crate::Role::Follower, &[])),
+        (r#""type":"status","term":3,"role":"leader","votes":null"#, status(crate::Role::Leader, &[])),
+        (
+            r#""type":"status","term":3,"role":"candidate","votes":["n1"]"#,
+            status(crate::Role::Candidate, &["n1"]),
+        ),
+    ] {
+        assert_eq!(parse(fields), Ok(vec![effect]));
+    }
+    for fields in [
+        r#""type":"save","value":1"#,
+        r#""type":"persist""#,
+        r#""type":"applied","index":-1,"value":1"#,
+        r#""type":"restored","index":"1""#,
+        r#""type":"status","term":3,"role":"Leader""#,
+        r#""type":"status","term":3,"role":"leader","votes":["n2"]"#,
+        r#""type":"status","term":3,"role":"leader","votes":["n1","n1"]"#,
+    ] {
+        assert_eq!(parse(fields), Err(Stop::InvalidReport(format!("{{{fields}}}"))));
+    }
+}
+
+#[test]
 fn streams_become_effects() {
     for module in [modules::go, modules::plain] {
         let start = boot(&load(&module(Behavior::Echo)), 1, 1);

@@ -47,6 +47,34 @@ fn init_and_topology_come_first_and_again_after_a_restart() {
 }
 
 #[test]
+fn init_returns_the_value_that_was_durable_before_a_crash() {
+    let persist = ("faultscope", r#""type":"persist","value":{"big":123456789012345678901234567890}"#);
+    for (crash_us, is_durable) in [(4_999, false), (5_001, true)] {
+        let actions = format!(";clients=0;disk_us=5000-5000;@{crash_us}crash.n1;@6000restart.n1");
+        let mut session = open("echo", &[persist], &actions);
+        session.advance(7_000, 100);
+        let server = session.world().servers().next().unwrap();
+        let init = session.variant().state(server)["stderr"].to_string();
+        assert!(init.contains("init"), "{init}");
+        assert_eq!(
+            init.contains(r#"\"stored\":{\"big\":123456789012345678901234567890}"#),
+            is_durable,
+            "{init}"
+        );
+    }
+}
+
+#[test]
+fn only_the_last_part_of_raft_asks_for_snapshots() {
+    for (part, is_asked) in [("persistence", false), ("snapshots", true)] {
+        let mut session = open("raft", &[INIT_OK], &format!(";clients=0;part={part}"));
+        session.advance(1_000, 100);
+        let init = session.variant().state(session.world().servers().next().unwrap())["stderr"].to_string();
+        assert_eq!(init.contains("snapshot_interval"), is_asked, "{init}");
+    }
+}
+
+#[test]
 fn init_may_wait_for_a_service_or_a_peer_while_requests_are_held() {
     let early_read = ";clients=1;latency_us=100000-100000;@1do.c1.read.n1;@2crash.n1;@3restart.n1";
     let write = ("seq-kv", r#""type":"write","key":0,"value":0,"msg_id":1"#);
