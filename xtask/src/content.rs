@@ -44,6 +44,8 @@ pub(crate) struct GeneratedContent {
     pub(crate) search_index: String,
     /// The WebAssembly module of the JavaScript interpreter.
     pub(crate) interpreter: Vec<u8>,
+    /// The Go program that compiles a solution to a course's Raft lab.
+    pub(crate) raft_builder: String,
     /// The first frames and posters. Each line has a path in the site, a space and the file's content.
     pub(crate) pictures: String,
     /// The lessons and figures of each chapter, by the path of its page. Empty unless all labs are selected.
@@ -84,7 +86,8 @@ impl GeneratedContent {
                 BTreeMap::new()
             };
             let (interpreter, pictures) = (fs::read(file)?, pictures.concat());
-            Ok(Self { labs, coding_labs, search_index, interpreter, pictures, chapters, cards })
+            let raft_builder = cli.run(&["build-raft", "--print-source"])?;
+            Ok(Self { labs, coding_labs, search_index, interpreter, raft_builder, pictures, chapters, cards })
         })
     }
 

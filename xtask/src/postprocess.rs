@@ -6,7 +6,7 @@
 //!   mixing versions. File names stay fixed because the worker loads the app's script and shares its compiled
 //!   WebAssembly. Only `index.html` needs revalidation, which static hosts do by default.
 //! - Generates the chapters and the course, glossary and tutorials pages, and adds the search index.
-//! - Writes the page that embeds load, the video encoder, and the playground's interpreter and editor.
+//! - Writes the page that embeds load, the video encoder, and the playground's interpreter, editor and builder.
 //! - Adds each page's title and description, the Content Security Policy and the service worker's manifest.
 
 mod book;
@@ -90,6 +90,7 @@ pub(crate) fn finish_site(
     }
     if let Some(content @ GeneratedContent { labs, coding_labs, search_index, interpreter, .. }) = generated {
         playground::write(site, interpreter)?;
+        fs::write(site.join(playground::BUILDER_FILE), &content.raft_builder)?;
         video::write(site)?;
         page = first_frames::with_index(&shell::with_labs(&page, labs)?, content, &featured)?;
         embed::add_lab_titles(site, labs.iter().chain(coding_labs))?;

@@ -245,7 +245,7 @@ impl Component for CodePanel {
                 }
                 { report }
                 { current_step::view(&session, check.and_then(Check::failure).as_deref(), lang) }
-                if contents.is_binary { { binary::details(&contents.text, lang) } }
+                if contents.is_binary { { binary::details(contents.task, &contents.text, lang) } }
             </section>
         }
     }

@@ -62,6 +62,7 @@ fn should_cache(name: &str) -> bool {
 /// Returns whether a file is cached only on first use.
 fn is_optional(name: &str) -> bool {
     playground::FILES.contains(&name)
+        || name == playground::BUILDER_FILE
         || name == video::FILE_NAME
         || name.starts_with(&format!("{CHUNK_DIR}/{BINARY_CHUNK}-"))
 }

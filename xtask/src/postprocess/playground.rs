@@ -11,6 +11,8 @@ use crate::workspace;
 pub(crate) const INTERPRETER_FILE: &str = "quickjs.wasm";
 pub(crate) const EDITOR_SCRIPT_FILE: &str = "code-editor.js";
 pub(crate) const EDITOR_STYLE_FILE: &str = "code-editor.css";
+/// The download of `faultscope build-raft --print-source`.
+pub(crate) const BUILDER_FILE: &str = "build-raft.go";
 /// The playground's files, which `index.html` names in meta tags.
 pub(crate) const FILES: [&str; 3] = [INTERPRETER_FILE, EDITOR_SCRIPT_FILE, EDITOR_STYLE_FILE];
 

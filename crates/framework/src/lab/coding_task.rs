@@ -61,6 +61,8 @@ pub struct Builder {
     pub file_name: &'static str,
     /// The command that runs it.
     pub command: &'static str,
+    /// The equivalent command of the CLI, for a page that cannot offer the file.
+    pub tool_command: &'static str,
 }
 
 /// What differs when a task follows Maelstrom's conventions.

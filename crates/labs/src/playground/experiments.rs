@@ -22,6 +22,7 @@ const BUILDER: Builder = Builder {
     title: strings::BUILDER_TITLE,
     description: strings::BUILDER_DESCRIPTION,
     file_name: "build-raft.go",
+    tool_command: "faultscope build-raft LAB_FOLDER",
     command: "go run build-raft.go LAB_FOLDER",
 };
 

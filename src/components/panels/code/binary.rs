@@ -1,23 +1,39 @@
 //! The parts of the code panel that offer and describe a compiled program.
 
 use faultscope_controller::program::binary::{BUILD_COMMAND, format_size};
+use faultscope_framework::lab::coding_task::CodingTask;
 
 use super::draft;
 use crate::components::binary_picker::binary_picker;
 use crate::components::panels::PanelProps;
 use crate::platform::binary_store;
 use crate::prelude::*;
+use crate::site_content::has_static_pages;
+
+/// Renders the command that builds a program for the task, after a link to the file that it needs, if any.
+fn build_command(task: &CodingTask, lang: Lang) -> Html {
+    let download = task.builder.filter(|_| has_static_pages());
+    let command = task.builder.map_or(BUILD_COMMAND, |builder| builder.tool_command);
+    html! {
+        <>
+            if let Some(builder) = download {
+                <p><a href={format!("./{}", builder.file_name)} download={builder.file_name}>{ fill!(strings::BINARY_DOWNLOAD, lang, file = builder.file_name) }</a></p>
+            }
+            <pre class="build-command">{ download.map_or(command, |builder| builder.command) }</pre>
+        </>
+    }
+}
 
 /// Renders the build command and the file picker.
-pub(super) fn offer(PanelProps { lang, on_intent, .. }: &PanelProps) -> Html {
+pub(super) fn offer(task: &CodingTask, PanelProps { lang, on_intent, .. }: &PanelProps) -> Html {
     html! {
         <details class="code-compiled">
-            <summary>{ strings::BINARY_OFFER.get(*lang) }</summary>
+            <summary>{ task.builder.map_or(strings::BINARY_OFFER, |builder| builder.title).get(*lang) }</summary>
             if draft::is_in_assignment() {
                 <p>{ strings::BINARY_IN_ASSIGNMENT.get(*lang) }</p>
             } else {
-                <p>{ strings::BINARY_BUILD.get(*lang) }</p>
-                <pre class="build-command">{ BUILD_COMMAND }</pre>
+                <p>{ task.builder.map_or(strings::BINARY_BUILD, |builder| builder.description).get(*lang) }</p>
+                { build_command(task, *lang) }
                 <div class="code-actions">
                     { binary_picker("btn", strings::BINARY_CHOOSE.get(*lang), on_intent) }
                     <span class="muted">{ strings::BINARY_PRIVATE.get(*lang) }</span>
@@ -47,11 +63,11 @@ pub(super) fn summary(
 }
 
 /// Renders the running file's digest, and the command that rebuilds it.
-pub(super) fn details(digest: &str, lang: Lang) -> Html {
+pub(super) fn details(task: &CodingTask, digest: &str, lang: Lang) -> Html {
     html! {
         <div class="code-binary">
             <p>{ strings::BINARY_REBUILD.get(lang) }</p>
-            <pre class="build-command">{ BUILD_COMMAND }</pre>
+            { build_command(task, lang) }
             <code>{ "SHA-256 " }{ digest }</code>
         </div>
     }

@@ -8,7 +8,7 @@ use crate::components::panels::PanelProps;
 use crate::prelude::*;
 
 /// The node API: each signature and its description.
-const API: [(&str, LocalizedText); 14] = [
+const API: [(&str, LocalizedText); 16] = [
     ("export function init(node)", strings::API_INIT),
     ("export function onMessage(node, msg)", strings::API_ON_MESSAGE),
     ("export function onTimer(node, name)", strings::API_ON_TIMER),
@@ -20,6 +20,8 @@ const API: [(&str, LocalizedText); 14] = [
     ("node.persist(value)", strings::API_PERSIST),
     ("node.stored", strings::API_STORED),
     ("node.applied(index, value)", strings::API_APPLIED),
+    ("node.restored(index)", strings::API_RESTORED),
+    ("node.report({term, role, votes})", strings::API_REPORT),
     ("node.now(), node.random()", strings::API_CLOCK),
     ("node.log(text)", strings::API_LOG),
     ("node.show({label, color})", strings::API_SHOW),
@@ -80,7 +82,7 @@ pub(super) fn view(session: &Session, task: &CodingTask, props: &PanelProps) -> 
                 <p>{ with_code(strings::API_NOTES.get(lang)) }</p>
                 <p>{ lab.scope.map(|scope| scope.omitted.get(lang)) }</p>
             </details>
-            { binary::offer(props) }
+            { binary::offer(task, props) }
         </div>
     }
 }

@@ -59,7 +59,7 @@ type build struct {
 	target string
 	copied map[string]bool
 	// The imports that are neither standard nor in the lab folder.
-	libraries []string
+	libraries map[string]bool
 	// The text of the files that were left out.
 	harness string
 	// The types of the parameters of Make, and where it is declared.
@@ -89,7 +89,7 @@ func run(args []string) error {
 		return err
 	}
 	defer os.RemoveAll(target)
-	b := &build{target: target, copied: map[string]bool{}}
+	b := &build{target: target, copied: map[string]bool{}, libraries: map[string]bool{}}
 	if b.solution, err = filepath.Abs(solution); err != nil {
 		return err
 	}
@@ -318,7 +318,7 @@ func (b *build) resolve(importPath, folder string) (string, error) {
 		return "", fmt.Errorf("%s imports %s, but the folder %s is missing; restore it, or remove the import", folder, importPath, local)
 	}
 	if strings.Contains(strings.Split(importPath, "/")[0], ".") {
-		b.libraries = append(b.libraries, importPath)
+		b.libraries[importPath] = true
 	}
 	return importPath, nil
 }
@@ -359,12 +359,15 @@ func (b *build) explain(log string, failure error) error {
 	if len(lines) == 0 {
 		return fmt.Errorf("go build failed: %v", failure)
 	}
-	sort.Strings(b.libraries)
-	for _, library := range b.libraries {
-		if strings.Contains(log, library) {
-			return fmt.Errorf("the library %s is missing or does not build for WASI; run `go get %s` in %s, or remove the import (%s)",
-				library, library, b.root, lines[0])
-		}
+	isOfLibrary := !strings.HasPrefix(lines[0], filepath.ToSlash(b.root))
+	var libraries []string
+	for library := range b.libraries {
+		libraries = append(libraries, library)
+		isOfLibrary = isOfLibrary || strings.Contains(lines[0], library)
+	}
+	if sort.Strings(libraries); isOfLibrary && len(libraries) > 0 {
+		return fmt.Errorf("cannot use the libraries %s (%s); run `go mod tidy` and `go mod download` in %s, or remove the imports",
+			strings.Join(libraries, ", "), lines[0], b.root)
 	}
 	return fmt.Errorf("the solution does not compile without the course's tests; fix this and build again: %s", strings.Join(lines, "; "))
 }
