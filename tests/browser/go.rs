@@ -1,6 +1,8 @@
 //! The programs in `examples/go` and `examples/rust`, in the installed CLI and in the page: verdicts, error messages,
 //! fingerprints and benchmarks. `cargo xtask test dist go` builds them and runs this. Times are printed, not asserted.
 
+mod raft;
+
 use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -8,6 +10,9 @@ use std::time::Instant;
 
 use faultscope_framework::analysis::program::FaultLevel;
 
+use self::raft::{
+    each_layout_builds_and_elects, forgotten_vote_is_found_and_replayed, mistakes_in_a_lab_are_explained,
+};
 use super::benchmarks::timed_request;
 use super::binaries::{drop_file, wait_for_text};
 use super::playback::playhead_position;
@@ -19,6 +24,9 @@ checks![
     Once(mistakes_are_explained),
     Once(plain_rust_runs_on_both_engines),
     Once(lost_message_is_found_and_fixed),
+    Once(each_layout_builds_and_elects),
+    Once(mistakes_in_a_lab_are_explained),
+    Once(forgotten_vote_is_found_and_replayed),
     Once(benchmark_time_per_seed),
     Once(benchmark_seeking_backwards),
 ];

@@ -44,7 +44,7 @@ pub(super) fn test(runner: &Runner, mut browser_tests: Command) -> Result<()> {
     runner.with_tier(Tier::Exhaustive).run_tests(&mut browser_tests)
 }
 
-/// Vets `examples/go` and builds each program into `output`. Returns the version of `go`.
+/// Vets `examples/go` and the Raft adapter, and builds each example into `output`. Returns the version of `go`.
 fn build_go(runner: &Runner, go: &Path, output: &Path) -> Result<String> {
     let command = || {
         let mut command = Command::new(go);
@@ -59,6 +59,10 @@ fn build_go(runner: &Runner, go: &Path, output: &Path) -> Result<String> {
     };
     fs::create_dir_all(output)?;
     runner.run(command().args(["vet", "./..."]))?;
+    let adapter = workspace::root().join("crates/labs/src/playground/adapter");
+    for packages in ["./...", "build.go"] {
+        runner.run(command().current_dir(&adapter).args(["vet", packages]))?;
+    }
     runner.run(command().args(["build", "-trimpath", "-buildvcs=false", "-o"]).arg(output).arg("./..."))?;
     console::read_stdout(command().arg("version"))
 }
