@@ -9,13 +9,14 @@ mod variation;
 
 use faultscope_sim::FaultKind;
 
+use self::adversary::Excerpt;
 pub use self::efficiency::{EfficiencyReport, Measurement};
 pub use self::failure_report::FailureReport;
 pub use self::plan::CheckPlan;
 pub use self::remark::Remark;
 pub use self::variation::trials;
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
-use crate::analysis::shrink::ShrunkRun;
+use crate::analysis::shrink::{MAX_REPLAYS, ShrunkRun};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::operation_cost::OperationCost;
@@ -30,6 +31,10 @@ pub const DEFAULT_DURATION_US: u64 = 6_000_000;
 const RECOVERY_US: u64 = 1_000_000;
 /// The number of steps after which a run ends if it has violated an invariant.
 const CHECK_INTERVAL_STEPS: u64 = 64;
+/// The virtual time for all replays that shrink a run of rounds, in microseconds. Few succeed if it is long.
+const REPLAY_BUDGET_US: u64 = 400_000_000;
+/// The number of such replays that is allowed however long they are.
+const MIN_REPLAYS: u64 = 32;
 
 /// A set of fault kinds. Each level includes those before it, except in a finite test under Maelstrom's conventions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -66,11 +71,15 @@ impl FaultLevel {
 
     /// Runs a trial with this level's faults in place of its own, until liveness is decided.
     pub fn check(self, trial: Trial) -> LevelRun {
+        self.check_excerpt(trial, None)
+    }
+
+    fn check_excerpt(self, trial: Trial, excerpt: Option<&Excerpt>) -> LevelRun {
         let trial = Trial { faults: FaultPlan::None, ..trial };
         let mut execution = RunningTrial::new(&trial);
-        if self != Self::None {
-            adversary::attack(self, &trial, &mut execution);
-        }
+        let round_count =
+            if self == Self::None { 0 } else { adversary::attack(self, &trial, excerpt, &mut execution) };
+        let origin = (self, trial.clone());
         let actions = execution.run.actions().to_vec();
         let last_fault = actions.iter().rfind(|scheduled| !scheduled.action.is_benign());
         let min_us = last_fault.map_or(trial.until_us, |last| last.time.at_us + RECOVERY_US);
@@ -108,7 +117,7 @@ impl FaultLevel {
             cost: result.cost,
             is_undecided,
             remarks: Remark::all(trial.lab, &result.run, &result.properties),
-            violation: violation.map(|property| Violation { trial, result, property }),
+            violation: violation.map(|property| Violation { trial, result, property, origin, round_count }),
         }
     }
 }
@@ -130,6 +139,10 @@ pub struct Violation {
     trial: Trial,
     result: TrialResult,
     property: PropertyResult,
+    /// The level, and the trial before it got its faults.
+    origin: (FaultLevel, Trial),
+    /// The number of rounds that the adversary has played, or 0 if it cannot repeat them.
+    round_count: u64,
 }
 
 impl Violation {
@@ -140,7 +153,23 @@ impl Violation {
 
     /// Removes the faults that the violation does not need.
     pub fn shrink(&self) -> ShrunkRun {
-        self.trial.shrink(&self.result, &self.property)
+        if self.round_count == 0 {
+            return self.trial.shrink(&self.result, &self.property);
+        }
+        let (level, trial) = &self.origin;
+        let shorter = Excerpt::all(self.round_count)
+            .filter_map(|excerpt| level.check_excerpt(trial.clone(), Some(&excerpt)).violation)
+            .find(|other| {
+                other.property.id == self.property.id && other.action_count() < self.action_count()
+            });
+        let Self { trial, result, property, .. } = shorter.as_ref().unwrap_or(self);
+        let duration_us = property.verdict.step_and_time().map_or(trial.until_us, |(_, at_us)| at_us);
+        let max_replays = (REPLAY_BUDGET_US / duration_us.max(1)).clamp(MIN_REPLAYS, MAX_REPLAYS.into());
+        trial.shrink_within(result, property, max_replays as u32)
+    }
+
+    fn action_count(&self) -> usize {
+        self.result.counterexample(&self.property).actions.len()
     }
 }
 

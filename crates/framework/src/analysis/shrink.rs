@@ -123,6 +123,15 @@ fn reduce_once<T: Clone>(
 impl Trial {
     /// Shrinks a violation found by this trial, using at most [`MAX_REPLAYS`] replays.
     pub fn shrink(&self, trial_result: &TrialResult, result: &PropertyResult) -> ShrunkRun {
+        self.shrink_within(trial_result, result, MAX_REPLAYS)
+    }
+
+    pub(super) fn shrink_within(
+        &self,
+        trial_result: &TrialResult,
+        result: &PropertyResult,
+        max_replays: u32,
+    ) -> ShrunkRun {
         let run = trial_result.counterexample(result);
         let mut config = build_config(self.variant, &self.settings, self.seed, false);
         config.properties.retain(|property| property.id == result.id);
@@ -134,6 +143,7 @@ impl Trial {
             result: result.clone(),
             passed: Vec::new(),
             replays: 0,
+            max_replays,
         };
         let is_minimal = shrinker.minimize();
         let Shrinker { best: run, result: PropertyResult { verdict, stall_reason, .. }, replays, .. } =
@@ -153,6 +163,7 @@ struct Shrinker<'a> {
     /// The candidates without a violation, which delta debugging proposes repeatedly.
     passed: Vec<Vec<ScheduledAction>>,
     replays: u32,
+    max_replays: u32,
 }
 
 impl Shrinker<'_> {
@@ -188,7 +199,7 @@ impl Shrinker<'_> {
     fn has_spare_replays(&self) -> bool {
         let reserve = 3 * self.best.actions.len() as u32;
         let is_slow = self.trial.variant.step_cost(&self.trial.settings) >= SLOW_STEP_COST;
-        self.replays + reserve < if is_slow { MAX_SLOW_REPLAYS } else { MAX_REPLAYS }
+        self.replays + reserve < if is_slow { MAX_SLOW_REPLAYS } else { self.max_replays }
     }
 
     /// Tests `actions`, and keeps them as the best run if the violation persists.
@@ -196,7 +207,7 @@ impl Shrinker<'_> {
         if self.passed.iter().any(|passed| passed == actions) {
             return TestOutcome::Passes;
         }
-        if self.replays == MAX_REPLAYS {
+        if self.replays == self.max_replays {
             return TestOutcome::OutOfBudget;
         }
         self.replays += 1;

@@ -5,6 +5,8 @@
 //! [`races`] if not, with [`interference`] throughout. The adversary knows nothing of the program but the names and
 //! routes of its messages, and any roles that it reports. The result is an ordinary list of actions.
 
+mod elections;
+mod excerpt;
 mod interference;
 mod lasting;
 mod maelstrom;
@@ -19,6 +21,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_sim::{Action, Latency, LinkSelector, MessageId, Nemesis, ScheduledAction};
 
+pub(super) use self::excerpt::Excerpt;
 use self::interference::Interference;
 use self::requests::Item;
 use self::traffic::{Event, Traffic};
@@ -59,8 +62,15 @@ struct Adversary<'a> {
 
 /// Injects the faults of `level` into a trial that has not started, and schedules all their repairs. The trial may
 /// have been simulated beyond the last of them. Consecutive seeds cycle through the strategies.
-pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTrial) {
-    let Some(task) = trial.variant.coding_task() else { return };
+///
+/// Returns the number of rounds, that is terms or races, from which an [`Excerpt`] can be taken.
+pub(super) fn attack(
+    level: FaultLevel,
+    trial: &Trial,
+    excerpt: Option<&Excerpt>,
+    execution: &mut RunningTrial,
+) -> u64 {
+    let Some(task) = trial.variant.coding_task() else { return 0 };
     let servers = execution.run.config().servers.to_vec();
     let mut adversary = Adversary {
         level,
@@ -81,19 +91,21 @@ pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTr
     };
     if CheckPlan::new(trial.variant, &trial.settings).is_finite {
         adversary.await_service();
-        return adversary.play_maelstrom_faults();
+        adversary.play_maelstrom_faults();
+        return 0;
     }
     adversary.request_until(&|adversary| adversary.traffic.is_serving());
     if task.search.needs_simultaneous_requests {
         adversary.simultaneous_requests();
     }
     let window_us = trial.until_us - trial.until_us / 4;
+    let mut round_count = 0;
     match (trial.seed % 8, level) {
         (0, FaultLevel::Loss) => adversary.lasting_loss(),
         (0, _) => adversary.outage(trial.seed / 8),
         (4, FaultLevel::Crashes) => adversary.crash_all(),
         (4, _) => adversary.random_faults(window_us),
-        _ => adversary.explore(window_us),
+        _ => round_count = adversary.explore(window_us, excerpt),
     }
     if task.search.has_keys {
         let repaired_us = adversary.pending_actions().last().map_or(0, |last| last.time.at_us);
@@ -101,11 +113,13 @@ pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTr
         adversary.request_until(&|adversary| !trial.is_pending(adversary.execution, &[]));
         adversary.audit();
     }
+    if adversary.traffic.knows_roles() { round_count } else { 0 }
 }
 
 impl Adversary<'_> {
-    /// Plays terms or races for about `window_us`, and repairs their faults.
-    fn explore(&mut self, window_us: u64) {
+    /// Plays terms or races for about `window_us`, or those of an excerpt, and repairs their faults. Returns the number
+    /// of the round after the last.
+    fn explore(&mut self, window_us: u64, excerpt: Option<&Excerpt>) -> u64 {
         if self.task.search.is_election {
             self.wait_for(ELECTION_TIMEOUT_US.end, &mut |adversary, _| {
                 adversary.traffic.has_leader().is_some()
@@ -123,13 +137,19 @@ impl Adversary<'_> {
         };
         self.updates_per_item = updates_per_item;
         self.begin_interference(spacing);
+        let mut rounds = excerpt.map_or(0..u64::MAX, |excerpt| self.begin_excerpt(excerpt));
         let (end_us, mut former) = (self.now_us + window_us / divisor, None);
-        while self.now_us < end_us && !self.is_over() {
+        while self.now_us < end_us
+            && !self.is_over()
+            && let Some(round) = rounds.next()
+        {
+            self.begin_round(round);
             self.traffic.age_behaviors();
             if self.has_leader { former = Some(self.play_term(former)) } else { self.play_race() }
         }
         self.end_interference();
         self.heal();
+        rounds.start
     }
 
     /// Schedules faults at random times, which also hit the links to clients.

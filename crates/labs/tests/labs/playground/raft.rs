@@ -29,15 +29,15 @@ const BUGS: [(&str, &str, FaultLevel, u64, &str); 11] = [
         5,
         "election-safety",
     ),
-    ("...node.stored,", "...node.stored, votedFor: null,", Crashes, 1, "election-safety"),
+    ("...node.stored,", "...node.stored, votedFor: null,", Crashes, 2, "election-safety"),
     (
         "  restore(node);\n  become",
         "  restore(node); commit(node, lastIndex(node.state));\n  become",
         Crashes,
-        1,
+        2,
         "same-entries",
     ),
-    (" || body.lastIndex - lastIndex(state)", "", Partitions, 2, "same-entries"),
+    (" || body.lastIndex - lastIndex(state)", "", Partitions, 1, "same-entries"),
     (
         "(term < state.term) return;",
         "(term < state.term && type !== 'RequestVoteReply') return;",
@@ -46,11 +46,11 @@ const BUGS: [(&str, &str, FaultLevel, u64, &str); 11] = [
         "election-safety",
     ),
     // Figure 8 of the paper.
-    ("if (entryAt(state, index)?.term === state.term) ", "", Partitions, 19, "same-entries"),
-    ("slice(firstNew));\n    persist(node);", "slice(firstNew));", Crashes, 1, "same-entries"),
-    ("state.votedFor = src;\n  persist(node);", "state.votedFor = src;", Crashes, 10, "election-safety"),
+    ("if (entryAt(state, index)?.term === state.term) ", "", Partitions, 3, "same-entries"),
+    ("slice(firstNew));\n    persist(node);", "slice(firstNew));", Crashes, 4, "same-entries"),
+    ("state.votedFor = src;\n  persist(node);", "state.votedFor = src;", Crashes, 1, "election-safety"),
     // A late message truncates the log.
-    ("const firstNew = ", "const firstNew = entries.length > 0 ? 0 : ", Partitions, 2, "same-entries"),
+    ("const firstNew = ", "const firstNew = entries.length > 0 ? 0 : ", Partitions, 1, "same-entries"),
     ("if (index > 0) node.restored(index);", "", Partitions, 0, "in-order"),
 ];
 

@@ -13,6 +13,7 @@ use faultscope_sim::{Action, MessageId, StepKind};
 use super::Adversary;
 use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
+use crate::analysis::random_stream::RandomStream;
 use crate::lab::coding_task::{ProbeKind, RoleChange};
 
 /// The longest delay that is drawn in advance, in microseconds.
@@ -39,6 +40,8 @@ pub(super) struct Interference {
     spacing: u64,
     /// The held messages, and the time since which each is held, in microseconds.
     held: Vec<(MessageId, u64)>,
+    /// Its own random numbers, if those of the round must not depend on the number of steps.
+    pub(super) draws: Option<RandomStream>,
 }
 
 impl Adversary<'_> {
@@ -60,6 +63,12 @@ impl Adversary<'_> {
 
     /// Reacts to a step. The resulting actions follow it.
     pub(super) fn interfere(&mut self, event: &Event) {
+        let round_draws = self.interference.draws.take().map(|own| std::mem::replace(&mut self.draws, own));
+        self.react(event);
+        self.interference.draws = round_draws.map(|draws| std::mem::replace(&mut self.draws, draws));
+    }
+
+    fn react(&mut self, event: &Event) {
         let Some(node) = event.node.filter(|_| !self.interference.faults.is_empty()) else { return };
         // A late message is most easily mistaken for a current one when its recipient has begun something new.
         let begins_anew =

@@ -5,7 +5,6 @@
 //! whom its leader reaches, how far it gets, how it is deposed and who should succeed it.
 
 use faultscope_core::NodeId;
-use faultscope_sim::Action;
 
 use super::Adversary;
 use super::traffic::Event;
@@ -27,8 +26,12 @@ impl Adversary<'_> {
                 self.lead(leader, former);
             }
         }
-        if self.traffic.knows_roles() && self.draws.one_in(6) {
-            self.contest(leader);
+        if self.traffic.knows_roles() && self.draws.in_range(0..5) < 2 {
+            match self.draws.in_range(0..5) {
+                0 => self.alternate_leaders(leader),
+                1 => self.reorder_updates(leader),
+                _ => self.disturb_election(leader),
+            }
             return leader;
         }
         let favorite = match self.level == FaultLevel::Crashes && self.draws.one_in(5) {
@@ -142,44 +145,6 @@ impl Adversary<'_> {
             }
         }
         favorite
-    }
-
-    /// Silences a leader, and lets two servers stand for the same term. The requests of one arrive only after the other
-    /// has won, and perhaps after its voters have restarted. Random timeouts rarely tie by themselves.
-    fn contest(&mut self, leader: NodeId) {
-        self.heal();
-        self.act(Action::Partition { from: vec![leader], to: self.peers(leader), one_way: true });
-        let mut candidates: Vec<NodeId> = Vec::new();
-        self.wait_for(2 * self.election_timeout_us, &mut |adversary, event| {
-            let is_new = |node: &NodeId| *node != leader && !candidates.contains(node);
-            candidates.extend(
-                event.node.filter(|it| event.role_change == Some(RoleChange::Campaign) && is_new(it)),
-            );
-            for &message in event.sent.iter().filter(|message| candidates.contains(&message.from)) {
-                adversary.hold(message);
-            }
-            candidates.len() == 2
-        });
-        self.heal();
-        let [winner, loser] = candidates[..] else { return self.release(&|_| true) };
-        self.release(&|message| message.from == winner && message.to != loser);
-        let mut exclude_loser = |adversary: &mut Self, event: &Event| {
-            for &message in event.sent.iter().filter(|message| [message.from, message.to].contains(&loser)) {
-                adversary.hold(message);
-            }
-            event.role_change == Some(RoleChange::Takeover)
-        };
-        self.wait_for(self.round_trip_us, &mut exclude_loser);
-        // The voters may or may not hear from the winner first.
-        let lead_us = self.draws.in_range(0..self.round_trip_us / 2);
-        self.wait_for(lead_us, &mut exclude_loser);
-        if self.level == FaultLevel::Crashes && self.draws.one_in(2) {
-            self.peers(loser).into_iter().for_each(|server| self.restart(server));
-            self.wait_for(self.round_trip_us / 4, &mut exclude_loser);
-        }
-        self.release(&|message| message.from == loser);
-        self.wait(self.round_trip_us);
-        self.release(&|message| message.to == loser);
     }
 
     /// Waits until a member of the quorum takes over. May hold the votes for the first rival of the favourite.
