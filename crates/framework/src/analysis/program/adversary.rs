@@ -94,7 +94,9 @@ pub(super) fn attack(
         adversary.play_maelstrom_faults();
         return 0;
     }
-    adversary.request_until(&|adversary| adversary.traffic.is_serving());
+    if excerpt.is_none() {
+        adversary.request_until(&|adversary| adversary.traffic.is_serving());
+    }
     if task.search.needs_simultaneous_requests {
         adversary.simultaneous_requests();
     }
@@ -120,7 +122,7 @@ impl Adversary<'_> {
     /// Plays terms or races for about `window_us`, or those of an excerpt, and repairs their faults. Returns the number
     /// of the round after the last.
     fn explore(&mut self, window_us: u64, excerpt: Option<&Excerpt>) -> u64 {
-        if self.task.search.is_election {
+        if self.task.search.is_election || excerpt.is_some() {
             self.wait_for(ELECTION_TIMEOUT_US.end, &mut |adversary, _| {
                 adversary.traffic.has_leader().is_some()
             });

@@ -169,7 +169,8 @@ func (b *build) assemble() error {
 		}
 		return fmt.Errorf("%s: Make takes (%s); restore the course's %s", b.makePosition, b.makeParameters, expected)
 	}
-	isConditional := b.harness == "" || strings.Contains(b.harness, ".CondInstallSnapshot(")
+	// Tests that take snapshots show whether the solution expects this call. It may have the method although it does not.
+	isConditional := !strings.Contains(b.harness, ".Snapshot(") || strings.Contains(b.harness, ".CondInstallSnapshot(")
 	files := map[string]string{"main.go": fmt.Sprintf(
 		"package main\n\nimport (\n\tsolution %q\n\t%q\n)\n\nfunc main() { server.Run(solution.Make, %t) }\n",
 		solution, adapterPath+"server", isConditional)}

@@ -42,7 +42,7 @@ impl Adversary<'_> {
         if !excerpt.has_interference {
             self.end_interference();
         }
-        self.wait(excerpt.delay_us);
+        self.wait(self.round_trip_us + excerpt.delay_us);
         excerpt.rounds.clone()
     }
 

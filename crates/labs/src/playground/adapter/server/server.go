@@ -79,8 +79,8 @@ type server struct {
 	store    store
 }
 
-// Run serves until standard input ends. makeRaft is the solution's Make. hasConditionalSnapshots says whether its
-// year's tests call CondInstallSnapshot.
+// Run serves until standard input ends. makeRaft is the solution's Make. hasConditionalSnapshots says whether
+// to call CondInstallSnapshot, if the solution has it.
 func Run(makeRaft interface{}, hasConditionalSnapshots bool) {
 	s := &server{started: make(chan struct{})}
 	s.calls.pending = map[int]chan []byte{}

@@ -16,6 +16,10 @@ const (
 	casFormat   = "k%d:%d→%d #%d"
 )
 
+type conditionalInstaller interface {
+	CondInstallSnapshot(term, index int, snapshot []byte) bool
+}
+
 // store is the state machine.
 type store struct {
 	data map[int]int
@@ -88,7 +92,7 @@ func (s *server) applyAll(channel reflect.Value) {
 
 func (s *server) apply(index int, command interface{}) {
 	// With conditional snapshots, the course lets entries that are already on their way follow one.
-	if s.store.isConditional && index <= s.store.restoredIndex {
+	if _, ok := s.raft.(conditionalInstaller); ok && s.store.isConditional && index <= s.store.restoredIndex {
 		return
 	}
 	if index < 0 {
@@ -150,7 +154,7 @@ func (st *store) snapshot(index int) []byte {
 
 // install handles a snapshot from applyCh.
 func (s *server) install(term, index int, snapshot []byte) {
-	raft, ok := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
+	raft, ok := s.raft.(conditionalInstaller)
 	if ok && s.store.isConditional && !raft.CondInstallSnapshot(term, index, snapshot) {
 		return
 	}
