@@ -28,6 +28,10 @@ pub trait Host {
     fn run_go(&mut self, source: &str, arguments: &[&str]) -> Result<String, ToolError>;
 }
 
+/// The function that runs a tool.
+pub type EntryPoint =
+    fn(arguments: &[String], host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError>;
+
 /// A command-line tool that a lab provides.
 #[derive(Clone, Copy, Debug)]
 pub struct Tool {
@@ -38,7 +42,7 @@ pub struct Tool {
     /// The argument synopsis.
     pub usage: &'static str,
     /// The entry point.
-    pub run: fn(arguments: &[String], host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError>,
+    pub run: EntryPoint,
 }
 
 /// An error from running a tool.

@@ -57,8 +57,9 @@ pub(super) const fn space(challenge: Challenge) -> SearchSpace {
         Challenge::Counter => (FEW_LARGE_SIZES, CONVERGING),
         Challenge::Broadcast | Challenge::Kafka | Challenge::Transactions => (&[], CONVERGING),
         Challenge::LeaderElection => (FEW_LARGE_SIZES, &[ONE_CLIENT, ONE_CLIENT, USUAL]),
-        Challenge::KeyValue => (QUORUM_SIZES, &[SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, BUSY]),
-        Challenge::Raft => (QUORUM_SIZES, &[SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, BUSY]),
+        Challenge::KeyValue | Challenge::Raft => {
+            (QUORUM_SIZES, &[SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, SPARSE, BUSY])
+        }
     };
     let is_raft = matches!(challenge, Challenge::Raft);
     SearchSpace {
@@ -74,12 +75,12 @@ pub(super) const fn space(challenge: Challenge) -> SearchSpace {
 }
 
 fn role_change(step: &faultscope_sim::Step) -> Option<RoleChange> {
-    let changes = Step::from(step).notes().filter_map(|note| match note {
+    let mut changes = Step::from(step).notes().filter_map(|note| match note {
         Note::BecameCandidate { .. } => Some(RoleChange::Campaign),
         Note::BecameLeader { .. } => Some(RoleChange::Takeover),
         _ => None,
     });
-    changes.last()
+    changes.next_back()
 }
 
 /// Returns whether a program must survive crashes. Only Raft has parts that need not.

@@ -273,11 +273,11 @@ impl Server {
                 Effect::Log(_) | Effect::Applied(..) | Effect::Restored(_) | Effect::Status(_) => {}
             }
         }
-        // These wait for the handler's writes, because nobody can have seen an entry or a term that a crash undoes before then.
+        // These wait for the handler's writes, because nobody can have seen what a crash undoes before then.
         for effect in self.process.clone().effects() {
             match effect {
                 Effect::Applied(index, value) => {
-                    fx.note(Note::Applied { index: *index, value: value.clone() })
+                    fx.note(Note::Applied { index: *index, value: value.clone() });
                 }
                 Effect::Restored(index) => fx.note(Note::Restored { index: *index }),
                 Effect::Status(status) => self.report(status, fx),
