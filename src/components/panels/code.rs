@@ -251,7 +251,9 @@ impl Component for CodePanel {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        let host = gloo::utils::document().query_selector(REPORT_HOST).ok().flatten();
+        // A binary has no editor, and so leaves room in the panel.
+        let has_editor = ctx.props().handle.read().settings().binary_digest().is_none();
+        let host = gloo::utils::document().query_selector(REPORT_HOST).ok().flatten().filter(|_| has_editor);
         if host != self.report_host {
             ctx.link().send_message(Msg::MoveReport(host));
         }
@@ -359,5 +361,7 @@ fn action_list(session: &Session, props: &PanelProps) -> Html {
     });
     // The report above may be of another run.
     let label = session.run().actions().first().map(|_| strings::CODE_DISPLAYED_RUN.get(props.lang));
-    html! { <div class="code-actions code-faults">{ label }{ for items }</div> }
+    let omitted = session.run().actions().len().saturating_sub(MAX_LISTED_ACTIONS);
+    let rest = (omitted > 0).then(|| format!("… (+{omitted})"));
+    html! { <div class="code-actions code-faults">{ label }{ for items }{ rest }</div> }
 }

@@ -17,7 +17,7 @@ fn build_command(task: &CodingTask, lang: Lang) -> Html {
     html! {
         <>
             if let Some(builder) = download {
-                <p><a href={format!("./{}", builder.file_name)} download={builder.file_name}>{ fill!(strings::BINARY_DOWNLOAD, lang, file = builder.file_name) }</a></p>
+                <p><a class="text-btn" href={format!("./{}", builder.file_name)} download={builder.file_name}>{ fill!(strings::BINARY_DOWNLOAD, lang, file = builder.file_name) }</a></p>
             }
             <pre class="build-command">{ download.map_or(command, |builder| builder.command) }</pre>
         </>
