@@ -235,7 +235,7 @@ pub(crate) struct CheckArgs {
     #[command(flatten)]
     pub(crate) selection: RunSelection,
     /// Seeds to check, one run each, as FIRST..END (END is exclusive; default: 0..1000, or 0..40 per fault level,
-    /// or 0..8 for a compiled program).
+    /// or 0..8 under Maelstrom's conventions).
     #[arg(long, value_name = "RANGE", value_parser = parse_seed_range)]
     pub(crate) seeds: Option<Range<u64>>,
     /// Fault level of the playground: none, loss, partitions or crashes (may be repeated; default: all).

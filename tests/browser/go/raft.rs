@@ -84,6 +84,14 @@ pub(super) fn mistakes_in_a_lab_are_explained() {
         let error = build("raft-mistake", Layout::Interface, &changed(old, new)).unwrap();
         assert!(parts.iter().all(|part| error.contains(part)) && error.lines().count() == 1, "{error}");
     }
+    for (old, new, warning) in [
+        ("Granted", "granted", "Answer.granted is never sent"),
+        ("\t\trf.vote(rf.term+1, me)", "\t\trf.GetState()", "GetState does not return"),
+    ] {
+        assert_eq!(build("raft-stalled", Layout::Interface, &changed(old, new)), None);
+        let report = check("raft-stalled", &["--level", "none"]);
+        assert!(report.contains(warning) && report.contains("no server has ever reported"), "{report}");
+    }
     assert_eq!(build("raft-busy", Layout::Interface, &changed("time.Sleep(", "_ = (")), None);
     let report = check("raft-busy", &["--level", "none"]);
     assert!(report.contains("busy loop") && report.contains("sleep"), "{report}");

@@ -79,5 +79,6 @@ fn run(args: &[String], host: &mut dyn Host, out: &mut dyn Write) -> Result<(), 
     }
     let output = options.value("--output").unwrap_or("raft.wasm");
     let report = host.run_go(&source(), &[&folder, "--output", output])?;
+    let output = if output.contains(' ') { format!("'{output}'") } else { output.to_owned() };
     Ok(writeln!(out, "{report}Or check it here: faultscope check playground --variant raft --node {output}")?)
 }

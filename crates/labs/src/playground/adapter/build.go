@@ -334,10 +334,13 @@ func (b *build) compile(output string) error {
 		return b.explain(string(log), err)
 	}
 	binary, err := os.ReadFile(filepath.Join(b.target, "raft.wasm"))
-	if err == nil {
-		err = os.WriteFile(output, binary, 0o644)
+	if err != nil {
+		return err
 	}
-	return err
+	if err := os.WriteFile(output, binary, 0o644); err != nil {
+		return fmt.Errorf("%v; give --output a file in a folder that exists and is writable", err)
+	}
+	return nil
 }
 
 // explain turns the compiler's output into one line that says what to do.
@@ -360,15 +363,15 @@ func (b *build) explain(log string, failure error) error {
 	if len(lines) == 0 {
 		return fmt.Errorf("go build failed: %v", failure)
 	}
-	isOfLibrary := !strings.HasPrefix(lines[0], filepath.ToSlash(b.root))
+	// The compiler names the package of its errors in a heading.
+	isOfLibrary := !strings.Contains(log, "# "+moduleName)
 	var libraries []string
 	for library := range b.libraries {
 		libraries = append(libraries, library)
-		isOfLibrary = isOfLibrary || strings.Contains(lines[0], library)
 	}
 	if sort.Strings(libraries); isOfLibrary && len(libraries) > 0 {
 		return fmt.Errorf("cannot use the libraries %s (%s); run `go mod tidy` and `go mod download` in %s, or remove the imports",
 			strings.Join(libraries, ", "), lines[0], b.root)
 	}
-	return fmt.Errorf("the solution does not compile without the course's tests; fix this and build again: %s", strings.Join(lines, "; "))
+	return fmt.Errorf("%s; fix this and build again (the course's tests and their support files are left out)", strings.Join(lines, "; "))
 }

@@ -158,9 +158,9 @@ function apply(data, { type, key, value, from, to }) {
   return { type: `${type}_ok` };
 }
 
-// The diagram shows the text before " #".
-function describe({ type, key, value, from, to, id }) {
-  return `${{ read: `k${key}?`, write: `k${key}=${value}`, cas: `k${key}:${from}→${to}` }[type]} #${id}`;
+// The diagram shows the text before " #", in the colour of the term.
+function describe({ term, type, key, value, from, to, id }) {
+  return `${{ read: `k${key}?`, write: `k${key}=${value}`, cas: `k${key}:${from}→${to}` }[type]} #${id} (term ${term})`;
 }
 
 // Replaces the entries that a snapshot covers. Later ones stay if they follow from it.

@@ -154,7 +154,11 @@ impl Tracer<'_> {
     }
 
     fn transfer(&mut self, transfer: &Transfer) {
-        let text = if transfer.is_lost { strings::TRACE_LOST } else { strings::TRACE_RECEIVES };
+        let text = match transfer {
+            Transfer { is_lost: true, .. } => strings::TRACE_LOST,
+            Transfer { is_late: true, .. } => strings::TRACE_RECEIVES_LATE,
+            _ => strings::TRACE_RECEIVES,
+        };
         let (from, to) = (transfer.from.to_string(), transfer.to.to_string());
         self.add(
             transfer.at,
@@ -193,7 +197,9 @@ impl Tracer<'_> {
     /// Adds the crashes after a step, and the first message lost after it, preferably on its way to `to`.
     fn faults_since(&mut self, since: u64, to: Option<NodeId>) {
         let lost = || self.transcript.transfers.iter().filter(|it| it.is_lost && it.at.0 > since);
-        if let Some(transfer) = lost().find(|it| Some(it.to) == to).or_else(|| lost().next()) {
+        // A leader repeats its messages, so the loss of one explains nothing.
+        let transfer = lost().find(|it| Some(it.to) == to).or_else(|| lost().next());
+        if let Some(transfer) = transfer.filter(|_| self.transcript.reports.is_empty()) {
             self.transfer(transfer);
         }
         self.crashes_since(since, &|_| true);

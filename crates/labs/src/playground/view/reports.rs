@@ -19,8 +19,6 @@ pub(super) struct Entry {
     pub(super) index: u64,
     /// The value as JSON.
     pub(super) value: Arc<str>,
-    /// The term of the server that applied it first.
-    pub(super) term: u64,
     at_us: u64,
 }
 
@@ -97,10 +95,10 @@ impl Reports {
                     record.entries.clear();
                 }
                 Note::Applied { index, ref value } => {
-                    let (index, term) = (index.min(MAX_INDEX), record.term.unwrap_or(0));
+                    let index = index.min(MAX_INDEX);
                     let first = find(&self.newest, index).filter(|first| first.value == *value).cloned();
                     let entry = first.unwrap_or_else(|| {
-                        Arc::new(Entry { index, value: value.clone(), term, at_us: step.at_us })
+                        Arc::new(Entry { index, value: value.clone(), at_us: step.at_us })
                     });
                     if self.newest.back().is_none_or(|newest| newest.index < index) {
                         self.newest.push_bounded(entry.clone(), MAX_ENTRIES);

@@ -11,6 +11,10 @@ use crate::playground::properties::transactions::Transactions;
 use crate::playground::protocol::service::StaleRead;
 use crate::playground::protocol::{Answer, Message, Note, Request};
 
+/// The start of the lines in which the Raft adapter points to a likely mistake.
+const WARNING_PREFIX: &str = "warning: ";
+const MAX_WARNINGS: usize = 2;
+
 /// A step number and its time in microseconds.
 pub(super) type Moment = (u64, u64);
 
@@ -48,6 +52,8 @@ pub(super) struct Transfer {
     pub(super) to: NodeId,
     pub(super) message: Message,
     pub(super) is_lost: bool,
+    /// Whether it was held, and an action has delivered it.
+    pub(super) is_late: bool,
 }
 
 /// A call of `node.applied`.
@@ -69,6 +75,8 @@ pub(super) struct Transcript {
     pub(super) applications: Vec<Application>,
     /// The notes about elections and snapshots.
     pub(super) reports: Vec<(Moment, NodeId, Note)>,
+    /// The first log lines that begin with [`WARNING_PREFIX`].
+    pub(super) warnings: Vec<(Moment, NodeId, Note)>,
     /// The stale reads, each with the service that answered it.
     pub(super) stale_reads: Vec<(Moment, NodeId, StaleRead)>,
     /// The steps in which a client ignored a message.
@@ -131,6 +139,11 @@ impl Transcript {
                 Note::Applied { index, value } => {
                     self.applications.push(Application { at, node, index: *index, value: value.clone() });
                 }
+                Note::Logged { text }
+                    if text.starts_with(WARNING_PREFIX) && self.warnings.len() < MAX_WARNINGS =>
+                {
+                    self.warnings.push((at, node, note.clone()));
+                }
                 Note::BecameLeader { .. } | Note::GotVote { .. } | Note::Restored { .. } => {
                     self.reports.push((at, node, note.clone()));
                 }
@@ -140,7 +153,15 @@ impl Transcript {
         if let (Some(from), Some(message), false) = (step.from, step.message_body(), node.is_client()) {
             let is_lost = step.kind == StepKind::Lost;
             if !from.is_client() {
-                self.transfers.push(Transfer { at, from, to: node, message: message.clone(), is_lost });
+                let is_late = matches!(step.action, Some(Action::Deliver(_))) && !is_lost;
+                self.transfers.push(Transfer {
+                    at,
+                    from,
+                    to: node,
+                    message: message.clone(),
+                    is_lost,
+                    is_late,
+                });
             } else if let Some(exchange) = self
                 .exchange_of([from, node], id_in(message, "msg_id"), |it| it.received)
                 .filter(|_| !is_lost)

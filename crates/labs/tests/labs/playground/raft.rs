@@ -137,6 +137,34 @@ fn elections_need_a_majority_and_a_successor() {
     );
 }
 
+/// Returns the report of the first property that a run fails.
+fn report(source: &str, actions: &str) -> FailureReport {
+    let mut session = open(source, actions);
+    session.advance(20_000_000, 100_000);
+    let mut reports =
+        session.properties().iter().filter_map(|it| FailureReport::of_violation(&session, it, Lang::En));
+    reports.next().expect("the run should fail")
+}
+
+#[test]
+fn a_stalled_program_is_told_which_part_is_missing() {
+    let silent = "export function init(node) { node.log('warning: odd'); } export function onMessage() {}";
+    let FailureReport { message, steps } = report(silent, "servers=1");
+    assert!(message.ends_with("no server has ever reported that it is the leader"), "{message}");
+    assert_eq!(steps[0].text, "n1 logs “warning: odd”");
+    let message = report(&mutant("raft", "commit(node, index);", ";"), "servers=1").message;
+    assert!(message.ends_with("(part=elections)"), "{message}");
+}
+
+#[test]
+fn late_messages_are_listed() {
+    let source =
+        "export function init(node) { if (node.id === 'n1') node.send('n2', { type: 'AppendEntries' }); }
+        export function onMessage(node) { node.applied(2, null); }";
+    let steps = report(source, "clients=0;@1hold.n1-n2.1;@500000deliver.n1-n2.1").steps;
+    assert_eq!(steps[0].text, "n2 receives a late AppendEntries from n1");
+}
+
 #[test]
 fn a_program_cannot_pass_by_reporting_nothing() {
     for call in ["node.report(", "node.applied("] {

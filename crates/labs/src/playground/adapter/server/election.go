@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 )
 
 // election follows the server's term and role. GetState gives the term and the leader, on which verdicts depend. Being
@@ -112,9 +114,22 @@ func (s *server) watchRole() {
 	}
 }
 
+func (s *server) getState() (int, bool) {
+	atomic.CompareAndSwapInt64(&s.blockedSinceNs, 0, time.Now().UnixNano())
+	defer atomic.StoreInt64(&s.blockedSinceNs, 0)
+	return s.raft.GetState()
+}
+
+// warnIfBlocked points to a deadlock, which Go does not detect while the adapter waits for input.
+func (s *server) warnIfBlocked() {
+	if sinceNs := atomic.LoadInt64(&s.blockedSinceNs); sinceNs != 0 && time.Since(time.Unix(0, sinceNs)) > callTimeout {
+		s.warn("GetState does not return; look for a lock that is taken twice, never released, or held during a call")
+	}
+}
+
 // reportRole reports the term, role and votes if they have changed, and returns the result of GetState.
 func (s *server) reportRole() (int, bool) {
-	term, isLeader := s.raft.GetState()
+	term, isLeader := s.getState()
 	e := &s.election
 	e.mutex.Lock()
 	defer e.mutex.Unlock()

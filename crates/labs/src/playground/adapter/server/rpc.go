@@ -52,6 +52,8 @@ func (c *calls) finish(id int, reply []byte) {
 // call sends a request and waits for its reply.
 func (s *server) call(peer, method string, args, reply interface{}) bool {
 	name := method[strings.LastIndex(method, ".")+1:]
+	s.warnOfUnexportedFields(reflect.TypeOf(args))
+	s.warnOfUnexportedFields(reflect.TypeOf(reply))
 	id, result := s.calls.begin()
 	voteTerm := s.election.noteRequest(s.id, name, args)
 	s.send(peer, `"type":"`+name+`","msg_id":`+strconv.Itoa(id)+","+encode(args))
@@ -69,6 +71,7 @@ func (s *server) call(peer, method string, args, reply interface{}) bool {
 // serveCall runs the solution's handler for a request, and sends its reply.
 func (s *server) serveCall(msg *message) {
 	<-s.started
+	s.warnIfBlocked()
 	name := msg.Body.Type
 	handler := reflect.ValueOf(s.raft).MethodByName(name)
 	if !handler.IsValid() || handler.Type().NumIn() != 2 || handler.Type().In(1).Kind() != reflect.Ptr {
@@ -80,6 +83,26 @@ func (s *server) serveCall(msg *message) {
 	handler.Call([]reflect.Value{args.Elem(), reply})
 	s.send(msg.Src, `"type":"`+name+`Reply","in_reply_to":`+strconv.Itoa(msg.Body.MsgID)+","+encode(reply.Interface()))
 	s.election.check()
+}
+
+// warnOfUnexportedFields names the fields of a type that gob silently leaves out.
+func (s *server) warnOfUnexportedFields(kind reflect.Type) {
+	if _, isRepeated := s.seen.LoadOrStore(kind, true); isRepeated || kind == nil {
+		return
+	}
+	switch kind.Kind() {
+	case reflect.Ptr, reflect.Slice, reflect.Array, reflect.Map:
+		s.warnOfUnexportedFields(kind.Elem())
+	case reflect.Struct:
+		// A standard type, such as time.Time, may encode itself.
+		for index := 0; index < kind.NumField() && strings.HasPrefix(kind.PkgPath(), "lab/"); index++ {
+			if field := kind.Field(index); field.IsExported() {
+				s.warnOfUnexportedFields(field.Type)
+			} else {
+				s.warn(fmt.Sprintf("%s.%s is never sent, because it begins with a lower-case letter", kind.Name(), field.Name))
+			}
+		}
+	}
 }
 
 // encode returns the JSON fields that carry a value: first as gob, whose rules solutions rely on, and then readably.

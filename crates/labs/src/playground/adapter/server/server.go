@@ -74,6 +74,11 @@ type server struct {
 	persister   persister
 	written     disk
 
+	// Since when GetState has been waiting, in nanoseconds of the wall clock, or 0.
+	blockedSinceNs int64
+	// The warnings that were logged, and the types that were searched for unexported fields.
+	seen sync.Map
+
 	calls    calls
 	election election
 	store    store
@@ -181,6 +186,13 @@ func (s *server) write(dest, fields string) {
 
 func (s *server) reply(client string, id int, fields string) {
 	s.send(client, fmt.Sprintf(`%s,"in_reply_to":%d`, fields, id))
+}
+
+// warn logs a likely mistake once. The report of a failure quotes such lines.
+func (s *server) warn(text string) {
+	if _, isRepeated := s.seen.LoadOrStore(text, true); !isRepeated {
+		fmt.Println("warning:", text)
+	}
 }
 
 func errorFields(code int) string {

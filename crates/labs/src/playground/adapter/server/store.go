@@ -9,7 +9,7 @@ import (
 	"sync"
 )
 
-// The commands in the log. Each ends with the msg_id of its request, which is unique in a run.
+// The commands in the log. Each has the msg_id of its request, which is unique in a run, and is followed by the term.
 const (
 	readFormat  = "k%d? #%d"
 	writeFormat = "k%d=%d #%d"
@@ -47,6 +47,7 @@ func (st *store) takeClient(id int) string {
 // serveClient passes a request to Start. It is answered once its command is applied.
 func (s *server) serveClient(msg *message) {
 	<-s.started
+	s.warnIfBlocked()
 	body, id := msg.Body, msg.Body.MsgID
 	var command string
 	switch body.Type {
@@ -64,8 +65,11 @@ func (s *server) serveClient(msg *message) {
 		s.reply(msg.Src, id, fields)
 		return
 	default:
-		panic(fmt.Sprintf("a Raft server cannot answer %s; select the challenge raft", body.Type))
+		panic(fmt.Sprintf("a Raft server cannot answer %s; select the challenge Raft (--variant raft)", body.Type))
 	}
+	// An ApplyMsg does not say in which term its entry was created.
+	term, _ := s.getState()
+	command = fmt.Sprintf("%s (term %d)", command, term)
 	s.store.mutex.Lock()
 	s.store.clients[id] = msg.Src
 	s.store.mutex.Unlock()

@@ -3,12 +3,14 @@
 use faultscope_framework::lab::prelude::*;
 
 use super::{Failure, Tracer};
-use crate::playground::protocol::Note;
+use crate::playground::protocol::{Note, Operation};
 use crate::playground::strings::{self, property};
 use crate::playground::view::transcript::Moment;
 
 /// The maximum number of elections listed.
 const MAX_ELECTIONS: usize = 4;
+/// The maximum number of late messages listed.
+const MAX_LATE_MESSAGES: usize = 3;
 
 impl Tracer<'_> {
     fn report(&mut self, (at, node, note): &(Moment, NodeId, Note)) {
@@ -26,8 +28,16 @@ impl Tracer<'_> {
         }
     }
 
-    /// Traces reports that contradict each other. Returns whether the failure is of that kind.
+    /// Adds what may explain any failure. Returns whether reports contradict each other, which is then traced too.
     pub(super) fn wrong_report(&mut self, failure: &Failure<'_>) -> bool {
+        let transcript = self.transcript;
+        transcript.warnings.iter().for_each(|warning| self.report(warning));
+        for transfer in transcript.transfers.iter().rev().filter(|it| it.is_late).take(MAX_LATE_MESSAGES) {
+            self.transfer(transfer);
+        }
+        if failure.is_any(&[property::PROGRESS, property::MAJORITY_SERVES]) {
+            self.trace.detail = self.missing_part(failure).map(|text| text.get(self.lang).to_owned());
+        }
         if failure.is_any(&[property::ELECTION_SAFETY]) {
             self.two_leaders();
         } else if failure.is_any(&[property::IN_ORDER]) {
@@ -36,6 +46,15 @@ impl Tracer<'_> {
             return false;
         }
         true
+    }
+
+    /// Says which part of Raft has never worked, if any.
+    fn missing_part(&self, failure: &Failure<'_>) -> Option<LocalizedText> {
+        if !self.transcript.reports.iter().any(|(.., note)| matches!(note, Note::BecameLeader { .. })) {
+            return Some(strings::TRACE_NO_LEADER);
+        }
+        let needs_entries = failure.field("operation") != Some(Operation::GetLeader.kind());
+        (needs_entries && self.transcript.applications.is_empty()).then_some(strings::TRACE_NO_ENTRY)
     }
 
     /// Traces the second leader of a term to the votes for both, and to the crashes in between.
