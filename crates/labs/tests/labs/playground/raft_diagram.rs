@@ -1,6 +1,7 @@
 //! Compares the Raft challenge's diagram with what the servers report.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::Tint;
 use faultscope_framework::render::export;
 use faultscope_scene::{ColorToken, Shape};
 use serde_json::Value;
