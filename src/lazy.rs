@@ -1,6 +1,6 @@
 //! Lazy loading of the pages.
 //!
-//! The program is split into chunks at functions marked `wasm_split`, and `static/chunk-loader.js` fetches them.
+//! The program is split into chunks at functions marked `wasm_split`, and `static/js/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk.
 //!
 //! The other such functions are in the labs' `catalogue` and `playground::model::code` modules, the other `lazy_*`

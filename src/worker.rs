@@ -1,7 +1,7 @@
 //! The client for the web worker, which shares the page's compiled module and exchanges requests and
 //! responses as text.
 //!
-//! The first request spawns the worker through `static/host.js`. In the worker, `static/worker.js` passes
+//! The first request spawns the worker through `static/js/host.js`. In the worker, `static/js/worker.js` passes
 //! each request to [`faultscope_handle_request`].
 
 use std::cell::{Cell, RefCell};
@@ -22,7 +22,7 @@ use web_sys::{Event, MessageEvent, Worker};
 
 use crate::platform::{binary_store, test_api};
 
-/// Handles one request. Called by `static/worker.js` in the worker.
+/// Handles one request. Called by `static/js/worker.js` in the worker.
 #[wasm_bindgen]
 #[allow(unreachable_pub)] // Required by wasm-bindgen.
 pub async fn faultscope_handle_request(text: String) -> String {

@@ -11,12 +11,12 @@ type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 fn main() -> Result<()> {
     faultscope_i18n::locales::build();
-    write_table("../../static/course.i18n", "unit", |unit| {
+    write_table("../../static/content/course.i18n", "unit", |unit| {
         let (id, title, labs) = (unit.rest, localized(unit, "title")?, field(unit, "labs")?.text());
         let labs: Vec<&str> = labs.split_ascii_whitespace().collect();
         Ok(format!("CourseUnit {{ id: {id:?}, title: {title}, labs: &{labs:?} }}"))
     })?;
-    write_table("../../static/featured.i18n", "featured", |run| {
+    write_table("../../static/content/featured.i18n", "featured", |run| {
         let time_us = |keyword| -> Result<u64> { Ok(field(run, keyword)?.rest.parse::<u64>()? * 1_000) };
         Ok(format!(
             "FeaturedRun {{ lab: {:?}, title: {}, lead: {}, spec: {:?}, window_us: {:?} }}",

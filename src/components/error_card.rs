@@ -56,7 +56,7 @@ pub(crate) enum LoadFailure {
 }
 
 impl LoadFailure {
-    /// Returns the last failure recorded by `static/chunk-loader.js`.
+    /// Returns the last failure recorded by `static/js/chunk-loader.js`.
     pub(crate) fn last() -> Self {
         let reason = Reflect::get(&js_sys::global(), &"faultscopeLoadFailure".into()).ok();
         match reason.and_then(|reason| reason.as_string()).as_deref() {
@@ -88,7 +88,7 @@ pub(crate) fn load_failure_card(
             <div class="btn-group">
                 <button type="button" onclick={retry.reform(|_: MouseEvent| ())}>{ strings::RETRY.get(lang) }</button>
                 if failure == LoadFailure::VersionMismatch {
-                    // `static/error-fallback.js` handles this button.
+                    // `static/js/error-fallback.js` handles this button.
                     <button type="button" data-recovery="reload">{ strings::RELOAD.get(lang) }</button>
                 }
                 <button type="button" onclick={dismiss.reform(|_: MouseEvent| ())}>{ strings::CLOSE.get(lang) }</button>

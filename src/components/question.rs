@@ -16,7 +16,7 @@ use crate::prelude::*;
 
 /// Loads the styles of questions and of the *Practice* page.
 pub(crate) fn adopt_styles() {
-    styles::adopt("practice", include_str!("../../static/practice.css"));
+    styles::adopt("practice", include_str!("../../static/css/practice.css"));
 }
 
 /// Properties of [`QuestionView`].

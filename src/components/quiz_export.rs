@@ -76,7 +76,7 @@ impl Form {
 /// The form that exports questions.
 #[function_component]
 pub(crate) fn QuizExport(props: &QuizExportProps) -> Html {
-    styles::adopt("quiz-export", include_str!("../../static/quiz-export.css"));
+    styles::adopt("quiz-export", include_str!("../../static/css/quiz-export.css"));
     let QuizExportProps { lab, lang } = *props;
     let form = use_state(|| Form { skill: String::new(), count: "2".to_owned(), first_seed: "0".to_owned() });
     let error = use_state(|| None::<String>);

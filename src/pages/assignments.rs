@@ -41,7 +41,7 @@ struct AssignmentProps {
 /// The page for every fragment that starts with `assignment`.
 #[component]
 pub(crate) fn AssignmentsPage(props: &PageProps) -> Html {
-    styles::adopt("assignments", include_str!("../../static/assignments.css"));
+    styles::adopt("assignments", include_str!("../../static/css/assignments.css"));
     let (page, lang, place) = (props.clone(), props.lang, Place::parse(&props.fragment));
     let assignment = place.clone().ok().flatten().map(|place| place.assignment);
     let title = assignment.as_ref().map_or(strings::ASSIGNMENTS.get(lang), |it| it.title()).to_owned();

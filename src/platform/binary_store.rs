@@ -1,4 +1,4 @@
-//! Bindings to `static/binary-store.js`, which keeps the user's compiled programs. It is loaded with the editor.
+//! Bindings to `static/js/binary-store.js`, which keeps the user's compiled programs. It is loaded with the editor.
 
 use js_sys::Uint8Array;
 use wasm_bindgen::prelude::*;

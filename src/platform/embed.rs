@@ -1,7 +1,7 @@
 //! Embedded mode, which shows only the diagram, playback controls and lesson in a frame. `?embed` enables it,
-//! and `static/pre-paint.js` flags the root element before the first paint.
+//! and `static/js/pre-paint.js` flags the root element before the first paint.
 //!
-//! The host page sets the language and theme, first in the URL and later by messages (`static/embed-frame.js`).
+//! The host page sets the language and theme, first in the URL and later by messages (`static/js/embed-frame.js`).
 //! Nothing is stored on the user's device, and the host's history is left alone.
 
 use faultscope_controller::intent::Intent;

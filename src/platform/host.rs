@@ -1,4 +1,4 @@
-//! Bindings to `static/host.js`, which hides whether the page is served from a directory, opened as a single
+//! Bindings to `static/js/host.js`, which hides whether the page is served from a directory, opened as a single
 //! file or embedded in a frame.
 
 use wasm_bindgen::prelude::*;
@@ -38,7 +38,7 @@ extern "C" {
     #[wasm_bindgen(js_namespace = faultscopeHost, js_name = waitForIdle)]
     pub(crate) async fn wait_for_idle();
 
-    /// Sends the embedding page the player's state as JSON. Defined by `static/embed-frame.js`.
+    /// Sends the embedding page the player's state as JSON. Defined by `static/js/embed-frame.js`.
     #[wasm_bindgen(js_namespace = faultscopeHost, js_name = reportState)]
     pub(crate) fn report_state(state: &str);
 

@@ -90,7 +90,7 @@ fn append_run_spec(document: &Document, main: &Element) -> Result<(), JsValue> {
     for (name, label) in [("copy", strings::COPY), ("reload", strings::RELOAD)] {
         let button = append_element(document, &buttons, "button", &in_all_languages(label))?;
         button.set_attribute("type", "button")?;
-        // `static/error-fallback.js` handles these buttons, since no Rust code may run after the panic.
+        // `static/js/error-fallback.js` handles these buttons, since no Rust code may run after the panic.
         button.set_attribute("data-recovery", name)?;
     }
     let home = append_element(document, &buttons, "a", &in_all_languages(strings::PANIC_HOME))?;

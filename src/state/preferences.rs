@@ -10,7 +10,7 @@ use web_sys::{Document, MediaQueryList, Storage};
 
 use crate::platform::host;
 
-// `static/pre-paint.js` reads these keys too.
+// `static/js/pre-paint.js` reads these keys too.
 const LANG_KEY: &str = "faultscope.language";
 const THEME_KEY: &str = "faultscope.theme";
 /// Matches when the system uses a dark colour scheme.
@@ -25,7 +25,7 @@ pub(crate) const CRAMPED_QUERY: &str = "(min-width: 761px) and (min-height: 641p
 /// Matches when the user prefers less animation.
 pub(crate) const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
 
-/// Returns the document's language, which `static/pre-paint.js` sets before the first paint from the stored
+/// Returns the document's language, which `static/js/pre-paint.js` sets before the first paint from the stored
 /// choice or the browser's preference.
 pub(crate) fn language() -> Lang {
     if root_attribute("lang").starts_with("zh") { Lang::Zh } else { Lang::En }

@@ -1,8 +1,8 @@
-//! Splits the app into lazily loaded chunks, which `static/chunk-loader.js` fetches.
+//! Splits the app into lazily loaded chunks, which `static/js/chunk-loader.js` fetches.
 //!
 //! `xtask/split` divides the linked module into a main module and many small *fragments*, one for each set
 //! of chunks that share code. This module merges them into a few content-addressed, [packed](packing) files.
-//! Development and single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
+//! Development and single-file builds are not split, and use `static/js/chunk-loader-stub.js` instead.
 //!
 //! A lab's file has its own copy of the code that it shares with other labs, so a link to one lab downloads nothing for
 //! the others. A variant's chunk, named `LAB_VARIANT`, has only what its lab's chunk lacks.
@@ -145,8 +145,7 @@ pub(crate) fn bundle(splitter: &Path, fragments: &[Fragment], folder: &Path, sit
         let pairs: Vec<_> = files.iter().map(|file| &urls[file]).collect();
         entries.push(format!("{chunk}: {}", serde_json::to_string(&pairs)?));
     }
-    let loader =
-        minify_js::minify(&fs::read_to_string(workspace::root().join("static").join("chunk-loader.js"))?);
+    let loader = minify_js::minify(&fs::read_to_string(workspace::root().join("static/js/chunk-loader.js"))?);
     let loader =
         format!("{MANIFEST_PREFIX}{} }};\n{}{loader}", entries.join(",\n"), packing::decoder_constants());
     install_loader(site, LOADER_MODULE, &loader)?;
@@ -184,7 +183,7 @@ pub(crate) fn parse_manifest(script: &str) -> Result<BTreeMap<String, Vec<[Strin
         .collect()
 }
 
-/// Returns link tags for the files that `static/shell.js` may preload, each listing the chunks that need it.
+/// Returns link tags for the files that `static/js/shell.js` may preload, each listing the chunks that need it.
 /// An unsplit build has none.
 pub(crate) fn preload_links(script: &str) -> Result<String> {
     if !script.contains(MANIFEST_PREFIX) {
@@ -207,7 +206,7 @@ pub(crate) fn preload_links(script: &str) -> Result<String> {
 
 /// Adds the stub loader to unsplit wasm-bindgen output.
 pub(crate) fn install_stub_loader(folder: &Path) -> Result<()> {
-    let code = fs::read_to_string(workspace::root().join("static").join("chunk-loader-stub.js"))?;
+    let code = fs::read_to_string(workspace::root().join("static/js/chunk-loader-stub.js"))?;
     install_loader(folder, PLACEHOLDER_MODULE, &minify_js::minify(&code))
 }
 

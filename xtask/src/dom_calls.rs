@@ -1,4 +1,4 @@
-//! Routes the app's changes to the document through `static/translation.js`.
+//! Routes the app's changes to the document through `static/js/translation.js`.
 //!
 //! Replacing the browser's own methods instead would also intercept a translator that runs in the page.
 
@@ -15,7 +15,7 @@ const CALLS: [(&str, &str); 3] = [
 pub(crate) fn redirect(script: &str) -> Result<String> {
     let mut script = script.to_owned();
     for (call, replacement) in CALLS {
-        ensure!(script.contains(call), "the app script lacks `{call}`; update static/translation.js");
+        ensure!(script.contains(call), "the app script lacks `{call}`; update static/js/translation.js");
         script = script.replace(call, replacement);
     }
     Ok(script)

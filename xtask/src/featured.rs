@@ -9,7 +9,7 @@ use crate::lab_selection::LabSelection;
 use crate::labs::{Bilingual, Cli, CliProfile};
 use crate::workspace;
 
-const SOURCE: &str = "static/featured.i18n";
+const SOURCE: &str = "static/content/featured.i18n";
 /// The directory of the animations, relative to the workspace root.
 pub(crate) const FOLDER: &str = "docs/images";
 const IMAGE_SIZE: &str = "760x475";

@@ -1,4 +1,4 @@
-//! Reads the fields of the entries in `static/*.i18n`.
+//! Reads the fields of the entries in `static/content/*.i18n`.
 
 use anyhow::{Context, Result};
 use faultscope_i18n::Entry;

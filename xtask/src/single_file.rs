@@ -1,7 +1,7 @@
 //! The single-file build: one HTML file with every asset inlined and the WebAssembly module gzipped.
 //!
 //! Browsers block modules, requests and worker scripts on `file://` URLs, so it uses a classic script and
-//! creates the worker from inline text (`static/single-file-bootstrap.js`, `static/host.js`).
+//! creates the worker from inline text (`static/js/single-file-bootstrap.js`, `static/js/host.js`).
 
 use std::io::Write;
 use std::path::Path;
@@ -70,7 +70,7 @@ fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
     let glue = to_classic_script(&fs::read_to_string(unsplit_dir.join("faultscope-page.js"))?)?;
     let worker = fs::read_to_string(site.join("worker.js"))?;
     let wasm = fs::read(unsplit_dir.join("faultscope-page_bg.wasm"))?;
-    let bootstrap = fs::read_to_string(workspace::root().join("static").join("single-file-bootstrap.js"))?;
+    let bootstrap = fs::read_to_string(workspace::root().join("static/js/single-file-bootstrap.js"))?;
     // This file is distributed on its own, so it carries every notice.
     let notices =
         fs::read_to_string(workspace::root().join("LICENSE-MIT"))? + "\n" + &licenses::site_notices()?;

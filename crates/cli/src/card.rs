@@ -85,7 +85,7 @@ fn compose(session: &Session, title: &str, lang: Lang) -> Scene {
     card
 }
 
-/// Draws the logo of `static/icon.svg` and the site's name. `left` is the middle of their left edge.
+/// Draws the logo of `static/icons/icon.svg` and the site's name. `left` is the middle of their left edge.
 fn draw_brand(pen: &mut Pen<'_>, left: Point) {
     let crack = [(20.0, -20.0), (20.0, -5.0), (14.0, 1.0), (24.0, 6.0), (20.0, 11.0), (20.0, 20.0)];
     let (paper, danger) = (Style::fill(ColorToken::Paper), Style::stroke(ColorToken::Danger, 4.5));

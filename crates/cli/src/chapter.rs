@@ -16,7 +16,7 @@ use crate::first_frames::shorten;
 use crate::prelude::*;
 use crate::strings;
 
-/// A class in `static/chapter.css`, and a width and height in CSS pixels. Pictures are scaled up from these sizes.
+/// A class in `static/css/chapter.css`, and a width and height in CSS pixels. Pictures are scaled up from these sizes.
 type NamedSize = (&'static str, (f64, f64));
 
 /// The size of a picture on a phone, or beside another.
@@ -93,7 +93,7 @@ impl Chapter {
         )
     }
 
-    /// Returns the bar below a step's pictures, to which `static/chapter.js` adds its controls if the step plays.
+    /// Returns the bar below a step's pictures, to which `static/js/chapter.js` adds its controls if the step plays.
     fn bar(&self, figure: &Figure<'_>) -> String {
         let (player, lesson) = (figure.player, figure.player.lesson());
         let hides_actions = lesson.steps.iter().any(|step| step.hides_diagram);

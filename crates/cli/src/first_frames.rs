@@ -1,7 +1,7 @@
 //! `faultscope first-frames`: renders the frames that the site shows until its WebAssembly module has loaded.
 //!
 //! Each line of the output holds a file's path, a space and its content. A frame is `NAME.SIZE.LANGUAGE.svg`, and
-//! uses the page's CSS variables as colours, so that it fits both themes. `static/first-frame.js` derives the path from a
+//! uses the page's CSS variables as colours, so that it fits both themes. `static/js/first-frame.js` derives the path from a
 //! link:
 //!
 //! | Name | Frame |

@@ -1,4 +1,4 @@
-//! Finds the fenced `faultscope` blocks of a Markdown file, and reads them as `static/fault-scope.js` does.
+//! Finds the fenced `faultscope` blocks of a Markdown file, and reads them as `static/js/fault-scope.js` does.
 
 use faultscope_framework::lab::cli_tool::unknown_name_message;
 use faultscope_framework::lab::units::parse_scaled;
@@ -87,7 +87,7 @@ fn language(info: &str) -> &str {
         .unwrap_or("")
 }
 
-/// Returns whether a URL is relative, or has a scheme that `static/fault-scope.js` accepts and something after it.
+/// Returns whether a URL is relative, or has a scheme that `static/js/fault-scope.js` accepts and something after it.
 fn is_allowed_url(url: &str) -> bool {
     url.split_once(':').filter(|(scheme, _)| !scheme.contains(['/', '?', '#'])).is_none_or(
         |(scheme, rest)| {

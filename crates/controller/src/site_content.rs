@@ -1,4 +1,4 @@
-//! The course outline and the featured runs, compiled from `static/course.i18n` and `static/featured.i18n`.
+//! The course outline and the featured runs, compiled from `static/content/course.i18n` and `static/content/featured.i18n`.
 
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_labs::{LabSummary, catalogue};

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use crate::script::is_ideographic;
 use crate::{Point, Rect, formulas};
 
-/// A font stack. `static/tokens.css` defines the same three.
+/// A font stack. `static/css/tokens.css` defines the same three.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FontFamily {
     /// Sans-serif, for labels, metrics and controls.
@@ -39,7 +39,7 @@ impl FontFamily {
         }
     }
 
-    /// Returns the name of the custom property in `static/tokens.css`.
+    /// Returns the name of the custom property in `static/css/tokens.css`.
     #[must_use]
     pub fn css_variable(self) -> &'static str {
         match self {

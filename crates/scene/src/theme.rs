@@ -1,6 +1,6 @@
 //! Maps colour tokens to colours for the light and dark themes.
 //!
-//! `static/tokens.css` has the same table for the page, and a test compares the two. Tests also check the
+//! `static/css/tokens.css` has the same table for the page, and a test compares the two. Tests also check the
 //! WCAG 2.2 contrast of text and marks on every diagram and panel background.
 
 use crate::color_token::{epoch_tint, wrap_kind};
@@ -51,7 +51,7 @@ pub fn color(color_token: ColorToken, theme: Theme) -> Color {
     Color { red: pair(1), green: pair(3), blue: pair(5), alpha: pair(7) }
 }
 
-/// Returns a token's custom property in `static/tokens.css`, such as `--kind-1`.
+/// Returns a token's custom property in `static/css/tokens.css`, such as `--kind-1`.
 #[must_use]
 pub fn css_variable(color_token: ColorToken) -> &'static str {
     PALETTE[palette_index(color_token)].css_variable

@@ -181,7 +181,7 @@ impl DiagramCanvas {
         if !self.has_painted.replace(true)
             && let Some(canvas) = self.node.cast::<Element>()
         {
-            // `static/first-frame.js` waits for this. Setting an attribute with a valid name cannot fail.
+            // `static/js/first-frame.js` waits for this. Setting an attribute with a valid name cannot fail.
             let _ = canvas.set_attribute("data-painted", "");
         }
         self.theme.set(options.theme);

@@ -19,7 +19,7 @@ const VIDEO_SCALE: u32 = 2;
 
 #[wasm_bindgen]
 extern "C" {
-    /// An encoder defined by `static/video-encoder.js`.
+    /// An encoder defined by `static/js/video-encoder.js`.
     type VideoEncoder;
     #[wasm_bindgen(js_namespace = faultscopeHost, catch, js_name = createVideoEncoder)]
     async fn create_video_encoder(canvas: &HtmlCanvasElement, frame_ms: u32) -> Result<JsValue, JsValue>;

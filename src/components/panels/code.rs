@@ -27,7 +27,7 @@ use crate::prelude::*;
 
 #[wasm_bindgen]
 extern "C" {
-    /// A text editor, defined by `static/code-editor.js`.
+    /// A text editor, defined by `static/js/code-editor.js`.
     type Editor;
 
     /// Creates an editor in `parent`. `on_input` receives the text after each edit, or `None` when the user

@@ -67,7 +67,7 @@ impl Editor {
 /// The recorder, which takes the place of the lesson panel.
 #[component]
 pub(crate) fn Recorder(props: &PanelProps) -> Html {
-    styles::adopt("recorder", include_str!("../../../static/recorder.css"));
+    styles::adopt("recorder", include_str!("../../../static/css/recorder.css"));
     let (session, lang) = (props.handle.read(), props.lang);
     let editor = Editor { lab: session.lab().id, before_deletion: use_state(|| None) };
     let draft = editor.draft();

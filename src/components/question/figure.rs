@@ -12,7 +12,7 @@ use crate::platform::styles;
 use crate::prelude::*;
 use crate::state::preferences::media_matches;
 
-/// Matches when the figure is beside the text, and so has a fixed height. It must match `static/practice.css`.
+/// Matches when the figure is beside the text, and so has a fixed height. It must match `static/css/practice.css`.
 const SIDE_BY_SIDE_QUERY: &str = "(min-width: 641px) and (min-aspect-ratio: 1/1)";
 
 /// Properties of [`FigureView`].

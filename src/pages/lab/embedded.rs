@@ -40,7 +40,7 @@ pub(super) struct EmbedHost {
 }
 
 impl EmbedHost {
-    /// Starts loading the script API and listening for the commands that `static/embed-frame.js` relays.
+    /// Starts loading the script API and listening for the commands that `static/js/embed-frame.js` relays.
     pub(super) fn new(ctx: &Context<LabPage>) -> Self {
         let (link, lang) = (ctx.link().clone(), ctx.props().lang);
         spawn_local(async move {

@@ -1,4 +1,4 @@
-//! Reorders the bytes of a WebAssembly module so that it compresses better. `static/chunk-loader.js` reverses this.
+//! Reorders the bytes of a WebAssembly module so that it compresses better. `static/js/chunk-loader.js` reverses this.
 //!
 //! Opcodes, local indices, memory offsets and constants have different statistics, but alternate in the code section.
 //! Giving each kind its own stream saves about 15% of the code after gzip, and 10% after Brotli. This is known as

@@ -16,7 +16,7 @@ const PER_LAB_FOLDERS: [&str; 3] = [LABS_DIR, "crates/protocol/src", "crates/ski
 const OTHER_INPUTS: [&str; 7] = [
     "Cargo.lock",
     "Cargo.toml",
-    "static/featured.i18n",
+    "static/content/featured.i18n",
     "xtask/src/content.rs",
     "xtask/src/content/cards.rs",
     "xtask/src/featured.rs",
@@ -107,7 +107,7 @@ mod tests {
             ("crates/protocol/src/b/mod.rs", [true, true, false]),
             ("crates/labs/src/coordination/view.rs", [true; 3]),
             ("crates/scene/src/lib.rs", [true; 3]),
-            ("static/featured.i18n", [true; 3]),
+            ("static/content/featured.i18n", [true; 3]),
             ("crates/labs/tests/a.rs", [false; 3]),
         ] {
             let before = read();

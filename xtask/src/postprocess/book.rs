@@ -72,7 +72,8 @@ impl<'a> ChapterPage<'a> {
             lab: Some(&lab.id),
             translation: Some(&lab.chapter_path(language.other())),
         });
-        let style = [read_static("tokens.css")?, self.content.style.clone(), read_static("chapter.css")?];
+        let style =
+            [read_static("css/tokens.css")?, self.content.style.clone(), read_static("css/chapter.css")?];
         let worker = match mode {
             BuildMode::Release => format!(" data-service-worker=\"{root}{}\"", offline::FILE_NAME),
             BuildMode::Development => String::new(),
@@ -86,7 +87,7 @@ impl<'a> ChapterPage<'a> {
             language.tag(),
             lab.id,
             css::minify(&style.concat()),
-            minify_js::minify(&read_static("chapter.js")?),
+            minify_js::minify(&read_static("js/chapter.js")?),
             self.render_header()?,
             self.render_lessons()?,
             self.render_ending()?,
@@ -214,7 +215,7 @@ impl<'a> ChapterPage<'a> {
         Ok(html + "</section>\n")
     }
 
-    /// Renders what `static/chapter.js` adds to each figure that plays.
+    /// Renders what `static/js/chapter.js` adds to each figure that plays.
     fn render_controls(&self) -> Result<String> {
         let mut texts = String::new();
         for id in ["play", "pause", "replay", "loading", "failed"] {

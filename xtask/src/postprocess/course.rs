@@ -20,7 +20,7 @@ use crate::workspace;
 
 pub(super) const FILE_NAME: &str = "course.html";
 /// The course outline, relative to the workspace root.
-const SOURCE: &str = "static/course.i18n";
+const SOURCE: &str = "static/content/course.i18n";
 
 /// A unit of the course, with its labs and lessons resolved.
 struct Unit<'a> {

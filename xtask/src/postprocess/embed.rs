@@ -14,7 +14,7 @@ use crate::labs::Lab;
 
 pub(super) const FILE_NAME: &str = "embed.html";
 
-/// The line of `static/fault-scope.js` that receives the labs' titles.
+/// The line of `static/js/fault-scope.js` that receives the labs' titles.
 const TITLES_PLACEHOLDER: &str = "const LAB_TITLES = {};";
 
 const BODY: &str = "<body>\n<div id=\"app\"><div class=\"app shell\"><p id=\"loading\" role=\"status\">\

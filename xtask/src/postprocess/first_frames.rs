@@ -1,4 +1,4 @@
-//! Writes the index by which `static/first-frame.js` finds the frames that the static shell shows until the app paints.
+//! Writes the index by which `static/js/first-frame.js` finds the frames that the static shell shows until the app paints.
 
 use anyhow::{Context, Result, ensure};
 

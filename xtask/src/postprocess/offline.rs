@@ -19,7 +19,7 @@ use crate::{minify_js, workspace};
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
 pub(crate) const FILE_NAME: &str = "offline.js";
 
-/// Length of the truncated digests. Must match `static/offline.js`.
+/// Length of the truncated digests. Must match `static/js/offline.js`.
 const DIGEST_BYTES: usize = 12;
 
 /// Prepends the manifest to the service worker. `url_for` maps a file's name and contents to the URL that the

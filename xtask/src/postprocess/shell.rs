@@ -32,7 +32,7 @@ pub(super) fn with_course_links(page: &str, path: &str) -> Result<String> {
     Ok(page.replacen("<title>", &format!("<link rel=\"help\" href=\"./{path}\">\n<title>"), 1))
 }
 
-/// Inserts the featured runs into `page`. `static/first-frame.js` fills their previews.
+/// Inserts the featured runs into `page`. `static/js/first-frame.js` fills their previews.
 pub(crate) fn with_featured_runs(page: &str, featured: &[FeaturedRun]) -> Result<String> {
     ensure!(page.contains(FEATURED_PLACEHOLDER), "index.html has no `{FEATURED_PLACEHOLDER}`");
     let label = Labels::load()?.fill("guided-lesson", &[])?;

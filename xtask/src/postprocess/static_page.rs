@@ -37,11 +37,11 @@ pub(super) fn write(site: &Path, name: &str, body: &str, metadata: &Metadata) ->
          <nav>{links}</nav><div class=\"toolbar\"><button type=\"button\" class=\"btn language\">{}</button>\
          <button type=\"button\" class=\"btn print\">{}</button></div></header>\n<main>\n{body}</main>\n\
          <script>{}</script>\n</body>\n</html>\n",
-        minify_js::minify(&read_static("pre-paint.js")?),
-        read_static("static-page.css")?,
+        minify_js::minify(&read_static("js/pre-paint.js")?),
+        read_static("css/static-page.css")?,
         labels.get("other-language")?,
         labels.get("print")?,
-        minify_js::minify(&read_static("static-page.js")?),
+        minify_js::minify(&read_static("js/static-page.js")?),
     );
     let page = with_policy(&version_asset_urls(site, page)?, Deployment::StaticHost);
     let path = site.join(name);

@@ -1,4 +1,4 @@
-//! Reads `static/*.i18n` files and renders bilingual text as HTML.
+//! Reads `static/content/*.i18n` files and renders bilingual text as HTML.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use crate::i18n_fields::{bilingual, field};
 use crate::labs::{Bilingual, Language};
 use crate::workspace;
 
-const LABELS_SOURCE: &str = "static/labels.i18n";
+const LABELS_SOURCE: &str = "static/content/labels.i18n";
 
 /// The interface labels of the generated pages, by id, as plain text and as HTML.
 pub(crate) struct Labels(BTreeMap<String, (Bilingual, String)>);

@@ -8,7 +8,7 @@ use crate::i18n_fields::fields;
 use crate::labs::{Bilingual, Lab, Skill};
 
 /// The books and their chapters, relative to the workspace root.
-pub(super) const SOURCE: &str = "static/textbooks.i18n";
+pub(super) const SOURCE: &str = "static/content/textbooks.i18n";
 
 /// Renders the chapters of a `book` entry.
 ///

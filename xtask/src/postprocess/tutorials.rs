@@ -16,7 +16,7 @@ use crate::labs::{Bilingual, CodeLine, Lab, VariantOrExperiment};
 use crate::workspace;
 
 pub(super) const FILE_NAME: &str = "tutorials.html";
-const SOURCE: &str = "static/tutorials.i18n";
+const SOURCE: &str = "static/content/tutorials.i18n";
 
 pub(super) fn write(site: &Path, labs: &[Lab], metadata: &Metadata) -> Result<()> {
     let source = fs::read_to_string(workspace::root().join(SOURCE))?;

@@ -14,7 +14,7 @@ pub(crate) const FILE_NAME: &str = "video-encoder.js";
 /// Writes the library that creates the container, followed by the page's own script, into `site`.
 pub(super) fn write(site: &Path) -> Result<()> {
     let library = fs::read_to_string(MEDIABUNNY.ensure_installed()?.join("mediabunny.js"))?;
-    let own = fs::read_to_string(workspace::root().join("static").join(FILE_NAME))?;
+    let own = fs::read_to_string(workspace::root().join("static/js").join(FILE_NAME))?;
     // The library's last statement has no semicolon.
     Ok(fs::write(site.join(FILE_NAME), format!("{library};\n{own}"))?)
 }

@@ -11,7 +11,7 @@ use crate::postprocess::text::{Labels, render_bilingual};
 use crate::workspace::Diagnostics;
 use crate::{featured, workspace};
 
-/// The file that `static/build-status.js` polls. It is not found once the site is shown.
+/// The file that `static/js/build-status.js` polls. It is not found once the site is shown.
 const STATUS_FILE: &str = "build-status.json";
 
 /// Switches a server between the status page and the site.
@@ -42,10 +42,18 @@ impl<'a> StatusPage<'a> {
             figures += &format!("<figcaption><h2>{title}</h2>{lead}</figcaption></figure>");
         }
         let source = workspace::root().join("static");
-        for name in ["build-status.css", "build-status.js", "icon.svg", "pre-paint.js", "tokens.css"] {
-            fs::copy(source.join(name), folder.join(name))?;
+        for file in [
+            "css/build-status.css",
+            "css/tokens.css",
+            "js/build-status.js",
+            "js/pre-paint.js",
+            "icons/icon.svg",
+        ] {
+            let file = source.join(file);
+            fs::copy(&file, folder.join(file.file_name().unwrap_or_default()))?;
         }
-        let mut page = fs::read_to_string(source.join("build-status.html"))?.replace("{figures}", &figures);
+        let mut page =
+            fs::read_to_string(source.join("templates/build-status.html"))?.replace("{figures}", &figures);
         let labels = Labels::load()?;
         for id in ["building", "building-hint", "build-failed", "build-failed-hint", "server-stopped"] {
             page = page.replace(&format!("{{{id}}}"), labels.get(id)?);

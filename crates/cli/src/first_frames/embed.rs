@@ -8,7 +8,7 @@ use faultscope_scene::{Theme, theme};
 
 use crate::prelude::*;
 
-/// Returns a frame's SVG markup with the variables that it uses, and with `metadata` for `static/fault-scope.js`.
+/// Returns a frame's SVG markup with the variables that it uses, and with `metadata` for `static/js/fault-scope.js`.
 pub(super) fn standalone(markup: &str, metadata: Option<Value>) -> String {
     let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| theme::define_variables(markup, theme));
     let mut end = format!("<style>:root{{{light}}}:target{{{dark}}}</style>");

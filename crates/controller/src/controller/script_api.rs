@@ -1,6 +1,6 @@
 //! The commands that an embedding page may send, and the state that it receives. Only embeds load this code.
 //!
-//! A command is a verb and its arguments, separated by spaces. Times are microseconds. `static/fault-scope.js`
+//! A command is a verb and its arguments, separated by spaces. Times are microseconds. `static/js/fault-scope.js`
 //! presents commands as methods and derives its events from changes of the state.
 
 use faultscope_framework::analysis::verdict::PropertyResult;

@@ -142,7 +142,7 @@ pub(crate) const MAX_UNTIL_US: u64 = 60_000_000;
 /// Actions that repair faults and do not count against a goal's budget.
 const FREE_VERBS: [&str; 4] = ["restart", "resume", "heal", "release"];
 
-/// Returns whether text is meant as a lesson, as opposed to a run spec. `static/fault-scope.js` uses the same rule.
+/// Returns whether text is meant as a lesson, as opposed to a run spec. `static/js/fault-scope.js` uses the same rule.
 pub fn is_lesson(text: &str) -> bool {
     text.lines().any(|line| line.trim_end() == "step")
 }

@@ -9,7 +9,7 @@ use super::{EXPORT_NAMES, Export, LoadError, Trap};
 
 #[wasm_bindgen]
 extern "C" {
-    /// Downloads and compiles the module. Defined by `static/host.js` and `static/worker.js`.
+    /// Downloads and compiles the module. Defined by `static/js/host.js` and `static/js/worker.js`.
     #[wasm_bindgen(js_namespace = faultscopeHost, catch, js_name = loadInterpreter)]
     async fn load_interpreter() -> Result<JsValue, JsValue>;
 }

@@ -1,4 +1,4 @@
-//! Checks that `static/tokens.css` matches the Rust palette and font stacks.
+//! Checks that `static/css/tokens.css` matches the Rust palette and font stacks.
 //!
 //! `UPDATE_GOLDEN=1 cargo test -p faultscope-scene tokens` generates its colours from `theme.rs`.
 
@@ -7,7 +7,7 @@ use std::fs;
 
 use faultscope_scene::{FontFamily, Theme, theme};
 
-const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/tokens.css");
+const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/css/tokens.css");
 
 /// The text that opens each CSS block of colours, and the theme that the block defines.
 const COLOR_BLOCKS: [(&str, Theme); 3] = [

@@ -109,7 +109,7 @@ impl<M: Medium> Article<M> {
         Self { medium, lab, lang, name_styles: Vec::new(), linked_terms: Vec::new() }
     }
 
-    /// Returns the style sheet of the lessons written so far. It uses the variables of `static/tokens.css`.
+    /// Returns the style sheet of the lessons written so far. It uses the variables of `static/css/tokens.css`.
     pub fn style(&self) -> String {
         let rule = |(index, style)| format!(".name-{index} {{ {style}}}\n");
         [STYLE.to_owned()].into_iter().chain(self.name_styles.iter().enumerate().map(rule)).collect()

@@ -58,7 +58,7 @@
     }));
   };
 
-  // Returns the compiled JavaScript interpreter. `static/single-file-bootstrap.js` defines `inlineModule`.
+  // Returns the compiled JavaScript interpreter. `static/js/single-file-bootstrap.js` defines `inlineModule`.
   const loadInterpreter = once(async () => {
     if (inlineText('interpreter')) return faultscopeHost.inlineModule('interpreter');
     return WebAssembly.compile(await (await fetch(metaContent('interpreter'))).arrayBuffer());

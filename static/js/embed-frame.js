@@ -1,5 +1,5 @@
 // The frame's side of an embed: applies its options, runs commands from the parent page and reports to it. The
-// parent's side is `static/fault-scope.js`, and the commands are in the controller's `script_api.rs`.
+// parent's side is `static/js/fault-scope.js`, and the commands are in the controller's `script_api.rs`.
 //
 // To the parent: `hello`, `state`, `done` (a command has run), `picture`, `error` and `release` (give up the focus).
 // From the parent: `command`, `picture`, `preference` and `visible`.

@@ -1,5 +1,5 @@
 // Enhances a chapter of the book, which is complete without it. One frame of `embed.html` covers the still of the step
-// that plays; `static/embed-frame.js` is the other end of its messages. On a wide screen, that is the step being read.
+// that plays; `static/js/embed-frame.js` is the other end of its messages. On a wide screen, that is the step being read.
 // This runs before the first paint, so that nothing moves afterwards.
 
 {

@@ -25,7 +25,7 @@ const loadChunkFile = ([path, digest]) => {
   return chunkFileCache.get(path);
 };
 
-// Fetches a file, reusing any request that `static/shell.js` made before the app started.
+// Fetches a file, reusing any request that `static/js/shell.js` made before the app started.
 const fetchChunkFile = async (path, digest) => {
   const prefetched = globalThis.faultscopePrefetched?.get(path);
   globalThis.faultscopePrefetched?.delete(path);

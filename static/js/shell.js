@@ -24,7 +24,7 @@
   }
   if (dataset.start === 'run') dataset.start = 'lab';
 
-  // Prefetch this URL's chunks while the main module downloads. `static/chunk-loader.js` consumes the responses.
+  // Prefetch this URL's chunks while the main module downloads. `static/js/chunk-loader.js` consumes the responses.
   const neededChunks = location.hash.length > 1 ? ['runs', lab, `${lab}_${variant.replaceAll('-', '_')}`] : ['home'];
   if (dataset.embed !== undefined) neededChunks.push('embed');
   globalThis.faultscopePrefetched = new Map();

@@ -3,7 +3,7 @@
 //
 // The element shows a card, which a click replaces with an iframe of the same size, so the layout does not shift. The
 // card of a built-in lesson or opening run has its first frame; see `crates/cli/src/first_frames/embed.rs`.
-// `static/embed-frame.js` is the other end of the iframe's messages. An iframe that is out of view stops at once, and is
+// `static/js/embed-frame.js` is the other end of the iframe's messages. An iframe that is out of view stops at once, and is
 // unloaded after a while to free its memory; it resumes where it was.
 
 (() => {
@@ -75,7 +75,7 @@
     img[hidden], .sentence, .start, .brand, [data-picture=poster] :is(b, span) { display: none; }
     svg { position: relative; width: 64px; height: 64px; margin: 8px; border-radius: 50%; background: #1b1d20; fill: #fffefb; box-shadow: 0 0 0 2px #fffefb; }
     button:hover svg { background: #000; }
-    /* A first frame has the layout and the colours of the player; see static/tokens.css. */
+    /* A first frame has the layout and the colours of the player; see static/css/tokens.css. */
     .card:is([data-picture=run], [data-picture=lesson]) { --paper: #f7f5f0; --sheet: #fffefb; --ink: #1b1d20; --quiet: #63676c; --accent: #0b6473;
       background: var(--sheet); font: 14px/20px "Helvetica Neue", "Segoe UI", Helvetica, Arial, sans-serif; text-align: start; print-color-adjust: exact; }
     .card[data-picture][data-theme=dark] { --paper: #15171b; --sheet: #0f1114; --ink: #ece9e2; --quiet: #95969a; --accent: #6cc7d3; }
