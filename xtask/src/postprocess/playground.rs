@@ -27,8 +27,8 @@ pub(super) fn write(site: &Path, interpreter: &[u8]) -> Result<()> {
     let scripts = ["codemirror.js", "javascript.js", "comment.js", "matchbrackets.js"];
     fs::write(
         site.join(EDITOR_SCRIPT_FILE),
-        concatenate(&scripts, &[EDITOR_SCRIPT_FILE, "js/binary-store.js"])?,
+        concatenate(&scripts, &["js/code-editor.js", "js/binary-store.js"])?,
     )?;
-    fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], &[EDITOR_STYLE_FILE])?)?;
+    fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], &["css/code-editor.css"])?)?;
     Ok(fs::write(site.join(INTERPRETER_FILE), interpreter)?)
 }
