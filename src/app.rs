@@ -1,8 +1,8 @@
 //! The root component, which routes between the pages and owns the language and theme.
 
+use faultscope_catalogue as catalogue;
 use faultscope_controller::intent::{HistoryInput, ThemeChoice};
 use faultscope_controller::url::{Route, expand_lab_id};
-use faultscope_labs::catalogue;
 use gloo::events::{EventListener, EventListenerOptions};
 use web_sys::DragEvent;
 

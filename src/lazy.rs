@@ -9,7 +9,7 @@
 
 use std::cell::Cell;
 
-use faultscope_labs::catalogue::ChunkLoadError;
+use faultscope_catalogue::ChunkLoadError;
 use faultscope_practice::PracticeLink;
 use wasm_split_helpers::wasm_split;
 use yew::prelude::*;

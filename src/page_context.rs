@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultscope_controller::intent::{Intent, ThemeChoice};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::Theme;
 use yew::prelude::*;
 

@@ -8,10 +8,10 @@ use std::cell::{Cell, RefCell};
 use std::pin::Pin;
 use std::rc::Rc;
 
+use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::worker::handlers;
 use faultscope_controller::worker::request::Request;
 use faultscope_core::collections::VecMap;
-use faultscope_labs::catalogue::ChunkLoadError;
 use gloo::timers::future::TimeoutFuture;
 use js_sys::{Function, JSON, Object, Promise, Reflect};
 use serde_json::Value;

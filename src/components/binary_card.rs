@@ -1,10 +1,10 @@
 //! The card that loads a compiled program, from the user's file or from storage, and then opens its run.
 
+use faultscope_catalogue::{self as catalogue, CODING_LAB, binary};
 use faultscope_controller::intent::ErasedValue;
 use faultscope_controller::program::binary::{first_run, replace_program, run_for_file};
 use faultscope_controller::view::import::missing_binary;
-use faultscope_framework::lab::i18n::LocalizedString;
-use faultscope_labs::catalogue::{self, CODING_LAB, binary};
+use faultscope_lab::i18n::LocalizedString;
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::File;

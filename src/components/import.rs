@@ -1,10 +1,10 @@
 //! Reads the run, history or compiled program in a file or pasted text.
 
+use faultscope_catalogue as catalogue;
 use faultscope_controller::intent::{ErasedValue, HistoryInput};
 use faultscope_controller::view::import::{is_binary, is_history, validate_spec};
 use faultscope_framework::run::import::ImportError;
 use faultscope_framework::run::{import, lesson};
-use faultscope_labs::catalogue;
 use faultscope_sim::MAX_SPEC_BYTES;
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;

@@ -3,8 +3,8 @@
 //! A lab's lessons are known only once its chunk has loaded, so a link resolves its
 //! destination when it is hovered or clicked.
 
+use faultscope_catalogue as catalogue;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_labs::catalogue;
 
 use crate::platform::embed;
 use crate::prelude::*;

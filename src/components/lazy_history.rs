@@ -1,6 +1,6 @@
 //! Lazy loading of the history checker and its dialog.
 
-use faultscope_labs::catalogue::ChunkLoadError;
+use faultscope_catalogue::ChunkLoadError;
 use wasm_split_helpers::wasm_split;
 
 use super::history_dialog::{HistoryDialog, HistoryProps};

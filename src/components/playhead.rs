@@ -2,7 +2,7 @@
 //! directly.
 
 use faultscope_controller::view::timeline::scale::Scale;
-use faultscope_framework::lab::units::format_time_parts;
+use faultscope_lab::units::format_time_parts;
 use yew::NodeRef;
 
 use crate::prelude::*;

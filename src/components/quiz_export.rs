@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
+use faultscope_catalogue::skills;
 use faultscope_practice::export::Quiz;
-use faultscope_skills::skills;
 
 use crate::platform::{files, styles};
 use crate::prelude::*;
@@ -59,7 +59,7 @@ impl Form {
     }
 
     fn download(&self, lab: &'static Lab, format: Format, lang: Lang) -> Result<(), String> {
-        let has_one = faultscope_skills::skill(lab.id, &self.skill).is_some();
+        let has_one = faultscope_catalogue::skill(lab.id, &self.skill).is_some();
         let chosen = skills(lab.id).iter().filter(|skill| !has_one || skill.id == self.skill);
         let quiz = Quiz::generate(lab, chosen, self.seeds(lang)?).map_err(|error| error.to_string())?;
         let (extension, text) = match format {

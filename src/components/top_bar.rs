@@ -5,7 +5,7 @@ use faultscope_controller::intent::{LessonIntent, ThemeChoice};
 use faultscope_controller::lesson::LessonOrigin;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::lab::Correctness;
+use faultscope_lab::Correctness;
 
 use crate::components::header_controls::{home_link, lab_toolbar};
 use crate::components::icons::icon;

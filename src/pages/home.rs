@@ -8,11 +8,11 @@ mod preview;
 mod search;
 
 use cards::lab_cells;
+use faultscope_catalogue::LAB_SUMMARIES;
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::site_content::lab_summary;
 use faultscope_controller::view::home::search::{SearchResults, card_index};
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_labs::LAB_SUMMARIES;
 use faultscope_search::Kind;
 use featured::{featured_runs, start_link};
 use open_run::OpenRun;
@@ -153,7 +153,7 @@ fn assignments_link(lang: Lang) -> Html {
 }
 
 fn coding_link(lang: Lang) -> Html {
-    let lab = &faultscope_labs::catalogue::CODING_LAB;
+    let lab = &faultscope_catalogue::CODING_LAB;
     html! { <a class="btn" href={format!("#{}", lab.id)} title={lab.summary.get(lang)}>{ lab.title.get(lang) }</a> }
 }
 

@@ -5,7 +5,7 @@ mod run_loader;
 
 use std::pin::Pin;
 
-use faultscope_labs::catalogue::ChunkLoadError;
+use faultscope_catalogue::ChunkLoadError;
 use wasm_split_helpers::wasm_split;
 
 use crate::components::binary_card::BinaryProps;

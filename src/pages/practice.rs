@@ -3,9 +3,9 @@
 mod header;
 mod skill_list;
 
+use faultscope_catalogue::{self as catalogue, LabSummary};
 use faultscope_controller::practice::{Request, Round};
 use faultscope_controller::url::Route;
-use faultscope_labs::{LabSummary, catalogue};
 use faultscope_practice::{PracticeLink, Response, Text};
 use gloo::events::EventListener;
 

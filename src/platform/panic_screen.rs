@@ -7,7 +7,7 @@ use std::cell::{Cell, RefCell};
 use std::panic::PanicHookInfo;
 
 use faultscope_controller::view::panic_report::relative_path;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::i18n::{Lang, LocalizedText};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::*;
 use web_sys::{Document, Element, HtmlElement, HtmlTextAreaElement};

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::view::theme::{parse_theme, theme_name};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::Theme;
 use web_sys::{Document, MediaQueryList, Storage};
 

@@ -2,7 +2,7 @@
 
 use faultscope_controller::practice::Streaks;
 use faultscope_controller::progress::CompletedLessons;
-use faultscope_framework::lab::Lab;
+use faultscope_lab::Lab;
 
 use crate::platform::storage;
 

@@ -2,7 +2,7 @@
 //! tier repeats them, and prints the measured times.
 
 use faultscope_assignment::Place;
-use faultscope_labs::bench::{Workload, seek_positions};
+use faultscope_catalogue::bench::{Workload, seek_positions};
 
 use super::assignments::{TOTALS_JS, assignment, completed, drop_js};
 use super::harness::is_exhaustive;
@@ -57,7 +57,7 @@ fn frame_time_of_every_lab() {
     let view = View { width: 1280, height: 720, ..View::DESKTOP };
     let script = format!("{FIRST_VISIT_JS}\n{FRAME_TIMER_JS}");
     let is_measured = |lab: &&Lab| is_exhaustive() || faultscope_testing::SAMPLE_LABS.contains(&lab.id);
-    for lab in faultscope_labs::all_labs().filter(is_measured) {
+    for lab in faultscope_catalogue::all_labs().filter(is_measured) {
         let mut page = Page::open_with_script(&format!("#{}", lab.id), view, &script);
         wait_for_lab(&mut page, lab.id);
         let start_us = now_us(&mut page);

@@ -1,6 +1,6 @@
 //! Compiled programs: dropping one, links that name it, its storage, and checking it in a worker.
 
-use faultscope_labs::catalogue::{self, binary};
+use faultscope_catalogue::{self as catalogue, binary};
 use faultscope_testing::modules::{self, Behavior};
 
 use super::lab_page::final_hash;

@@ -47,7 +47,7 @@ fn native_comparison_run(page: &mut Page, first: &Session) -> Session {
         ComparisonSpec::Setting(key, value) => spec.settings.push((key.clone(), value.clone())),
         ComparisonSpec::Run(run) => spec = (**run).clone(),
     }
-    let mut second = faultscope_labs::open_spec(&spec).unwrap();
+    let mut second = faultscope_catalogue::open_spec(&spec).unwrap();
     let at_us = app_data(page, "nowUs").parse().unwrap();
     second.play_ahead(at_us, u64::MAX);
     let divergence = first.divergence_step(&second);

@@ -1,6 +1,6 @@
 //! Direct controls: buttons act and start playback, and settings keep the cursor's time.
 
-use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_lab::control::{Control, ControlKind};
 
 use crate::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
@@ -20,7 +20,7 @@ fn open_scenario(lab: &Lab) -> (Page, Session) {
     let spec = format!("{};t30", lab.opening);
     let mut page = Page::open_run(&spec, View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
-    (page, faultscope_labs::open(&spec).unwrap())
+    (page, faultscope_catalogue::open(&spec).unwrap())
 }
 
 fn button_applies_its_actions_and_plays(lab: &'static Lab) {
@@ -41,7 +41,7 @@ fn button_applies_its_actions_and_plays(lab: &'static Lab) {
 
 fn narrator_follows_a_move_and_its_challenge_is_remembered() {
     const SENTENCE_JS: &str = "document.querySelector('.narrator').textContent";
-    let link = format!("#{};t300", faultscope_labs::lab("raft").unwrap().opening);
+    let link = format!("#{};t300", faultscope_catalogue::lab("raft").unwrap().opening);
     let mut page = Page::open_with_script(&link, View::DESKTOP, FIRST_VISIT_JS);
     page.wait_for("document.querySelectorAll('.challenges li:not(.met)').length === 3");
     page.click(".direct-controls .suggested");
@@ -56,7 +56,7 @@ fn narrator_follows_a_move_and_its_challenge_is_remembered() {
 }
 
 fn slider_and_text_field_keep_the_time() {
-    let (mut page, session) = open_scenario(faultscope_labs::lab("ring").unwrap());
+    let (mut page, session) = open_scenario(faultscope_catalogue::lab("ring").unwrap());
     let (before_us, history_length) = (now_us(&mut page), page.eval("history.length"));
     let controls = controls(&session);
     for control in controls.iter().filter(|control| !matches!(control.kind, ControlKind::Button(_))) {

@@ -190,7 +190,7 @@ fn card_has_the_first_frame_of_its_own_run_only() {
     ];
     assert_eq!(pictures, json!(expected));
 
-    let source = &faultscope_labs::lab("raft").unwrap().lessons[0];
+    let source = &faultscope_catalogue::lab("raft").unwrap().lessons[0];
     let step_count = Lesson::parse(source.text).unwrap().steps.len();
     let text = page.eval("cardOf('#lesson').innerText");
     for part in [source.title.get(Lang::En), &format!("A lesson in {step_count} steps"), "Start the lesson"] {

@@ -43,7 +43,7 @@ fn methods_control_a_player_on_another_origin() {
     assert_eq!(page.eval(state), json!([false, true, 0, null]));
     page.eval("player.seek({ time: 0.4 }).then(() => player.act('crash.n2')).then(() => player.seek({ time: '0.9s' }))");
     assert_eq!(page.eval(state), json!([true, true, 0.9, CRASH_RUN]));
-    let mut expected = faultscope_labs::open(CRASH_RUN).unwrap();
+    let mut expected = faultscope_catalogue::open(CRASH_RUN).unwrap();
     expected.advance(900_000, u64::MAX);
     assert_eq!(page.eval("player.currentStep"), expected.step());
     assert_eq!(page.eval("player.next().then(() => player.currentStep)"), expected.step() + 1);

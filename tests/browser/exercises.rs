@@ -21,7 +21,7 @@ fn press_move(page: &mut Page, name: &str) {
 }
 
 fn wrong_move_gets_a_verdict_and_another_try() {
-    let source = faultscope_labs::lab("ring").unwrap().lesson("hash-ring").unwrap();
+    let source = faultscope_catalogue::lab("ring").unwrap().lesson("hash-ring").unwrap();
     let lesson = Lesson::parse(source.text).unwrap();
     let link = format!("{};pstory_{}_{}", lesson.run, lesson.id, lesson.steps.len());
     for view in [View::DESKTOP, View::PHONE, View { width: 844, height: 390, ..View::PHONE }] {

@@ -1,7 +1,7 @@
 //! Experiments in the web worker: agreement with native results, progress and cancellation.
 
-use faultscope_framework::lab::experiment::TrialSample;
-use faultscope_labs::catalogue::experiments;
+use faultscope_catalogue::experiments;
+use faultscope_lab::experiment::TrialSample;
 
 use crate::prelude::*;
 
@@ -40,7 +40,7 @@ fn experiment_results_match_native(lab: &'static Lab) {
         let actual = page.eval(
             "[...document.querySelectorAll('.experiments tr')].map(row => [...row.children].map(cell => cell.textContent))",
         );
-        let run = faultscope_labs::catalogue::open_experiment(experiment.id, &[], Some(TRIALS), 1).unwrap();
+        let run = faultscope_catalogue::open_experiment(experiment.id, &[], Some(TRIALS), 1).unwrap();
         let samples: Vec<TrialSample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
         let native = serde_json::to_value(run.report(&samples).rows(Lang::En)).unwrap();
         assert_eq!(actual, native, "{}", experiment.id);

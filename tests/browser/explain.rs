@@ -1,7 +1,7 @@
 //! The *Why?* explanation of a violation: each cause links to its step and is numbered in the space-time
 //! diagram. Changing the run clears it.
 
-use faultscope_framework::lab::Correctness;
+use faultscope_lab::Correctness;
 
 use crate::prelude::*;
 
@@ -17,7 +17,8 @@ pub(crate) fn open_violating_run(view: View) -> Page {
         Correctness::Naive { broken_by, .. } => Some(broken_by),
         _ => None,
     });
-    let mut session = faultscope_labs::open(spec.expect("the lab should have a flawed variant")).unwrap();
+    let mut session =
+        faultscope_catalogue::open(spec.expect("the lab should have a flawed variant")).unwrap();
     session.play_ahead(session.run().actions().last().unwrap().time.at_us + 500_000, 100_000);
     session.seek_step(session.len());
     let mut page = Page::open(&format!("#{}", session.spec_at_cursor()), view);
@@ -69,7 +70,7 @@ fn explanation_survives_tab_switch_on_phone() {
 
 fn explanation_of_a_program_links_to_the_lost_message() {
     let spec = "playground:broadcast;servers=2;conventions=maelstrom;@1000cut.n1.n2;@900000heal";
-    let mut session = faultscope_labs::open(spec).unwrap();
+    let mut session = faultscope_catalogue::open(spec).unwrap();
     session.play_ahead(20_000_000, 100_000);
     session.seek_step(session.len());
     let mut page = Page::open(&format!("#{}", session.spec_at_cursor()), View::TALL);

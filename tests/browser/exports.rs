@@ -1,9 +1,9 @@
 //! Exported files, checked with the programs that consume them, and importing runs from files.
 
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::export::{self, AnimationOptions, Answers, Timeline};
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_lab::appearance::RenderOptions;
 
 use super::harness::{is_exhaustive, serve};
 use crate::prelude::*;
@@ -78,7 +78,7 @@ fn exports_match_cli_and_are_standalone(lab: &'static Lab) {
 }
 
 fn assert_downloads_match_cli(page: &mut Page, lab: &Lab) {
-    let session = faultscope_labs::open(&spec_at_step(lab, current_step(page))).unwrap();
+    let session = faultscope_catalogue::open(&spec_at_step(lab, current_step(page))).unwrap();
     let step_count = session.len();
     let (name, run) = download(page, "run");
     assert_eq!(name, format!("{}-{}-s7-run.run", lab.id, lab.variants[0].info().id));
@@ -134,7 +134,7 @@ fn open_short_animation(frame_ms: u32) -> (Page, u32) {
         ));
     }
     page.settle();
-    let session = faultscope_labs::open(&spec_at_step(LABS[0], 20)).expect("the run should open");
+    let session = faultscope_catalogue::open(&spec_at_step(LABS[0], 20)).expect("the run should open");
     let timing = AnimationOptions::new(TimeWindow { from_us: 1_000, until_us: 3_000 });
     let timeline = Timeline::of_run(&session, &timing, &RenderOptions::default(), frame_ms);
     (page, timeline.remaining_frames() * timeline.frame_ms())
@@ -277,7 +277,7 @@ fn assert_svgs_are_standalone(page: &mut Page, lab: &Lab) {
 
 fn animation_respects_reduced_motion() {
     let lab = LABS[0];
-    let session = faultscope_labs::open(&spec_at_step(lab, 120)).unwrap();
+    let session = faultscope_catalogue::open(&spec_at_step(lab, 120)).unwrap();
     let mut page = open_share(lab, 120);
     let (_, animation) = download(&mut page, "animation");
     assert!(TimeWindow::around_cursor(&session).from_us < TimeWindow::around_cursor(&session).until_us);
@@ -328,7 +328,7 @@ fn mermaid_parses_export_of_every_lesson() {
     for lab in LABS {
         let lessons = lab.lessons.iter().map(|source| Lesson::parse(source.text).unwrap().run);
         for run in lessons.chain([spec_at_step(lab, 0).parse().unwrap()]) {
-            let mut session = faultscope_labs::open_spec(&run).unwrap();
+            let mut session = faultscope_catalogue::open_spec(&run).unwrap();
             session.play_ahead(3_000_000, 20_000);
             for lang in Lang::ALL {
                 let text =

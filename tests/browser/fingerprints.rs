@@ -1,9 +1,9 @@
 //! Cross-platform determinism: every variant of every lab has the same fingerprints in WebAssembly and native
 //! code, under random faults.
 
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_lab::Variant;
+use faultscope_lab::config_builder::{build_config, nemesis};
+use faultscope_lab::schema::Settings;
 use faultscope_sim::Run;
 
 use crate::prelude::*;

@@ -1,6 +1,6 @@
 //! The dialog that checks a history, from a file or from a run that violates linearizability.
 
-use faultscope_framework::lab::Correctness;
+use faultscope_lab::Correctness;
 
 use crate::prelude::*;
 
@@ -78,7 +78,7 @@ fn violated_property_shows_its_history() {
     let variants = LABS.iter().flat_map(|lab| lab.variants);
     let mut sessions = variants.filter_map(|variant| {
         let Correctness::Naive { broken_by, .. } = variant.info().correctness else { return None };
-        let mut session = faultscope_labs::open(broken_by).unwrap();
+        let mut session = faultscope_catalogue::open(broken_by).unwrap();
         session.play_ahead(session.run().actions().last()?.time.at_us + 2_000_000, 100_000);
         let property = session.properties().iter().find(|property| property.history_source().is_some())?;
         let (step, _) = property.status.step_and_time().filter(|_| property.is_violated())?;

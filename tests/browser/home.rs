@@ -33,7 +33,7 @@ fn featured_runs_fill_first_screen_and_open_first_lessons() {
         assert_eq!(page.eval(&is_visible), true, "{id}");
         page.click(&link);
         wait_for_lab(&mut page, id);
-        wait_for_lesson(&mut page, faultscope_labs::lab(id).unwrap().lessons[0].id);
+        wait_for_lesson(&mut page, faultscope_catalogue::lab(id).unwrap().lessons[0].id);
         page.finish();
     }
 }
@@ -44,7 +44,7 @@ fn main_button_starts_a_lesson_and_headings_appear_once() {
     assert_eq!(page.eval(&format!("new Set({headings}).size")), page.eval(&format!("{headings}.length")));
     page.click(".site-links .primary");
     wait_for_lab(&mut page, "raft");
-    wait_for_lesson(&mut page, faultscope_labs::lab("raft").unwrap().lessons[0].id);
+    wait_for_lesson(&mut page, faultscope_catalogue::lab("raft").unwrap().lessons[0].id);
     page.finish();
 }
 
@@ -82,7 +82,7 @@ fn search_ranks_labs_above_lessons() {
     let mut page = Page::open("", View::DESKTOP);
     search(&mut page, "What is Dynamo?");
     page.wait_for("document.querySelectorAll('.search-results section').length > 1");
-    let title = faultscope_labs::lab("quorum").unwrap().title.get(Lang::En);
+    let title = faultscope_catalogue::lab("quorum").unwrap().title.get(Lang::En);
     assert_eq!(text_content(&mut page, ".search-result"), title);
     page.click(".search-result");
     wait_for_lab(&mut page, "quorum");
@@ -227,7 +227,7 @@ fn card_opens_lab_and_logo_returns_home() {
     for lab in LABS {
         page.click(&format!("a.lab-card[href='#{}']", lab.id));
         wait_for_lab(&mut page, lab.id);
-        let opening = faultscope_labs::open(lab.opening).unwrap().spec();
+        let opening = faultscope_catalogue::open(lab.opening).unwrap().spec();
         assert_eq!(app_data(&mut page, "variant"), opening.variant.as_str());
         assert_eq!(app_data(&mut page, "playing"), "true");
         assert_eq!(final_hash(&mut page), format!("#{}", lab.id));

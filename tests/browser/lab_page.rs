@@ -243,7 +243,7 @@ pub(crate) fn load_previews(page: &mut Page) {
 /// Opens the run in the page's URL natively.
 pub(crate) fn native_session(page: &mut Page) -> Session {
     let spec = page.eval("decodeURIComponent(location.hash.slice(1))").as_str().unwrap().to_owned();
-    faultscope_labs::open(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"))
+    faultscope_catalogue::open(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"))
 }
 
 /// Reloads the page and waits for the lab.

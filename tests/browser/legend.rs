@@ -1,7 +1,7 @@
 //! The symbol key, the message legend, inline references in lessons, and the log table.
 
-use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
 use faultscope_framework::render::diagram::legend;
+use faultscope_lab::appearance::MAX_VISIBLE_CELLS;
 
 use crate::prelude::*;
 
@@ -32,7 +32,7 @@ fn symbol_key_describes_every_mark(lab: &'static Lab) {
 
 fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::TALL);
-    let session = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap();
+    let session = faultscope_catalogue::open(&spec_at_step(lab, 60)).unwrap();
     let sent: Vec<&str> = session.run().head().stats.messages().iter().map(|kind| kind.name).collect();
     let shown = page
         .eval("[...document.querySelectorAll('.legend button')].flatMap(it => it.textContent.split(', '))");
@@ -77,7 +77,7 @@ fn log_table_follows_cursor() {
     let mut page = open_at(lab, 300, View::DESKTOP);
     for step in [300, 301] {
         wait_for_step(&mut page, step);
-        let session = faultscope_labs::open(&spec_at_step(lab, step)).unwrap();
+        let session = faultscope_catalogue::open(&spec_at_step(lab, step)).unwrap();
         let table =
             faultscope_framework::render::log_table::log_table(&session, MAX_VISIBLE_CELLS.min(7), Lang::En)
                 .unwrap();

@@ -52,7 +52,7 @@ fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
         page.eval("decodeURIComponent(new URL(document.querySelector('#share-link').value).hash.slice(1))");
     let link = link.as_str().unwrap();
     assert!(link.parse::<RunSpec>().unwrap().fingerprint.is_some(), "{link}");
-    let mut session = faultscope_labs::open(link).unwrap();
+    let mut session = faultscope_catalogue::open(link).unwrap();
     assert!(!session.drain_events().contains(&SessionEvent::BehaviorChanged), "{link} differs natively");
     assert_eq!(session.step(), step, "{link}");
 
@@ -100,7 +100,7 @@ fn follow_first_lesson(mut page: Page, lab: &'static Lab) {
 }
 
 fn playground_has_the_paths_of_a_lab() {
-    let lab = faultscope_labs::lab("playground").unwrap();
+    let lab = faultscope_catalogue::lab("playground").unwrap();
     run_plays_crashes_rewinds_and_is_shared(lab);
     // The editor takes the place of the list of lessons.
     let lesson = Lesson::parse(lab.lessons[0].text).unwrap();

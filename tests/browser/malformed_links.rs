@@ -1,10 +1,10 @@
 //! Malformed links. The page opens the valid part of a run spec and lists what it skipped. If nothing is
 //! valid, it shows the same error as native code and keeps the current run open.
 
-use faultscope_framework::lab::open_error::OpenError;
+use faultscope_catalogue as catalogue;
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::{import, opening};
-use faultscope_labs::catalogue;
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::MAX_SPEC_BYTES;
 
 use super::lab_page::load_at;

@@ -74,7 +74,7 @@ fn learn_shows_at_most_ten_controls() {
         wait_for_lab(&mut page, "raft");
         assert_at_most_ten_controls(&mut page);
         page.click(".intro .primary");
-        for _ in Lesson::parse(faultscope_labs::lab("raft").unwrap().lessons[0].text).unwrap().steps {
+        for _ in Lesson::parse(faultscope_catalogue::lab("raft").unwrap().lessons[0].text).unwrap().steps {
             skip_transition(&mut page);
             assert_at_most_ten_controls(&mut page);
             leave_step(&mut page);

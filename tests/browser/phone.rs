@@ -57,7 +57,7 @@ fn tapping_node_opens_its_actions(lab: &'static Lab) {
     open_actions(&mut page, node, at);
     assert!(horizontal_overflow(&mut page) <= 0, "the actions are wider than the phone");
     let title = text_content(&mut page, ".sheet.actions h2");
-    let name = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap().node_name(node, Lang::En);
+    let name = faultscope_catalogue::open(&spec_at_step(lab, 60)).unwrap().node_name(node, Lang::En);
     assert!(title.contains(&name), "{title} should contain {name}");
     page.tap(".sheet.actions .context-actions button.fault[aria-keyshortcuts=C]");
     wait_until_hatched(&mut page, node, true);

@@ -14,7 +14,7 @@ checks![
 
 /// Returns a mid-run step whose successor changes the diagram, by delivering a message after time has passed.
 fn step_before_visible_change(lab: &Lab) -> u64 {
-    let session = faultscope_labs::open(&spec_at_step(lab, 100)).unwrap();
+    let session = faultscope_catalogue::open(&spec_at_step(lab, 100)).unwrap();
     let next = |step: u64| session.run().index().get(step as usize).unwrap();
     (40..100)
         .find(|&step| next(step).kind == StepKind::Deliver && next(step).at_us > next(step - 1).at_us)

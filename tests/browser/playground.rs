@@ -1,6 +1,6 @@
 //! The playground: editing and running a program, finding its bugs, drafts, limits, and equality with native runs.
 
-use faultscope_framework::lab::code_setting;
+use faultscope_lab::code_setting;
 
 use super::lab_page::final_hash;
 use super::onboarding::FIRST_VISIT_JS;
@@ -140,7 +140,7 @@ fn errors_and_limits_are_shown_with_their_line() {
 
 fn programs_have_native_fingerprints() {
     let mut page = open("echo");
-    let lab = faultscope_labs::lab(LAB).unwrap();
+    let lab = faultscope_catalogue::lab(LAB).unwrap();
     let faults = "@300000crash.n1;@600000restart.n1";
     let mut runs: Vec<String> = lab
         .variants
@@ -157,7 +157,7 @@ fn programs_have_native_fingerprints() {
     }
     for run in runs {
         let steps = if run.contains("storm") { 12_000 } else { 300 };
-        let mut session = faultscope_labs::catalogue::open_at_start(&run).unwrap();
+        let mut session = faultscope_catalogue::open_at_start(&run).unwrap();
         session.play_ahead(u64::MAX, steps);
         let expected = format!("{steps} {:016x}", session.run().state_after(steps).world.fingerprint());
         let request = json!({"fingerprint": {"run": run, "steps": steps}});

@@ -14,7 +14,10 @@ checks![
 ];
 
 fn question(lab: &str, skill: &str, seed: u64) -> Question {
-    faultscope_skills::skill(lab, skill).unwrap().generate(faultscope_labs::lab(lab).unwrap(), seed).unwrap()
+    faultscope_catalogue::skill(lab, skill)
+        .unwrap()
+        .generate(faultscope_catalogue::lab(lab).unwrap(), seed)
+        .unwrap()
 }
 
 fn wait_for_element(page: &mut Page, selector: &str) {
@@ -25,7 +28,7 @@ fn questions_equal_the_native_ones() {
     let mut page = Page::open("#practice:nowhere", View::DESKTOP);
     wait_for_element(&mut page, ".error-card");
     for lab in LABS {
-        for skill in faultscope_skills::skills(lab.id) {
+        for skill in faultscope_catalogue::skills(lab.id) {
             let link = PracticeLink::question(lab.id, skill.id, u64::MAX);
             page.eval(&format!("location.hash = '{link}', true"));
             let title = format!("{} · {}", skill.title.get(Lang::En), lab.title.get(Lang::En));
@@ -75,7 +78,7 @@ fn keyboard_answers_and_the_focus_follows() {
 }
 
 fn practice_loads_on_demand_and_keeps_the_run() {
-    let lab = faultscope_labs::lab("raft").unwrap();
+    let lab = faultscope_catalogue::lab("raft").unwrap();
     let mut page = Page::open_in_new_context(&format!("#{}", spec_at_step(lab, 40)), View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
     page.key("ArrowRight");

@@ -1,8 +1,8 @@
 //! Responsive layout: at every size the diagram stays large and uncovered, no toolbar is clipped, and a
 //! lesson's text and Next button are visible together with the diagram.
 
-use faultscope_framework::lab::LessonSource;
-use faultscope_framework::lab::diagram::MIN_DASHBOARD_SIZE;
+use faultscope_lab::LessonSource;
+use faultscope_lab::diagram::MIN_DASHBOARD_SIZE;
 
 use super::harness::is_exhaustive;
 use super::lab_page::{horizontal_overflow, leave_step};

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_framework::lab::Correctness;
+use faultscope_lab::Correctness;
 use faultscope_sim::{MonitorStatus, PropertyKind};
 
 use super::lab_page::assert_step_text;
@@ -87,7 +87,7 @@ fn lesson_is_announced_in_order() {
         page.wait_for("document.querySelector('.lesson-nav')");
         page.wait_for(&format!("document.title.startsWith({title:?})"));
         page.wait_for("document.activeElement.matches('.lesson h2')");
-        let (mut session, mut player) = faultscope_labs::catalogue::start_lesson(&lesson).unwrap();
+        let (mut session, mut player) = faultscope_catalogue::start_lesson(&lesson).unwrap();
         let region = if lang == Lang::En { "Lesson" } else { "课程" };
         while player.next(&mut session).unwrap() {
             let sentence = player.narration(lang);
@@ -191,7 +191,7 @@ fn violation_is_announced_at_its_step() {
             })
         })
         .unwrap();
-    let mut session = faultscope_labs::open(run).unwrap();
+    let mut session = faultscope_catalogue::open(run).unwrap();
     session.play_ahead(10_000_000, 50_000);
     let find_violation = |session: &Session| {
         session.properties().iter().find_map(|property| match property.status {

@@ -1,6 +1,6 @@
 //! The lab page's sheets and top bar: settings, variants, language, theme, shortcut help and sharing.
 
-use faultscope_framework::lab::schema::engine::LOSS_PPM;
+use faultscope_lab::schema::engine::LOSS_PPM;
 
 use super::lab_page::{fill_and_submit, final_hash, wait_for_focus};
 use crate::prelude::*;
@@ -165,7 +165,7 @@ fn shared_link_opens_same_run(lab: &'static Lab) {
     let fields: Vec<String> = serde_json::from_value(fields).unwrap();
     let link =
         fields.iter().find(|it| it.starts_with("http")).unwrap_or_else(|| panic!("no link: {fields:?}"));
-    let spec = faultscope_labs::open(&spec_at_step(lab, 20)).unwrap().spec().to_string();
+    let spec = faultscope_catalogue::open(&spec_at_step(lab, 20)).unwrap().spec().to_string();
     assert!(fields.contains(&spec), "{spec} is not in {fields:?}");
     let (_, fragment) = link.split_once('#').unwrap();
     let mut other = Page::open(&format!("#{fragment}"), View::DESKTOP);

@@ -1,9 +1,9 @@
 //! The space-time diagram: causal cones, seeking, zooming, lanes, the timeline bracket and a million-step
 //! run.
 
+use faultscope_catalogue::bench::Workload;
 use faultscope_core::NodeId;
 use faultscope_framework::render::spacetime::{TimeWindow, cone, nearest_step};
-use faultscope_labs::bench::Workload;
 use faultscope_sim::StepKind;
 
 use super::harness::is_exhaustive;
@@ -60,7 +60,7 @@ fn lane_position(page: &mut Page, lane: &str, at_us: u64) -> Point {
 /// Returns the first delivery from [`START_STEP`] onwards with no other event on the same node within 3 ms.
 fn first_isolated_delivery(lab: &Lab) -> u64 {
     const MIN_GAP_US: u64 = 3_000;
-    let session = faultscope_labs::open(&spec_at_step(lab, START_STEP)).unwrap();
+    let session = faultscope_catalogue::open(&spec_at_step(lab, START_STEP)).unwrap();
     let steps: Vec<_> = (1..).zip(session.run().index().iter()).collect();
     let is_isolated = |step: u64| {
         let (_, entry) = steps[step as usize - 1];

@@ -107,7 +107,7 @@ fn acting_in_the_past_creates_branch() {
     page.wait_for("document.querySelectorAll('.compare tbody tr').length > 3");
     assert!(!text_content(&mut page, ".compare tbody tr:nth-of-type(1) td:nth-of-type(2)").is_empty());
     let link = page.eval("document.querySelector('.branch-list li:nth-of-type(1) a').getAttribute('href')");
-    let other = faultscope_labs::open(link.as_str().unwrap().trim_start_matches('#'))
+    let other = faultscope_catalogue::open(link.as_str().unwrap().trim_start_matches('#'))
         .expect("the branch link should open");
     assert!(other.run().actions().is_empty());
 
@@ -194,7 +194,7 @@ const FIGURE_8: &str = "raft:commit-by-counting;r1;s8;clients=0;election_timeout
 
 /// Each case gives a run, the search bounds and property, and a limit on unique states.
 fn worker_finds_counterexamples_for_flawed_variants() {
-    let mut figure_8 = faultscope_labs::open(FIGURE_8).expect("the Figure 8 run should open");
+    let mut figure_8 = faultscope_catalogue::open(FIGURE_8).expect("the Figure 8 run should open");
     figure_8.seek_time(270_000);
     let figure_8 = format!("{};t{}", figure_8.spec_without_cursor(), figure_8.step());
     let small = "participants=2;clients=1;transfers=1;prepare_work_us=0;disk_us=0-0";
@@ -219,8 +219,8 @@ fn worker_finds_counterexamples_for_flawed_variants() {
         let found = result["properties"].as_array().unwrap().iter().find(|entry| entry["found"] == true);
         let found = found.unwrap_or_else(|| panic!("{run}: {result}"));
         // The counterexample found in the browser must reproduce natively.
-        let session =
-            faultscope_labs::open(found["run"].as_str().unwrap()).expect("the counterexample should open");
+        let session = faultscope_catalogue::open(found["run"].as_str().unwrap())
+            .expect("the counterexample should open");
         let id = found["id"].as_str().unwrap();
         let property = session.properties().iter().find(|property| property.id == id).unwrap();
         assert_eq!(property.is_violated(), property.kind == PropertyKind::Always, "{id}");

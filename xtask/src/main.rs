@@ -11,7 +11,6 @@ mod dist;
 mod dom_calls;
 mod featured;
 mod i18n_fields;
-mod lab_selection;
 mod labs;
 mod licenses;
 mod lighthouse;
@@ -66,7 +65,7 @@ enum Task {
     /// Run a step of publishing a tag
     #[command(subcommand)]
     Release(release::Step),
-    /// Run the tests or, with --full, the lints and the tests of the release site
+    /// Run the lints and all tests, including the slow ones and those in Chromium
     Test(test::Options),
     /// Print the compressed sizes of dist/ and check the transfer budgets
     Sizes,
@@ -125,11 +124,11 @@ mod tests {
             "serve",
             "serve --open --port 9000 --release",
             "screenshots --only raft",
-            "test --full tidy",
+            "test format tidy",
             "release check v1.2.0",
             "dist --base-url https://example.org/a",
             "serve --labs ring,raft",
-            "test --labs ring native",
+            "test --skip format,tidy",
         ] {
             parse(valid).unwrap();
         }
@@ -144,10 +143,9 @@ mod tests {
             "test tydi",
             "release pack-site main",
             "dist --base-url example.org",
-            "test --full --exhaustive",
+            "test tidy --skip format",
             "serve --labs ring,rnig",
             "serve --labs ring --release",
-            "test --labs ring --full",
         ] {
             assert!(parse(invalid).is_err(), "{invalid}");
         }

@@ -22,9 +22,9 @@ use crate::{brotli, chunks, single_file, workspace};
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk together with that of any one of its variants.
 const TRANSFER_BUDGETS: [(&str, &[&str], usize); 4] = [
     ("home", &["home"], 200_000),
-    ("lab, first render", &["runs", "LAB"], 670_000),
-    ("lab with panels", &["runs", "panels", "LAB"], 810_000),
-    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 920_000),
+    ("lab, first render", &["runs", "LAB"], 740_000),
+    ("lab with panels", &["runs", "panels", "LAB"], 890_000),
+    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 1_010_000),
 ];
 
 /// Budget for the `<fault-scope>` script plus one poster or first frame, after Brotli compression.

@@ -1,4 +1,4 @@
-//! `cargo xtask test`: runs tests and lints. CI runs it without options, and then with `--full`, which repeats no step.
+//! `cargo xtask test`: runs the lints and the tests. Without options, it runs the same steps as `.ci/run`.
 //!
 //! The site is built and tested in parallel with the native steps, because both have long single-threaded
 //! phases. Each step's output is written to `target/test-logs/STEP.log` as it is produced.
@@ -11,7 +11,7 @@ mod steps;
 
 use std::thread;
 
-use anyhow::{Result, anyhow, bail, ensure};
+use anyhow::{Result, anyhow, ensure};
 use clap::{Args, ValueEnum};
 use faultscope_devserver::find_program;
 use report::Outcome;
@@ -20,20 +20,17 @@ use steps::Step;
 pub(crate) use steps::browser_test_command;
 
 use crate::console::{Stopwatch, format_duration};
-use crate::lab_selection::LabSelection;
 use crate::workspace;
 
 /// Command-line options.
 #[derive(Args, Debug)]
 pub(crate) struct Options {
-    /// Run what the default leaves out: the lints, the documentation and every test of the release site
-    #[arg(long, conflicts_with_all = ["exhaustive", "labs"])]
-    full: bool,
     /// Run every step, with fuzzing and every lab in every browser test; needs other tools (see CONTRIBUTING.md)
-    #[arg(long, conflicts_with = "labs")]
+    #[arg(long)]
     exhaustive: bool,
-    #[command(flatten)]
-    labs: LabSelection,
+    /// Leave out these steps
+    #[arg(long, value_name = "STEPS", value_delimiter = ',', conflicts_with = "steps")]
+    skip: Vec<Step>,
     /// Run only these steps
     #[arg(value_name = "STEP")]
     steps: Vec<Step>,
@@ -42,18 +39,9 @@ pub(crate) struct Options {
 /// Runs the selected steps. Continues after a failure so that one run reports everything.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let stopwatch = Stopwatch::start();
-    let tier = match (options.full, options.exhaustive) {
-        (true, _) => Tier::Full,
-        (_, true) => Tier::Exhaustive,
-        _ => Tier::Default,
-    };
+    let tier = if options.exhaustive { Tier::Exhaustive } else { Tier::Full };
     let mut steps = select_steps(tier, &options.steps);
-    if !options.labs.is_all() {
-        steps.retain(|step| step.accepts_labs() || options.steps.contains(step));
-        if let Some(step) = steps.iter().find(|step| !step.accepts_labs()) {
-            bail!("the step `{}` needs all labs; run it without --labs", step.name());
-        }
-    }
+    steps.retain(|step| !options.skip.contains(step));
     check_external_tools(&steps, |tool| find_program(tool).is_some())?;
     for step in &steps {
         step.install_prerequisites()?;
@@ -61,8 +49,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let (site_steps, native_steps): (Vec<Step>, Vec<Step>) =
         steps.iter().partition(|step| step.site_build().is_some());
     let (native, site) = thread::scope(|scope| {
-        let site = scope.spawn(|| run_in_order(&site_steps, tier, &options.labs));
-        (run_in_order(&native_steps, tier, &options.labs), site.join())
+        let site = scope.spawn(|| run_in_order(&site_steps, tier));
+        (run_in_order(&native_steps, tier), site.join())
     });
     let mut outcomes = native?;
     outcomes.extend(site.map_err(|_| anyhow!("a step panicked"))??);
@@ -94,7 +82,7 @@ fn check_external_tools(steps: &[Step], is_installed: impl Fn(&str) -> bool) -> 
     Ok(())
 }
 
-fn run_in_order(steps: &[Step], tier: Tier, labs: &LabSelection) -> Result<Vec<Outcome>> {
+fn run_in_order(steps: &[Step], tier: Tier) -> Result<Vec<Outcome>> {
     let logs = workspace::root().join("target").join("test-logs");
     fs_err::create_dir_all(&logs)?;
     let mut outcomes = Vec::new();
@@ -102,7 +90,7 @@ fn run_in_order(steps: &[Step], tier: Tier, labs: &LabSelection) -> Result<Vec<O
         let name = step.name();
         eprintln!("==> {name} (target/test-logs/{name}.log)");
         let stopwatch = Stopwatch::start();
-        let runner = Runner::new(logs.join(format!("{name}.log")), tier, labs.clone())?;
+        let runner = Runner::new(logs.join(format!("{name}.log")), tier)?;
         let result = check_site_built(step, &outcomes).and_then(|()| step.run(&runner));
         let output = runner.output()?;
         if let Err(error) = &result {
@@ -132,16 +120,13 @@ mod tests {
 
     #[test]
     fn steps_are_chosen_by_tier_or_name() {
-        let default = select_steps(Tier::Default, &[]);
-        assert_eq!(default, [Step::Native, Step::Tools, Step::Site, Step::MainPaths]);
         let full = select_steps(Tier::Full, &[]);
-        assert!(full.contains(&Step::Browser) && full.contains(&Step::Sizes) && !full.contains(&Step::Trunk));
+        assert!(full.starts_with(&[Step::Format, Step::Tidy]) && !full.contains(&Step::Trunk));
         for step in Step::value_variants().iter().filter(|step| step.external_tools().is_empty()) {
-            let runs_in_ci = default.iter().chain(&full).filter(|other| *other == step).count();
-            assert_eq!(runs_in_ci, usize::from(*step != Step::Wasmtime), "{step:?}");
+            assert_eq!(full.contains(step), *step != Step::Wasmtime, "{step:?}");
         }
         assert_eq!(select_steps(Tier::Exhaustive, &[]), Step::value_variants());
-        assert_eq!(select_steps(Tier::Default, &[Step::Deny, Step::Format]), [Step::Format, Step::Deny]);
+        assert_eq!(select_steps(Tier::Full, &[Step::Deny, Step::Format]), [Step::Format, Step::Deny]);
     }
 
     #[test]

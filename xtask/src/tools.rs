@@ -14,7 +14,7 @@ use crate::{console, workspace};
 
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// The packages in `xtask/`. They are built and tested in the `tools` profile.
+/// The packages in `xtask/`. They are built in the `tools` profile.
 pub(crate) const PACKAGES: [&str; 5] =
     ["xtask", "faultscope-bindgen", "faultscope-compress", "faultscope-devserver", "faultscope-split"];
 
@@ -22,7 +22,7 @@ pub(crate) const PACKAGES: [&str; 5] =
 /// dependencies get the same features and are compiled once. The CLI is built without Wasmtime.
 fn profile_args() -> impl Iterator<Item = &'static str> {
     let packages = PACKAGES.into_iter().chain(["faultscope-cli"]).flat_map(|package| ["--package", package]);
-    ["--profile", "tools", "--no-default-features"].into_iter().chain(packages)
+    ["--profile", "tools"].into_iter().chain(packages)
 }
 
 /// Builds the binary `name` of one of [`PACKAGES`], and returns its path.
@@ -49,14 +49,6 @@ pub(crate) fn build_cli(labs: &LabSelection) -> Result<PathBuf> {
     }
     labs.apply(&mut cargo).args(["build", "--quiet", "--bin", "faultscope"]).args(profile_args());
     workspace::build_executable(&mut cargo, "faultscope", &[])
-}
-
-/// Returns the command that runs the unit tests of [`PACKAGES`].
-pub(crate) fn test_command() -> Command {
-    let mut cargo = workspace::cargo();
-    cargo.args(["test", "--no-fail-fast", "--profile", "tools"]);
-    cargo.args(PACKAGES.into_iter().flat_map(|package| ["--package", package]));
-    cargo
 }
 
 /// Installs the WebAssembly target with rustup if it is missing.

@@ -7,7 +7,6 @@ use std::process::{Command, Stdio};
 use std::{fmt, thread};
 
 use anyhow::{Context, Result, anyhow, ensure};
-use faultscope_i18n::lab_selection;
 use fs_err as fs;
 use serde::Deserialize;
 
@@ -39,17 +38,17 @@ pub(crate) fn development_site() -> PathBuf {
     root().join("target").join("site")
 }
 
-/// Returns a command for the Cargo that started this program, set to run in the workspace root and to compile all labs.
+/// Returns a command for the Cargo that started this program, set to run in the workspace root.
 pub(crate) fn cargo() -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    command.current_dir(root()).env_remove(lab_selection::VARIABLE);
+    command.current_dir(root());
     command
 }
 
-/// Returns `cargo test` for every package except the page and the build tools. See `.cargo/config.toml`.
+/// Returns `cargo test` for the default members. With one selection of packages, everything is compiled once.
 pub(crate) fn cargo_test() -> Command {
     let mut command = cargo();
-    command.arg("test-native");
+    command.arg("test");
     command
 }
 

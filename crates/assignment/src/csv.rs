@@ -1,6 +1,6 @@
 //! Writes a gradebook as CSV (RFC 4180).
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 
 use crate::{Gradebook, Points, Row, strings};
 

@@ -1,6 +1,6 @@
 //! The reasons why a link, name or file is refused.
 
-use faultscope_framework::lab::i18n::{Lang, excerpt};
+use faultscope_lab::i18n::{Lang, excerpt};
 use faultscope_practice::text;
 use faultscope_practice::text::Localize;
 

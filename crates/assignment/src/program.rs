@@ -3,9 +3,9 @@
 use faultscope_framework::analysis::program::{
     DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun, trials,
 };
-use faultscope_framework::lab::operation_cost::OperationCost;
-use faultscope_framework::lab::{Lab, Variant, code_setting};
 use faultscope_framework::run::session::Session;
+use faultscope_lab::operation_cost::OperationCost;
+use faultscope_lab::{Lab, Variant, code_setting};
 use faultscope_practice::text::Localize;
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;

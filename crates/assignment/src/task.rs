@@ -4,9 +4,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use faultscope_framework::analysis::program::FaultLevel;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::{Lab, LessonSource, Variant};
 use faultscope_framework::run::lesson::{self, Lesson};
+use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::{Lab, LessonSource, Variant};
 use faultscope_practice::{GenerateError, Question, Skill, Text, text};
 use faultscope_sim::hash_parts;
 
@@ -122,7 +122,7 @@ impl TaskList {
         let (mut items, mut tasks) = (Vec::new(), Vec::new());
         for (number, item) in (1..).zip(assignment.items()) {
             let unknown = || Error::UnknownItem(item.to_string());
-            let lab = faultscope_labs::lab(&item.lab).ok_or_else(unknown)?;
+            let lab = faultscope_catalogue::lab(&item.lab).ok_or_else(unknown)?;
             let (title, kinds) = resolve(lab, item, read).ok_or_else(unknown)?;
             items.push(LoadedItem { lab, title, tasks: tasks.len()..tasks.len() + kinds.len() });
             tasks.extend((1..).zip(kinds).map(|(part, kind)| Task { id: TaskId(number, part), lab, kind }));
@@ -138,7 +138,7 @@ impl TaskList {
 
 /// Returns every item that a lab offers, with its default options and its name. `read` returns the text of a lesson.
 pub fn assignable_items(lab: &'static Lab, read: LessonReader<'_>) -> Vec<(Item, LocalizedText)> {
-    let skills = faultscope_skills::skills(lab.id)
+    let skills = faultscope_catalogue::skills(lab.id)
         .iter()
         .map(|it| (ItemKind::Skill(DEFAULT_QUESTIONS), it.id, it.title));
     let challenges = lab
@@ -157,7 +157,7 @@ fn resolve(lab: &'static Lab, item: &Item, read: LessonReader<'_>) -> Option<(Te
     let lesson = || Some(Arc::new(Lesson::parse(&read(lab, lab.lesson(&item.id)?)?).ok()?));
     let (title, kinds) = match item.kind {
         ItemKind::Skill(count) => {
-            let skill = faultscope_skills::skill(lab.id, &item.id)?;
+            let skill = faultscope_catalogue::skill(lab.id, &item.id)?;
             (text!(strings::SKILL_ITEM, title = skill.title), vec![TaskKind::Question(skill); count.into()])
         }
         ItemKind::Lesson => {

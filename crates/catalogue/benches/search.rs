@@ -1,13 +1,13 @@
 //! Compares the single-threaded throughput of Faultscope's search and Stateright's checker on the same state
 //! machines.
 //!
-//! `cargo bench -p faultscope-labs --bench search` prints the state counts and states per second for each
+//! `cargo bench -p faultscope-catalogue --bench search` prints the state counts and states per second for each
 //! model.
 
-#[path = "../tests/labs/search/actors.rs"]
+#[path = "../tests/catalogue/search/actors.rs"]
 mod actors;
 #[allow(dead_code, reason = "some models are used only by the tests")]
-#[path = "../tests/labs/search/models.rs"]
+#[path = "../tests/catalogue/search/models.rs"]
 mod models;
 
 use std::time::Instant;

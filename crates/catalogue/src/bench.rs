@@ -2,9 +2,9 @@
 //!
 //! This module never reads a clock; the caller measures elapsed time.
 
-use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::open_error::OpenError;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_lab::config_builder::build_config;
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::Settings;
 use faultscope_sim::{KeyedRandom, Run};
 
 /// A lab run used as a benchmark.

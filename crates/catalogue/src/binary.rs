@@ -5,16 +5,16 @@
 
 use std::pin::Pin;
 
-use faultscope_framework::lab::code_setting;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText, excerpt};
 use faultscope_framework::run::{comparison, link};
+use faultscope_lab::code_setting;
+use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, excerpt};
 use faultscope_sandbox::binary::{self, MAX_MEMORY_BYTES, ModuleError};
 pub use faultscope_sandbox::binary::{MAX_MODULE_BYTES as MAX_BYTES, is_loaded};
 
 use super::ChunkLoadError;
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/catalogue/binary.rs"));
+    include!(concat!(env!("OUT_DIR"), "/binary.rs"));
 }
 
 /// The error returned when a file cannot be loaded.

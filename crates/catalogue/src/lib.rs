@@ -1,5 +1,7 @@
-//! The catalogue of labs. It resolves a run's lab and passes it to the framework, which knows no specific
-//! lab.
+//! The only list of labs. It resolves a run's lab and passes it to the framework, which knows no specific lab.
+//!
+//! The web app and the CLI reach runs through this crate and [`Session`], where each lab is type-erased behind
+//! [`Variant`], so they never name a protocol.
 //!
 //! The home page needs only each lab's [`LabSummary`], which is extracted at compile time. On the web, the
 //! lab itself is loaded on demand as a separate chunk, and so is a variant's [own code](Variant::pending_code).
@@ -12,15 +14,16 @@ use std::pin::Pin;
 use std::sync::Mutex;
 
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun};
-use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::model::CodeLoader;
-use faultscope_framework::lab::open_error::OpenError;
-use faultscope_framework::lab::{Lab, LabFamily, Variant};
 use faultscope_framework::run::comparison::{self, ComparisonSpec};
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
 use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_framework::run::{link, link_recovery};
+use faultscope_lab::experiment::Experiment;
+use faultscope_lab::i18n::LocalizedText;
+use faultscope_lab::model::CodeLoader;
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::{Lab, LabFamily, Variant};
+use faultscope_practice::Skill;
 use faultscope_sim::RunSpec;
 
 /// Metadata that is available without loading the lab.
@@ -83,9 +86,9 @@ impl From<wasm_split_helpers::SplitLoaderError> for ChunkLoadError {
 static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 
 /// The lab whose servers run the user's program. It is not part of the course, and has no card on the home page.
-pub static CODING_LAB: LabSummary = LabSummary::from_lab(&crate::playground::LAB, "echo");
+pub static CODING_LAB: LabSummary = LabSummary::from_lab(&lab_playground::LAB, "echo");
 
-const CODING_LAB_ID: &str = crate::playground::LAB.id;
+const CODING_LAB_ID: &str = lab_playground::LAB.id;
 
 /// The coding lab, and a future that loads the JavaScript interpreter that it needs.
 type CodingChunk = (&'static Lab, Pin<Box<dyn Future<Output = Result<(), faultscope_sandbox::LoadError>>>>);
@@ -93,7 +96,7 @@ type CodingChunk = (&'static Lab, Pin<Box<dyn Future<Output = Result<(), faultsc
 /// Returns [`LABS`] and the coding lab.
 #[cfg(not(target_family = "wasm"))]
 pub fn all_labs() -> impl Iterator<Item = &'static Lab> + Clone {
-    LABS.iter().copied().chain([&crate::playground::LAB])
+    LABS.iter().copied().chain([&lab_playground::LAB])
 }
 
 /// Returns [`LAB_SUMMARIES`] and [`CODING_LAB`].
@@ -102,42 +105,46 @@ pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
 }
 
 macro_rules! catalogue {
-    ($($id:literal => $name:ident: $first:literal,)*) => {
+    ($($name:ident => $package:ident: $first:literal,)*) => {
         /// The labs with built-in protocols, in home page order. Not available on the web, where it would
         /// defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
-        pub static LABS: &[&Lab] = &[$(#[cfg(lab = $id)] &crate::$name::LAB),*];
+        pub static LABS: &[&Lab] = &[$(&$package::LAB),*];
 
         /// The summaries of the labs with built-in protocols, in home page order.
         pub static LAB_SUMMARIES: &[LabSummary] =
-            &[$(#[cfg(lab = $id)] LabSummary::from_lab(&crate::$name::LAB, $first)),*];
+            &[$(LabSummary::from_lab(&$package::LAB, $first)),*];
 
         /// The id and the opening scenario of every lab, including the coding lab. Opening a link needs no more, so
         /// it does not download the summaries.
         pub static OPENINGS: &[(&str, &str)] = &[
-            $(#[cfg(lab = $id)] ($id, crate::$name::LAB.opening),)*
-            (CODING_LAB_ID, crate::playground::LAB.opening),
+            $((stringify!($name), $package::LAB.opening),)*
+            (CODING_LAB_ID, lab_playground::LAB.opening),
         ];
 
         /// The id and the title of every lab with a built-in protocol, for links that need no more of its summary.
-        pub static TITLES: &[(&str, LocalizedText)] = &[$(#[cfg(lab = $id)] ($id, crate::$name::LAB.title)),*];
+        pub static TITLES: &[(&str, LocalizedText)] = &[$((stringify!($name), $package::LAB.title)),*];
 
-        /// The ids of the labs that this build leaves out. Only `--labs` of `cargo xtask` leaves out any.
-        pub const OMITTED_LABS: &[&str] = &[$(#[cfg(not(lab = $id))] $id),*];
+        /// Returns the practice skills of the lab with this id, easiest first. The playground and unknown labs have none.
+        pub fn skills(lab: &str) -> &'static [Skill] {
+            match lab {
+                $(stringify!($name) => $package::SKILLS,)*
+                _ => &[],
+            }
+        }
 
         mod chunks {
             use super::{Lab, ChunkLoadError};
             $(
-                #[cfg(lab = $id)]
                 #[wasm_split_helpers::wasm_split($name, fallible)]
                 pub(super) fn $name() -> Result<&'static Lab, ChunkLoadError> {
-                    Ok(&crate::$name::LAB)
+                    Ok(&$package::LAB)
                 }
             )*
 
             #[wasm_split_helpers::wasm_split(playground, fallible)]
             pub(super) fn playground() -> Result<super::CodingChunk, ChunkLoadError> {
-                Ok((&crate::playground::LAB, Box::pin(faultscope_sandbox::load())))
+                Ok((&lab_playground::LAB, Box::pin(faultscope_sandbox::load())))
             }
         }
 
@@ -147,7 +154,7 @@ macro_rules! catalogue {
                 return Ok(Some(lab));
             }
             let lab = match id {
-                $(#[cfg(lab = $id)] $id => chunks::$name().await?,)*
+                $(stringify!($name) => chunks::$name().await?,)*
                 CODING_LAB_ID => {
                     let (lab, interpreter) = chunks::playground().await?;
                     interpreter.await.map_err(|_| ChunkLoadError)?;
@@ -163,29 +170,30 @@ macro_rules! catalogue {
     };
 }
 
+// Each line has a lab's id, its crate and its default variant.
 catalogue! {
-    "raft" => raft: "basic",
-    "paxos" => paxos: "single",
-    "election" => election: "bully",
-    "lock" => lock: "ttl-fenced",
-    "commit" => commit: "2pc",
-    "saga" => saga: "orchestrated",
-    "ring" => ring: "ring",
-    "replication" => replication: "quorum-ack",
-    "queue" => queue: "eligible-leader-replicas",
-    "detector" => detector: "heartbeat",
-    "balance" => balance: "round-robin",
-    "quorum" => quorum: "strict",
-    "recovery" => recovery: "coordinated",
-    "mapreduce" => mapreduce: "mapreduce",
-    "failover" => failover: "witness",
-    "incident" => incident: "whole",
-    "clocks" => clocks: "vector",
-    "broadcast" => broadcast: "causal",
-    "isolation" => isolation: "repeatable-read",
-    "crdt" => crdt: "or-set",
-    "byzantine" => byzantine: "oral",
-    "cache" => cache: "lease",
+    raft => lab_raft: "basic",
+    paxos => lab_paxos: "single",
+    election => lab_election: "bully",
+    lock => lab_lock: "ttl-fenced",
+    commit => lab_commit: "2pc",
+    saga => lab_saga: "orchestrated",
+    ring => lab_ring: "ring",
+    replication => lab_replication: "quorum-ack",
+    queue => lab_queue: "eligible-leader-replicas",
+    detector => lab_detector: "heartbeat",
+    balance => lab_balance: "round-robin",
+    quorum => lab_quorum: "strict",
+    recovery => lab_recovery: "coordinated",
+    mapreduce => lab_mapreduce: "mapreduce",
+    failover => lab_failover: "witness",
+    incident => lab_incident: "whole",
+    clocks => lab_clocks: "vector",
+    broadcast => lab_broadcast: "causal",
+    isolation => lab_isolation: "repeatable-read",
+    crdt => lab_crdt: "or-set",
+    byzantine => lab_byzantine: "oral",
+    cache => lab_cache: "lease",
 }
 
 /// Loads a lab, or returns `None` if it is unknown. `name` is a lab's id, which loads all its variants, or starts like
@@ -262,6 +270,11 @@ pub fn lab(id: &str) -> Option<&'static Lab> {
     LOADED_LABS.lock().ok()?.iter().copied().find(|lab| lab.id == id)
 }
 
+/// Looks up a skill by its lab's id and its own.
+pub fn skill(lab: &str, id: &str) -> Option<&'static Skill> {
+    skills(lab).iter().find(|skill| skill.id == id)
+}
+
 /// Returns the lab that a run spec refers to.
 ///
 /// # Errors
@@ -284,17 +297,17 @@ pub fn unknown_lab_error(id: &str) -> OpenError {
 ///
 /// ```
 /// // Raft with seed 42, in which n2 crashes after 150 ms.
-/// let mut session = faultscope_labs::open("raft:basic;r1;s42;@150000crash.n2")?;
+/// let mut session = faultscope_catalogue::open("raft:basic;r1;s42;@150000crash.n2")?;
 /// session.advance(2_000_000, 100_000);
 /// assert!(session.properties().iter().all(|property| !property.is_violated()));
 ///
 /// // The session's link reproduces the run exactly.
-/// let replay = faultscope_labs::open(&session.link())?;
+/// let replay = faultscope_catalogue::open(&session.link())?;
 /// assert_eq!(replay.world().fingerprint(), session.world().fingerprint());
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub fn open(link: &str) -> Result<Session, OpenError> {
-    open_with(link, Session::open)
+    Session::from_link(link, &|spec| Session::open(lab_of(spec)?, spec))
 }
 
 /// Opens a link incrementally for interactive use. See [`Session::open_incremental`].
@@ -302,7 +315,7 @@ pub fn open(link: &str) -> Result<Session, OpenError> {
 /// # Errors
 /// Returns an [`OpenError`] that describes and locates the problem in the spec.
 pub fn open_incrementally(link: &str) -> Result<Session, OpenError> {
-    open_with(link, Session::open_incremental)
+    Session::from_link(link, &|spec| Session::open_incremental(lab_of(spec)?, spec))
 }
 
 /// Opens a link for interactive use, skipping invalid parts. The session reports what was skipped.
@@ -328,17 +341,7 @@ pub fn open_lenient(link: &str) -> Result<Session, OpenError> {
 /// # Errors
 /// Returns an [`OpenError`] that describes and locates the problem in the spec.
 pub fn open_at_start(link: &str) -> Result<Session, OpenError> {
-    open_with(link, Session::at_start)
-}
-
-fn open_with(
-    link: &str,
-    open: fn(&'static Lab, &RunSpec) -> Result<Session, OpenError>,
-) -> Result<Session, OpenError> {
-    let (spec, comparison) = comparison::parse_link(link)?;
-    let mut session = open(lab_of(&spec)?, &spec)?;
-    session.set_comparison(comparison);
-    Ok(session)
+    Session::from_link(link, &|spec| Session::at_start(lab_of(spec)?, spec))
 }
 
 /// Opens a parsed run spec at its cursor, or at the start if it has none.

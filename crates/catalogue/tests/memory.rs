@@ -2,9 +2,8 @@
 //!
 //! The count covers the whole process, so this file must contain only one test.
 
-use faultscope_framework::lab::Correctness;
-use faultscope_labs::LABS;
-use faultscope_labs::catalogue::OMITTED_LABS;
+use faultscope_catalogue::LABS;
+use faultscope_lab::Correctness;
 use faultscope_sim::{Bounds, IndexEntry, Search, StopCondition};
 use faultscope_testing::by_tier;
 
@@ -34,10 +33,10 @@ fn estimates_match_allocation() {
 
 fn assert_search_sizes() {
     const STATES: u64 = 40_000;
-    for id in ["raft", "paxos", "commit"].into_iter().filter(|id| !OMITTED_LABS.contains(id)) {
+    for id in ["raft", "paxos", "commit"] {
         let lab = LABS.iter().find(|lab| lab.id == id).expect("the lab should exist");
         let spec = format!("{id}:{};r1;s1", lab.variants[0].info().id);
-        let session = faultscope_labs::catalogue::open_at_start(&spec).expect("the run spec should open");
+        let session = faultscope_catalogue::open_at_start(&spec).expect("the run spec should open");
         let bounds =
             Bounds { timers: Some(4), stop_condition: StopCondition::AllTriggered, ..Bounds::default() };
         let before = ALLOCATOR.allocated();
@@ -57,7 +56,6 @@ fn assert_search_sizes() {
 
 fn assert_snapshot_estimates() {
     let mut specs: Vec<String> = LARGE_RUNS.map(str::to_owned).into();
-    specs.retain(|spec| !OMITTED_LABS.iter().any(|id| spec.starts_with(&format!("{id}:"))));
     for lab in LABS {
         let infos = lab.variants.iter().map(|variant| variant.info());
         let correct = infos.filter(|info| info.correctness == Correctness::Correct);
@@ -65,7 +63,7 @@ fn assert_snapshot_estimates() {
     }
     let mut problems = Vec::new();
     for spec in specs {
-        let session = faultscope_labs::catalogue::open_at_start(&spec);
+        let session = faultscope_catalogue::open_at_start(&spec);
         let mut run = session.unwrap_or_else(|error| panic!("{spec}: {error}")).run().clone();
         let steps = run.play_until(u64::MAX, by_tier(20_000, 200_000));
         let (_, estimated) = run.snapshot_usage();

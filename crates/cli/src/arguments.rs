@@ -8,10 +8,10 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, NemesisOptions};
 use faultscope_framework::analysis::program::FaultLevel;
-use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;
 use faultscope_history::stored::model_named;
 use faultscope_history::workload::transactions::Model;
+use faultscope_lab::units::parse_duration_us;
 use faultscope_scene::Theme;
 
 use crate::prelude::*;

@@ -9,12 +9,12 @@
 
 use std::time::Duration;
 
+use faultscope_catalogue::bench::{PROGRAM_WORKLOAD, WORKLOADS, Workload, seek_positions};
+use faultscope_catalogue::{self as catalogue, LABS};
 use faultscope_framework::examples::benchmark::{datagrams, gossip};
-use faultscope_framework::lab::Correctness;
-use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::export::format_fingerprint;
-use faultscope_labs::bench::{PROGRAM_WORKLOAD, WORKLOADS, Workload, seek_positions};
-use faultscope_labs::{LABS, catalogue};
+use faultscope_lab::Correctness;
+use faultscope_lab::units::format_thousands;
 use faultscope_sim::Run;
 
 use crate::arguments::BenchArgs;
@@ -248,7 +248,7 @@ struct LongRun {
 impl LongRun {
     fn measure(spec: &RunSpec, steps: u64) -> Result<Self, CliError> {
         let before = bytes_in_use();
-        let mut run = faultscope_labs::open_spec(spec)?.run().fork(0);
+        let mut run = faultscope_catalogue::open_spec(spec)?.run().fork(0);
         let (early_steps, early_time) = timed(|| run.play_until(u64::MAX, steps / 10));
         let (_, late_time) = timed(|| run.play_until(u64::MAX, steps - early_steps));
         let step_ns = |time: Duration, steps: u64| (time.as_nanos() / u128::from(steps.max(1))) as u64;

@@ -3,9 +3,9 @@
 //! A missing font must not fail the site's build. The Chinese card is then replaced by the English one, and the English
 //! one by a card without text. Each replacement is reported in a line of the output.
 
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::comparison;
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_scene::{
     ColorToken, HitTarget, Layer, Pen, Point, Rect, Scene, Shape, Style, SvgOptions, TextStyle, Theme, svg,
 };
@@ -34,7 +34,7 @@ pub(crate) fn execute(
     is_for_site: bool,
     out: &mut dyn Write,
 ) -> Result<CliOutcome, CliError> {
-    let lab = faultscope_labs::lab(id).ok_or_else(|| faultscope_labs::catalogue::unknown_lab_error(id))?;
+    let lab = faultscope_catalogue::lab(id).ok_or_else(|| faultscope_catalogue::unknown_lab_error(id))?;
     let session = open_moment(lab)?;
     let title = |lang| if is_for_site { strings::SITE_CARD_TITLE.get(lang) } else { lab.title.get(lang) };
     let cards = [Lang::En, Lang::Zh].map(|lang| compose(&session, title(lang), lang));
@@ -49,7 +49,7 @@ pub(crate) fn execute(
 /// shows the fault's full effect, or else at the end.
 fn open_moment(lab: &Lab) -> Result<Session, CliError> {
     let (spec, _) = comparison::parse_link(lab.preview_spec)?;
-    let mut session = faultscope_labs::open_spec(&spec)?;
+    let mut session = faultscope_catalogue::open_spec(&spec)?;
     if spec.cursor.is_none() {
         let mut actions = spec.actions.iter();
         let repair =
@@ -135,7 +135,7 @@ fn rasterize(
 
 #[cfg(test)]
 mod tests {
-    use faultscope_labs::LABS;
+    use faultscope_catalogue::LABS;
 
     use super::*;
 

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_framework::lab::GlossaryEntry;
 use faultscope_framework::render::export::article::{Article, Figure, Medium, escape};
 use faultscope_framework::run::lesson::{Lesson, LessonError, PlayedBeat};
 use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_lab::GlossaryEntry;
 use faultscope_scene::{SvgOptions, Theme, svg, theme};
 use faultscope_sim::World;
 
@@ -25,7 +25,7 @@ const WIDE: NamedSize = ("wide", (720.0, 540.0));
 
 /// Prints the chapter of the lab with this id.
 pub(crate) fn execute(id: &str, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let lab = faultscope_labs::lab(id).ok_or_else(|| faultscope_labs::catalogue::unknown_lab_error(id))?;
+    let lab = faultscope_catalogue::lab(id).ok_or_else(|| faultscope_catalogue::unknown_lab_error(id))?;
     let (en, zh) = rayon::join(|| write_chapter(lab, Lang::En), || write_chapter(lab, Lang::Zh));
     writeln!(out, "{}", json!({ "en": en?, "zh": zh? }))?;
     Ok(CliOutcome::Passed)
@@ -202,7 +202,7 @@ mod tests {
         let first = "lesson a\nrun raft:basic;r1;s42;servers=3;clients=0\nstep\n  beat\n    text: Start.\n";
         let lesson = Lesson::parse(&format!("{first}step\n{lines}")).unwrap();
         let mut article =
-            Article::new(faultscope_labs::lab("raft").unwrap(), Lang::En, Chapter::new(Lang::En));
+            Article::new(faultscope_catalogue::lab("raft").unwrap(), Lang::En, Chapter::new(Lang::En));
         (article.write(&lesson).unwrap().steps, article.medium.files.into_keys().collect())
     }
 
@@ -220,7 +220,7 @@ mod tests {
     #[test]
     fn figure_states_only_the_violations_that_its_step_is_about() {
         for (id, lesson, expected) in [("recovery", "domino-effect", 0), ("quorum", "weak-quorum", 1)] {
-            let lab = faultscope_labs::lab(id).unwrap();
+            let lab = faultscope_catalogue::lab(id).unwrap();
             let lesson = Lesson::parse(lab.lesson(lesson).unwrap().text).unwrap();
             let html = Article::new(lab, Lang::En, Chapter::new(Lang::En)).write(&lesson).unwrap().steps;
             let first_steps = html.split(" data-step=\"4\"").next().unwrap();

@@ -3,8 +3,8 @@
 use std::io;
 use std::process::ExitCode;
 
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::open_error::OpenError;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::open_error::OpenError;
 
 use crate::script::ScriptError;
 

@@ -1,9 +1,9 @@
 //! `faultscope experiment`: reproduces a paper's figure or a formula over many runs.
 
+use faultscope_catalogue::{experiment, experiments};
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun, chart};
-use faultscope_framework::lab::experiment::TrialSample;
-use faultscope_framework::lab::open_error::OpenError;
-use faultscope_labs::catalogue::{experiment, experiments};
+use faultscope_lab::experiment::TrialSample;
+use faultscope_lab::open_error::OpenError;
 use faultscope_scene::{ColorToken, SvgOptions, svg};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 
@@ -24,7 +24,7 @@ pub(crate) fn execute(args: &ExperimentArgs, out: &mut dyn Write) -> Result<CliO
     };
     let pairs = parse_settings(&args.set)?;
     let suggestion = suggest_setting(name, &pairs);
-    let experiment_run = faultscope_labs::catalogue::open_experiment(name, &pairs, args.trials, args.seed)
+    let experiment_run = faultscope_catalogue::open_experiment(name, &pairs, args.trials, args.seed)
         .map_err(|error| {
             match &suggestion {
                 // An out-of-range error already includes its own suggestion.

@@ -2,11 +2,11 @@
 
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, limit_text, seek_scenario_start};
-use faultscope_framework::lab::Correctness;
-use faultscope_framework::lab::i18n::unknown_name_message;
-use faultscope_framework::lab::open_error::OpenError;
-use faultscope_framework::lab::search_scenario::SearchScenario;
 use faultscope_framework::render::export::property_kind_name;
+use faultscope_lab::Correctness;
+use faultscope_lab::i18n::unknown_name_message;
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::search_scenario::SearchScenario;
 use faultscope_sim::{
     Bounds, DiskModel, IncompleteReason, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
 };
@@ -30,7 +30,7 @@ pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutc
     if args.at.is_some() {
         (spec.cursor, spec.fingerprint) = (args.at, None);
     }
-    let mut session = faultscope_labs::open_spec(&spec)?;
+    let mut session = faultscope_catalogue::open_spec(&spec)?;
     run::print_warnings(&mut session);
     if scenario.is_some() {
         seek_scenario_start(&mut session);
@@ -66,7 +66,7 @@ pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutc
 /// Returns the variant's scenario, unless the arguments describe a run of their own. Settings alone do so only for a
 /// correct variant: a naive one still needs the rest of its scenario to show its flaw.
 fn find_scenario(args: &ExploreArgs, spec: &RunSpec) -> Option<&'static SearchScenario> {
-    let variant = faultscope_labs::lab(&args.selection.lab)?.variant(&spec.variant)?;
+    let variant = faultscope_catalogue::lab(&args.selection.lab)?.variant(&spec.variant)?;
     let is_naive = variant.info().correctness != Correctness::Correct;
     variant.search_scenario().filter(|_| args.at.is_none() && (is_naive || spec.settings.is_empty()))
 }

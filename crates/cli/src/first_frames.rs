@@ -20,12 +20,12 @@
 mod embed;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::LessonSource;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::opening;
 use faultscope_framework::run::playback::{Playback, PlaybackTarget};
+use faultscope_lab::LessonSource;
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_scene::{HitTarget, Mark, Point, Shape, SvgOptions, Theme, svg};
 use rayon::prelude::*;
 
@@ -74,7 +74,7 @@ pub(crate) fn execute(
     featured: &[(u64, String)],
     out: &mut dyn Write,
 ) -> Result<CliOutcome, CliError> {
-    let lab = faultscope_labs::lab(id).ok_or_else(|| faultscope_labs::catalogue::unknown_lab_error(id))?;
+    let lab = faultscope_catalogue::lab(id).ok_or_else(|| faultscope_catalogue::unknown_lab_error(id))?;
     let mut lines = vec![lab_frames(lab)?];
     for (at_us, spec) in featured {
         lines.push(featured_frames(spec, *at_us)?);
@@ -85,12 +85,12 @@ pub(crate) fn execute(
 
 fn lab_frames(lab: &'static Lab) -> Result<String, CliError> {
     let default = RunSpec::new(lab.id, lab.variants[0].info().id).to_string();
-    let mut session = faultscope_labs::catalogue::open_at_start(&default)?;
+    let mut session = faultscope_catalogue::open_at_start(&default)?;
     session.prepare_for_display();
     session.continue_loading(u64::MAX);
     let paused = RenderOptions { is_paused: true, ..RenderOptions::default() };
     let mut frames = render_diagram("default", DIAGRAM_SIZES, &session, &paused, &[]);
-    let mut session = faultscope_labs::open(lab.opening)?;
+    let mut session = faultscope_catalogue::open(lab.opening)?;
     opening::seek_start(&mut session);
     let playing = RenderOptions::default();
     frames.extend(render_diagram("opening", DIAGRAM_SIZES, &session, &playing, &[]));
@@ -134,7 +134,7 @@ fn lesson_frames(lab: &'static Lab, source: &LessonSource) -> Result<String, Cli
 }
 
 fn featured_frames(spec: &str, at_us: u64) -> Result<String, CliError> {
-    let mut session = faultscope_labs::open(spec)?;
+    let mut session = faultscope_catalogue::open(spec)?;
     session.advance(at_us, u64::MAX);
     let options = RenderOptions { class: ScreenClass::Miniature, ..RenderOptions::default() };
     Ok(render_languages("featured", PREVIEW_SIZE, &session, &options, &[]).iter().map(Frame::line).collect())

@@ -4,8 +4,8 @@ mod related;
 
 use std::cmp::Reverse;
 
-use faultscope_framework::lab::{GlossaryEntry, LessonSource};
 use faultscope_framework::run::lesson::Lesson;
+use faultscope_lab::{GlossaryEntry, LessonSource};
 use faultscope_search::{count_mentions, is_han};
 
 use crate::prelude::*;

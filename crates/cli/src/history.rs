@@ -128,7 +128,7 @@ fn file_in_directory(directory: &str, name: &str) -> Option<String> {
 fn simulate(args: &HistoryArgs) -> Result<History, CliError> {
     let mut spec = run::resolve_spec(&args.selection)?;
     spec.seed = args.seed.unwrap_or(spec.seed);
-    let mut session = faultscope_labs::open_spec(&spec)?;
+    let mut session = faultscope_catalogue::open_spec(&spec)?;
     run::print_warnings(&mut session);
     run::play(&mut session, run::end_time_us(&spec, args.until)?);
     let recovery = session.properties().iter().find_map(|property| RunHistory::new(&session, property.id));

@@ -4,8 +4,8 @@ use std::fmt::Display;
 use std::io::Read;
 use std::{fs, io};
 
-use faultscope_framework::lab::cli_tool;
-use faultscope_framework::lab::i18n::closest_match;
+use faultscope_lab::cli_tool;
+use faultscope_lab::i18n::closest_match;
 
 use crate::prelude::*;
 use crate::suggestions::{format_invocation, invocation_for};
@@ -50,10 +50,12 @@ pub(crate) fn load_lesson(name: &str) -> Result<String, CliError> {
     if name == "-" || Path::new(name).exists() {
         return read_file(name);
     }
-    if let Some(lesson) = name.split_once('/').and_then(|(lab, id)| faultscope_labs::lab(lab)?.lesson(id)) {
+    if let Some(lesson) =
+        name.split_once('/').and_then(|(lab, id)| faultscope_catalogue::lab(lab)?.lesson(id))
+    {
         return Ok(lesson.text.to_owned());
     }
-    let built_in: Vec<String> = faultscope_labs::all_labs()
+    let built_in: Vec<String> = faultscope_catalogue::all_labs()
         .flat_map(|lab| lab.lessons.iter().map(|lesson| format!("{}/{}", lab.id, lesson.id)))
         .collect();
     let known: Vec<&str> = built_in.iter().map(String::as_str).collect();

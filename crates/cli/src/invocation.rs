@@ -3,7 +3,7 @@
 use std::env;
 
 use clap::{CommandFactory, FromArgMatches};
-use faultscope_labs::all_labs;
+use faultscope_catalogue::all_labs;
 
 use crate::arguments::{Command, CommandLine};
 use crate::prelude::*;

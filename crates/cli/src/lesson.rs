@@ -1,14 +1,14 @@
 //! `faultscope lesson`: prints or exports lessons and verifies their claims.
 
+use faultscope_catalogue as catalogue;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::exercise_trials::Trials;
-use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::{self, Answers};
 use faultscope_framework::render::lesson_review;
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question, unchecked_numerals};
 use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_labs::catalogue;
+use faultscope_lab::units::format_seconds;
 
 use crate::arguments::{LessonArgs, LessonFormat};
 use crate::exercise::print_trials;
@@ -22,7 +22,7 @@ use crate::{gif_export, lesson_json, lesson_pacing};
 /// Checks every named lesson and Markdown file, and continues after a failed claim.
 pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     if let [lab, id] = &args.lessons[..]
-        && faultscope_labs::lab(lab).is_some_and(|lab| lab.lesson(id).is_some())
+        && faultscope_catalogue::lab(lab).is_some_and(|lab| lab.lesson(id).is_some())
     {
         let suggestion = format_invocation(&["lesson".to_owned(), format!("{lab}/{id}")]);
         return Err(CliError::Input(format!("unknown lesson “{lab}”; did you mean {suggestion}?")));

@@ -1,8 +1,8 @@
 //! `faultscope lesson --json`: describes a lesson's steps and beats.
 
+use faultscope_catalogue as catalogue;
 use faultscope_framework::render::lesson_review;
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, unchecked_numerals};
-use faultscope_labs::catalogue;
 
 use crate::lesson_pacing::{lit_names, timings};
 use crate::prelude::*;

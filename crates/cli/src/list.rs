@@ -1,9 +1,9 @@
 //! `faultscope labs`: lists the lab catalogue.
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};
-use faultscope_framework::lab::{Correctness, Variant, i18n, properties};
 use faultscope_framework::render::export::property_kind_name;
+use faultscope_lab::i18n::LocalizedText;
+use faultscope_lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};
+use faultscope_lab::{Correctness, Variant, i18n, properties};
 
 use crate::arguments::LabsArgs;
 use crate::glossary::{self, ParsedLesson, Term};
@@ -13,8 +13,8 @@ use crate::run::unknown_lab_error;
 /// Prints the catalogue, or the details of one lab.
 pub(crate) fn execute(args: &LabsArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let labs: Vec<&Lab> = match &args.lab {
-        None => faultscope_labs::all_labs().collect(),
-        Some(id) => vec![faultscope_labs::lab(id).ok_or_else(|| unknown_lab_error(id))?],
+        None => faultscope_catalogue::all_labs().collect(),
+        Some(id) => vec![faultscope_catalogue::lab(id).ok_or_else(|| unknown_lab_error(id))?],
     };
     if args.json {
         let labs: Vec<Value> = labs.iter().map(|lab| lab_json(lab)).collect::<Result<_, _>>()?;
@@ -48,7 +48,7 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
         let path = if lesson.is_core { "core" } else { "further" };
         writeln!(out, "  {path} lesson {}/{}: {}", lab.id, lesson.id, en(lesson.title))?;
     }
-    for skill in faultscope_skills::skills(lab.id) {
+    for skill in faultscope_catalogue::skills(lab.id) {
         writeln!(out, "  skill {}: {}", skill.id, en(skill.title))?;
     }
     for product in lab.products {
@@ -96,7 +96,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         .iter()
         .map(|experiment| json!({"id": experiment.id, "title": localized_json(experiment.title)}))
         .collect();
-    let skills: Vec<Value> = faultscope_skills::skills(lab.id)
+    let skills: Vec<Value> = faultscope_catalogue::skills(lab.id)
         .iter()
         .map(|skill| json!({"id": skill.id, "title": localized_json(skill.title), "lesson": skill.lesson}))
         .collect();

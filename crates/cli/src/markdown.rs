@@ -1,8 +1,8 @@
 //! Finds the fenced `faultscope` blocks of a Markdown file, and reads them as `static/js/fault-scope.js` does.
 
-use faultscope_framework::lab::cli_tool::unknown_name_message;
-use faultscope_framework::lab::units::parse_scaled;
 use faultscope_framework::run::{import, lesson};
+use faultscope_lab::cli_tool::unknown_name_message;
+use faultscope_lab::units::parse_scaled;
 use faultscope_practice::PracticeLink;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
 
@@ -179,9 +179,9 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
     if let Some(source) = attached {
         return Ok(BlockContent::Lesson { name: format!("{name}: the link on line {line}"), source });
     }
-    let lab = match faultscope_labs::lab(&spec) {
+    let lab = match faultscope_catalogue::lab(&spec) {
         Some(lab) => lab,
-        None => faultscope_labs::open(&spec).map_err(|error| error_at(line, error.to_string()))?.lab(),
+        None => faultscope_catalogue::open(&spec).map_err(|error| error_at(line, error.to_string()))?.lab(),
     };
     let Some((id, line)) = lesson_id else { return Ok(BlockContent::Run(spec)) };
     let name = format!("{}/{id}", lab.id);
@@ -194,8 +194,8 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
 fn check_practice_link(fragment: &str) -> Result<(), String> {
     let link = PracticeLink::parse(fragment)
         .ok_or_else(|| format!("invalid seed in “{fragment}”; expected a whole number"))?;
-    let labs = Vec::from_iter(faultscope_labs::LABS.iter().map(|lab| lab.id));
-    let skills = Vec::from_iter(faultscope_skills::skills(&link.lab).iter().map(|skill| skill.id));
+    let labs = Vec::from_iter(faultscope_catalogue::LABS.iter().map(|lab| lab.id));
+    let skills = Vec::from_iter(faultscope_catalogue::skills(&link.lab).iter().map(|skill| skill.id));
     match link.skill.as_deref() {
         _ if skills.is_empty() => Err(unknown_name_message("lab", &link.lab, &labs)),
         Some(skill) if !skills.contains(&skill) => Err(unknown_name_message("skill", skill, &skills)),
@@ -235,7 +235,7 @@ mod tests {
 
     #[test]
     fn invalid_attributes_name_their_line() {
-        let lab = faultscope_labs::LABS[0].id;
+        let lab = faultscope_catalogue::LABS[0].id;
         let read = |lines: &str| embeds("a.md", &format!("Text\n\n```faultscope\n{lab}\n{lines}\n```\n"));
         assert_eq!(read("start 1.5s\nloop\ncaption A b").unwrap(), [BlockContent::Run(lab.to_owned())]);
         let practice = format!("practice:{lab}");

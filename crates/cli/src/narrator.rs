@@ -1,8 +1,8 @@
 //! `faultscope narrator`: checks a lab's narrator file, and prints what it says about many moves.
 
-use faultscope_framework::lab::cli_tool::unknown_name_message;
 use faultscope_framework::run::lesson::narrator::Script;
 use faultscope_framework::run::lesson::narrator::check::{self, Report};
+use faultscope_lab::cli_tool::unknown_name_message;
 
 use crate::arguments::NarratorArgs;
 use crate::input::read_file;
@@ -12,8 +12,8 @@ use crate::prelude::*;
 pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let to_error = |message: String| CliError::Input(format!("{}: {message}", args.file));
     let script = Script::parse(&read_file(&args.file)?).map_err(|error| to_error(error.to_string()))?;
-    let labs: Vec<&str> = faultscope_labs::all_labs().map(|lab| lab.id).collect();
-    let lab = faultscope_labs::lab(&script.lab)
+    let labs: Vec<&str> = faultscope_catalogue::all_labs().map(|lab| lab.id).collect();
+    let lab = faultscope_catalogue::lab(&script.lab)
         .ok_or_else(|| to_error(unknown_name_message("lab", &script.lab, &labs)))?;
     let known: Vec<&str> = lab.variants.iter().map(|variant| variant.info().id).collect();
     if let Some(unknown) = args.variant.iter().find(|id| !known.contains(&id.as_str())) {

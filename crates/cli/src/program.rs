@@ -10,10 +10,10 @@ use faultscope_framework::analysis::program::{
     CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Remark, trials,
 };
 use faultscope_framework::analysis::shrink::ShrunkRun;
-use faultscope_framework::lab::operation_cost::OperationCost;
-use faultscope_framework::lab::{code_setting, linearizability};
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::NodeRoles;
+use faultscope_lab::operation_cost::OperationCost;
+use faultscope_lab::{code_setting, linearizability};
 use faultscope_practice::text::Localize;
 use faultscope_sim::ScheduledAction;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
@@ -263,7 +263,7 @@ pub(crate) fn check_action_targets(
     spec: &RunSpec,
     has_node: bool,
 ) -> Result<(), CliError> {
-    let Some(lab) = faultscope_labs::lab(&spec.lab) else { return Ok(()) };
+    let Some(lab) = faultscope_catalogue::lab(&spec.lab) else { return Ok(()) };
     let program = |spec: &RunSpec| spec.settings.iter().find(|(key, _)| key == code_setting::KEY).cloned();
     // A run spec without a program, as `check` prints it, describes a run of the program in `--node`.
     if has_node && program(&original).is_none() {
@@ -292,7 +292,7 @@ pub(crate) fn challenge_spec(goal: &str) -> Option<RunSpec> {
 }
 
 fn is_coding_task(spec: &RunSpec) -> bool {
-    faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant)?.coding_task()).is_some()
+    faultscope_catalogue::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant)?.coding_task()).is_some()
 }
 
 /// Grades a file with a program, or with a link that carries one. Returns the result and its reason.
@@ -308,7 +308,7 @@ pub(crate) fn grade(
         Submitted::Refused(reason) => return Ok(("refused", reason)),
     }
     let session =
-        faultscope_labs::catalogue::open_at_start(&spec.to_string()).map_err(|error| error.message(lang))?;
+        faultscope_catalogue::open_at_start(&spec.to_string()).map_err(|error| error.message(lang))?;
     let plan = plan(&session);
     let hardest = hardest.unwrap_or(plan.last_required);
     for &level in plan.levels_through(hardest) {

@@ -2,8 +2,8 @@
 
 use std::io;
 
-use faultscope_framework::lab::i18n::excerpt;
 use faultscope_framework::run::link::encode_link;
+use faultscope_lab::i18n::excerpt;
 use faultscope_practice::export::{Entry, Quiz};
 use faultscope_practice::{Answer, Question, Skill, Text};
 
@@ -16,7 +16,7 @@ const MAX_SEEDS: u64 = 10_000;
 
 /// Prints one question per skill and seed.
 pub(crate) fn execute(args: &QuizArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let lab = faultscope_labs::lab(&args.lab).ok_or_else(|| unknown_lab_error(&args.lab))?;
+    let lab = faultscope_catalogue::lab(&args.lab).ok_or_else(|| unknown_lab_error(&args.lab))?;
     if args.seeds.end - args.seeds.start > MAX_SEEDS {
         return Err(CliError::Input(format!(
             "--seeds: a quiz has at most {MAX_SEEDS} seeds; use a shorter range"
@@ -43,7 +43,7 @@ pub(crate) fn execute(args: &QuizArgs, out: &mut dyn Write) -> Result<CliOutcome
 
 /// Returns the skills with these ids, or all if there are no ids, in the lab's order.
 fn select_skills(lab: &Lab, ids: &[String]) -> Result<Vec<&'static Skill>, CliError> {
-    let skills = faultscope_skills::skills(lab.id);
+    let skills = faultscope_catalogue::skills(lab.id);
     if skills.is_empty() {
         return Err(CliError::Input(format!(
             "{} has no skills; `faultscope labs` lists those of each lab",

@@ -11,7 +11,7 @@ use crate::{progress, run};
 /// Prints one line per switchable rule, in the format that labs store: the rule id, the violated property and
 /// the run spec.
 pub(crate) fn execute(args: &RulesArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let lab = faultscope_labs::lab(&args.lab).ok_or_else(|| run::unknown_lab_error(&args.lab))?;
+    let lab = faultscope_catalogue::lab(&args.lab).ok_or_else(|| run::unknown_lab_error(&args.lab))?;
     let rows: Vec<(&str, Option<(String, String)>)> = if args.search {
         let bar = progress::bar(ablation::switchable_rules(lab).len() as u64, "searching");
         let found = ablation::switchable_rules(lab).into_iter().map(|rule| {

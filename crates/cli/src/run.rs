@@ -1,18 +1,18 @@
 //! `faultscope run`: simulates one run and prints it in the requested format.
 
+use faultscope_catalogue::{self as catalogue, LABS};
 use faultscope_framework::analysis::check::Trial;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::excerpt;
-use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::lab::{Variant, config_builder};
 use faultscope_framework::render::export::{AnimationOptions, ENCODED_DIAGRAM_SIZE, GIF_FRAME_MS, Timeline};
 use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_framework::run::{import, link};
-use faultscope_labs::{LABS, catalogue};
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::i18n::excerpt;
+use faultscope_lab::units::format_seconds;
+use faultscope_lab::{Variant, config_builder};
 use faultscope_sim::MAX_SPEC_BYTES;
 
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
@@ -42,7 +42,7 @@ const PROGRESS_TICKS: u64 = 200;
 pub(crate) fn execute(args: &RunArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let spec = build_spec(args)?;
     let until_us = end_time_us(&spec, args.until)?;
-    let mut session = faultscope_labs::open_spec(&spec)?;
+    let mut session = faultscope_catalogue::open_spec(&spec)?;
     // The cursor of a counterexample is where it fails, which may be long after its last action.
     let until_us = args.until.unwrap_or(until_us.max(session.now_us()));
     print_warnings(&mut session);
@@ -220,7 +220,7 @@ fn build_spec(args: &RunArgs) -> Result<RunSpec, CliError> {
 /// Opens a run without its actions or cursor, to resolve its variant and settings.
 pub(crate) fn open_without_actions(spec: &RunSpec) -> Result<Session, CliError> {
     let bare = RunSpec { actions: Vec::new(), cursor: None, ..spec.clone() };
-    Ok(faultscope_labs::open_spec(&bare)?)
+    Ok(faultscope_catalogue::open_spec(&bare)?)
 }
 
 /// Resolves a lab id, run spec, URL or file, and applies the variant and setting overrides.
@@ -255,7 +255,8 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
 /// Rejects a setting in `given` that another setting overrides. An overridden setting in the run spec only causes
 /// a warning, so that old links still open.
 fn check_overridden_settings(spec: &RunSpec, given: &[(String, String)]) -> Result<(), CliError> {
-    let Some(variant) = faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant)) else {
+    let Some(variant) = faultscope_catalogue::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant))
+    else {
         return Ok(());
     };
     let schema = variant.settings();
@@ -275,7 +276,7 @@ fn check_overridden_settings(spec: &RunSpec, given: &[(String, String)]) -> Resu
 /// Rejects a setting that belongs only to other variants, and warns about an implausible value. Other errors
 /// are reported when the run is opened.
 fn check_setting(spec: &RunSpec, key: &str, value: &str) -> Result<(), CliError> {
-    let Some(lab) = faultscope_labs::lab(&spec.lab) else { return Ok(()) };
+    let Some(lab) = faultscope_catalogue::lab(&spec.lab) else { return Ok(()) };
     let Some(variant) = lab.variant(&spec.variant) else { return Ok(()) };
     let find_setting =
         |variant: &dyn Variant| variant.settings().into_iter().find(|setting| setting.key == key);
@@ -302,7 +303,7 @@ fn check_setting(spec: &RunSpec, key: &str, value: &str) -> Result<(), CliError>
 
 /// Reads a run spec from a file, or from stdin for `-`. Returns `None` if `name` is a lab or not a file.
 fn read_spec_file(name: &str) -> Result<Option<String>, CliError> {
-    let is_file = name == "-" || (faultscope_labs::lab(name).is_none() && Path::new(name).is_file());
+    let is_file = name == "-" || (faultscope_catalogue::lab(name).is_none() && Path::new(name).is_file());
     if !is_file {
         return Ok(None);
     }
@@ -315,7 +316,7 @@ fn default_spec(id: &str) -> Result<RunSpec, CliError> {
     if LABS.is_empty() {
         return Err(CliError::Input("this build contains no labs".to_owned()));
     }
-    let lab = faultscope_labs::lab(id).ok_or_else(|| unknown_lab_error(id))?;
+    let lab = faultscope_catalogue::lab(id).ok_or_else(|| unknown_lab_error(id))?;
     let first = lab.variants.first().map_or("", |variant| variant.info().id);
     Ok(RunSpec::new(lab.id, first))
 }

@@ -7,9 +7,9 @@
 //! @500ms do n1 put x 1      # spaces may replace dots, and times may have a unit
 //! ```
 
-use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::parse_duration_us;
+use faultscope_lab::i18n;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::units::parse_duration_us;
 use faultscope_sim::{Action, ActionTime, MAX_ACTIONS, ScheduledAction};
 
 /// An error in a script, with its 1-based line number.

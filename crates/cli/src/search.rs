@@ -1,7 +1,7 @@
 //! `faultscope search`: finds labs, lessons and glossary terms, or prints the site's search index.
 
-use faultscope_framework::lab::Correctness;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_lab::Correctness;
+use faultscope_lab::i18n::LocalizedText;
 use faultscope_search::{Document, Index, Kind, Target};
 
 use crate::arguments::SearchArgs;
@@ -35,7 +35,7 @@ pub(crate) fn execute(args: &SearchArgs, out: &mut dyn Write) -> Result<CliOutco
 
 fn build_index() -> Result<Index, CliError> {
     let mut index = Index::default();
-    for lab in faultscope_labs::all_labs() {
+    for lab in faultscope_catalogue::all_labs() {
         let lessons = glossary::lessons(lab)?;
         let terms = glossary::terms(lab, &lessons)?;
         index.add(&lab_document(lab));

@@ -5,12 +5,12 @@ use std::ops::Range;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgMatches, Command, ValueEnum};
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::closest_match;
-use faultscope_framework::lab::schema::Setting;
-use faultscope_framework::lab::units::parse_duration_us;
-use faultscope_labs::LABS;
-use faultscope_labs::catalogue::experiment;
+use faultscope_catalogue::LABS;
+use faultscope_catalogue::experiment;
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::closest_match;
+use faultscope_lab::schema::Setting;
+use faultscope_lab::units::parse_duration_us;
 
 use crate::arguments::RunFormat;
 
@@ -123,7 +123,7 @@ pub(crate) fn invocation_for(arg: &str) -> Option<Vec<String>> {
     let name = arg.rsplit(['/', ':', ' ']).next().unwrap_or(arg);
     let labs = || LABS.iter().filter(|lab| arg == name || arg.starts_with(lab.id));
     let has_variant = |lab: &&&Lab| lab.variants.iter().any(|variant| variant.info().id == name);
-    if faultscope_labs::lab(arg).is_some() || arg.contains(';') {
+    if faultscope_catalogue::lab(arg).is_some() || arg.contains(';') {
         return args(&["run", arg]);
     }
     if let Some(lab) = labs().find(has_variant) {
@@ -252,7 +252,7 @@ fn correct_positional(index: usize, command: &Command, args: &[String]) -> Optio
 
 /// Returns the lab named in the arguments.
 fn named_lab(args: &[String]) -> Option<&'static Lab> {
-    args.iter().find_map(|arg| faultscope_labs::lab(arg.split(':').next().unwrap_or_default()))
+    args.iter().find_map(|arg| faultscope_catalogue::lab(arg.split(':').next().unwrap_or_default()))
 }
 
 /// Returns the settings of the experiment or lab named in the arguments.

@@ -1,6 +1,6 @@
 //! `faultscope check LAB --swarm` without a variant: checks every correct variant and combines the reports.
 
-use faultscope_framework::lab::{Correctness, Variant};
+use faultscope_lab::{Correctness, Variant};
 
 use crate::arguments::{CheckArgs, parse_settings};
 use crate::check;
@@ -22,7 +22,7 @@ const COUNTS: [&str; 8] = [
 pub(crate) fn whole_lab(args: &CheckArgs) -> Option<&'static Lab> {
     let selection = &args.selection;
     let names_none = args.swarm && selection.variant.is_none() && selection.node.is_none();
-    faultscope_labs::lab(&selection.lab).filter(|_| names_none)
+    faultscope_catalogue::lab(&selection.lab).filter(|_| names_none)
 }
 
 /// Checks each correct variant that has the settings given with `--set`. Passes only if all of them do.

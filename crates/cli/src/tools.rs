@@ -3,9 +3,9 @@
 use std::io::ErrorKind;
 use std::process::Command;
 
-use faultscope_framework::lab::cli_tool;
-use faultscope_framework::lab::cli_tool::{Host, ToolError};
-use faultscope_labs::all_labs;
+use faultscope_catalogue::all_labs;
+use faultscope_lab::cli_tool;
+use faultscope_lab::cli_tool::{Host, ToolError};
 use walkdir::WalkDir;
 
 use crate::input::read_file;

@@ -4,10 +4,10 @@ use faultscope_framework::analysis::explain::{
     Cause, CauseSearch, CounterfactualEdit, Explanation, MAX_REPLAYS,
 };
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::failure_trace::TracedStep;
-use faultscope_framework::lab::i18n::unknown_name_message;
-use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::property_kind_name;
+use faultscope_lab::failure_trace::TracedStep;
+use faultscope_lab::i18n::unknown_name_message;
+use faultscope_lab::units::format_seconds;
 
 use crate::arguments::WhyArgs;
 use crate::prelude::*;
@@ -21,7 +21,7 @@ const BATCH_SIZE: u32 = 4;
 pub(crate) fn execute(args: &WhyArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let mut spec = run::resolve_spec(&args.selection)?;
     spec.seed = args.seed.unwrap_or(spec.seed);
-    let mut session = faultscope_labs::open_spec(&spec)?;
+    let mut session = faultscope_catalogue::open_spec(&spec)?;
     run::print_warnings(&mut session);
     run::play(&mut session, run::end_time_us(&spec, args.until)?);
     let id = select_property(args, &session)?;

@@ -124,7 +124,7 @@ fn reference_covers_every_subcommand() {
 fn readmes_list_every_lab() {
     for name in ["README.md", "README.zh-CN.md"] {
         let text = fs::read_to_string(root().join(name)).unwrap();
-        for lab in faultscope_labs::all_labs() {
+        for lab in faultscope_catalogue::all_labs() {
             assert!(text.contains(&format!("| `{}` |", lab.id)), "{name} lacks `{}`", lab.id);
         }
     }

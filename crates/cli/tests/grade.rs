@@ -6,8 +6,8 @@ use std::path::PathBuf;
 use std::process::{Command, Output};
 
 use faultscope_assignment::{Assignment, Item, Name, Scorecard, TaskList, Work};
-use faultscope_framework::lab::Correctness;
-use faultscope_labs::LABS;
+use faultscope_catalogue::LABS;
+use faultscope_lab::Correctness;
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::Value;
 
@@ -55,7 +55,7 @@ impl Drop for Folder {
 }
 
 fn assignment(id: u32) -> Assignment {
-    let item = format!("skill.{}.{}.3", LABS[0].id, faultscope_skills::skills(LABS[0].id)[0].id);
+    let item = format!("skill.{}.{}.3", LABS[0].id, faultscope_catalogue::skills(LABS[0].id)[0].id);
     Assignment::new(id, "Week 1", vec![Item::parse(&item).unwrap()]).unwrap()
 }
 
@@ -107,7 +107,7 @@ fn gradescope_grades_runs() {
     folder.assert_results(&["--goal", goal], 0.0, "no submission");
     folder.submit("photo", [0xff, 0xd8]);
     folder.assert_results(&["--goal", goal], 0.0, "unreadable");
-    let variant = faultscope_labs::lab("lock").unwrap().variant("setnx").unwrap();
+    let variant = faultscope_catalogue::lab("lock").unwrap().variant("setnx").unwrap();
     let Correctness::Naive { broken_by, .. } = variant.info().correctness else {
         panic!("{goal} should be naive")
     };
@@ -129,7 +129,7 @@ fn gradescope_grades_programs() {
     folder.assert_results(&args, 0.0, "no submission");
     folder.submit("echo.js", [0xff, 0xd8]);
     folder.assert_results(&args, 0.0, "unreadable");
-    let variant = faultscope_labs::lab("playground").unwrap().variant("echo").unwrap();
+    let variant = faultscope_catalogue::lab("playground").unwrap().variant("echo").unwrap();
     folder.submit("echo.js", variant.coding_task().unwrap().solution);
     folder.assert_results(&args, 1.0, "passed every level");
 }
@@ -155,8 +155,7 @@ fn a_teachers_mistake_gives_an_error_and_no_score() {
 #[test]
 fn binaries_are_graded_and_links_to_them_are_refused() {
     let folder = Folder::new("binaries");
-    let digest =
-        faultscope_labs::catalogue::binary::load_blocking(modules::go(Behavior::Echo), None).unwrap();
+    let digest = faultscope_catalogue::binary::load_blocking(modules::go(Behavior::Echo), None).unwrap();
     folder.submit("a.wasm", modules::go(Behavior::Echo));
     folder.submit("b.txt", format!("playground:echo;r1;s1;code=wasm+{digest}"));
     folder.submit("c.wasm", modules::plain(Behavior::Exit));

@@ -3,9 +3,9 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
+use faultscope_catalogue::LABS;
 use faultscope_framework::analysis::ablation;
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_labs::LABS;
+use faultscope_lab::{Correctness, Lab};
 use serde_json::{Value, json};
 
 const STALE_READ: &str = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n0 :ok :write 2
@@ -204,7 +204,7 @@ fn runs(lab: &Lab) -> Vec<String> {
 fn verdicts_agree_with_the_monitors_of_every_lab() {
     let (mut violated, mut held) = (0, 0);
     for spec in LABS.iter().flat_map(|lab| runs(lab)) {
-        let mut session = faultscope_labs::open(&spec).unwrap();
+        let mut session = faultscope_catalogue::open(&spec).unwrap();
         let Some(index) =
             session.properties().iter().position(|property| property.history_source().is_some())
         else {
@@ -229,7 +229,7 @@ fn verdicts_agree_with_the_monitors_of_every_lab() {
         } else {
             held += 1;
         }
-        if property.id == faultscope_framework::lab::linearizability::STRINGS.id {
+        if property.id == faultscope_lab::linearizability::STRINGS.id {
             let (_, exported, _) = invoke(&["run", &spec, "--until", &until, "--format", "history"], "");
             assert_eq!(report(&["-"], &exported).0, code, "{spec}");
         }

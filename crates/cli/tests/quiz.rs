@@ -4,8 +4,8 @@
 use std::process::{Command, Output};
 
 use data_encoding::BASE64;
-use faultscope_labs::LABS;
-use faultscope_skills::skills;
+use faultscope_catalogue::LABS;
+use faultscope_catalogue::skills;
 use roxmltree::{Document, Node};
 use serde_json::Value;
 

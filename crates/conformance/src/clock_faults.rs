@@ -5,29 +5,34 @@ use faultscope_scene::Theme;
 
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] =
-    &[per_lab!(negative_clocks_behave_like_positive_ones), per_lab!(clocks_can_be_set_back_by_a_day)];
-
 const DAY_US: i64 = 86_400_000_000;
+
 const UNTIL_US: u64 = 3_000_000;
+
 const MAX_STEPS: u64 = 1_500;
 
 /// Plays a variant's default run, in which the clock of each node that `is_set` jumps at `at_us`. The first server
 /// crashes and restarts later.
-fn play(lab: &Lab, variant: &dyn Variant, at_us: u64, by_us: i64, is_set: fn(NodeId) -> bool) -> Session {
+fn play(
+    lab: &'static Lab,
+    variant: &dyn Variant,
+    at_us: u64,
+    by_us: i64,
+    is_set: fn(NodeId) -> bool,
+) -> Session {
     let cluster = variant.cluster_spec(&Settings::defaults(&variant.settings()));
     let mut spec = format!("{};r1;s1", qualified_name(lab, variant));
     let ids = cluster.nodes.iter().map(|node| node.id);
     spec.extend(ids.filter(|&id| is_set(id)).map(|id| format!(";@{at_us}step.{id}.{by_us}")));
     spec += ";@900000crash.n1;@2000000restart.n1";
-    let mut session = faultscope_labs::open(&spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
+    let mut session = open_link(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
     session.advance(UNTIL_US, MAX_STEPS);
     session
 }
 
 /// If all clocks are wrong by the same amount from the start, its sign does not matter. The two offsets are a week
 /// apart, which is a multiple of every period that a protocol aligns with its clock.
-fn negative_clocks_behave_like_positive_ones(lab: &'static Lab) {
+pub fn negative_clocks_behave_like_positive_ones(lab: &'static Lab) {
     for variant in variants(lab) {
         let [behind, ahead] = [-DAY_US, 6 * DAY_US].map(|by_us| {
             let session = play(lab, variant, 0, by_us, |_| true);
@@ -44,7 +49,7 @@ fn negative_clocks_behave_like_positive_ones(lab: &'static Lab) {
 }
 
 /// After a jump in the middle of a run, the clock keeps running, and no output has a number that has wrapped around.
-fn clocks_can_be_set_back_by_a_day(lab: &'static Lab) {
+pub fn clocks_can_be_set_back_by_a_day(lab: &'static Lab) {
     for variant in variants(lab) {
         let session = play(lab, variant, 300_000, -DAY_US, |id| id.number() == 1 || id.number() == 2);
         let (spec, now_us) = (session.spec(), session.now_us());

@@ -2,26 +2,19 @@
 
 use std::mem::discriminant;
 
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::interaction::{Interaction, PlacedHotspot};
 use faultscope_framework::render::diagram::hotspots;
+use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::interaction::{Interaction, PlacedHotspot};
 use faultscope_scene::Rect;
 
 use crate::prelude::*;
-
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(controls_apply_and_go_into_the_link),
-    per_lab!(hotspots_are_in_view_and_apply),
-    per_lab!(core_path_is_short),
-    once!(old_lesson_ids_resolve),
-];
 
 fn controls(session: &Session) -> Vec<Control> {
     session.variant().controls(session.world(), session.settings())
 }
 
-fn controls_apply_and_go_into_the_link(lab: &'static Lab) {
-    let opening = faultscope_labs::open(lab.opening).expect("the opening scenario should open");
+pub fn controls_apply_and_go_into_the_link(lab: &'static Lab) {
+    let opening = open_link(lab, lab.opening).expect("the opening scenario should open");
     assert_eq!(opening.lab().id, lab.id);
     let open =
         |variant| Session::open(lab, &trial(lab, variant, 1, 3_000_000).spec()).expect("the run should open");
@@ -36,19 +29,20 @@ fn controls_apply_and_go_into_the_link(lab: &'static Lab) {
         for at_us in [400_000, 1_500_000] {
             session.advance(at_us, 20_000);
             assert_eq!(kinds(&session), initial, "the controls of {spec} changed");
-            enabled += controls(&session).iter().filter(|control| check_control(&session, control)).count();
+            enabled +=
+                controls(&session).iter().filter(|control| check_control(lab, &session, control)).count();
         }
         assert!(enabled > 0, "no control of {spec} is ever enabled");
     }
 }
 
 /// Uses a control on a copy of the session, and returns whether it is enabled.
-fn check_control(session: &Session, control: &Control) -> bool {
+fn check_control(lab: &'static Lab, session: &Session, control: &Control) -> bool {
     let mut copy = session.fork();
     match &control.kind {
         ControlKind::Button(actions) => {
             copy.apply_actions(actions).unwrap_or_else(|error| panic!("{control:?}: {error}"));
-            let reopened = faultscope_labs::open(&copy.link()).expect("the link should open");
+            let reopened = open_link(lab, &copy.link()).expect("the link should open");
             assert_eq!(reopened.world().fingerprint(), copy.world().fingerprint(), "{control:?}");
             copy.undo();
             assert!(!copy.can_undo() && copy.run().actions() == session.run().actions(), "{control:?}");
@@ -61,19 +55,19 @@ fn check_control(session: &Session, control: &Control) -> bool {
         ControlKind::Slider { key, stops } => {
             assert!(stops.len() > 1 && stops.is_sorted(), "{control:?}");
             for stop in stops {
-                check_interaction(session, &Interaction::Set(key, stop.to_string()));
+                check_interaction(lab, session, &Interaction::Set(key, stop.to_string()));
             }
         }
         ControlKind::TextField(key) => assert!(session.settings().get(key).is_some(), "{control:?}"),
         ControlKind::Switch(options) => {
             assert!(options.iter().filter(|option| option.is_selected).count() <= 1, "{control:?}");
-            options.iter().for_each(|option| check_interaction(session, &option.interaction));
+            options.iter().for_each(|option| check_interaction(lab, session, &option.interaction));
         }
     }
     true
 }
 
-fn check_interaction(session: &Session, interaction: &Interaction) {
+fn check_interaction(lab: &'static Lab, session: &Session, interaction: &Interaction) {
     let result = match interaction {
         Interaction::Act(actions) => session.fork().apply_actions(actions),
         Interaction::Insert(actions) => session.fork().rewrite(session.actions_with(actions)),
@@ -85,56 +79,56 @@ fn check_interaction(session: &Session, interaction: &Interaction) {
             Session::at_start(session.lab(), &spec)
                 .map(|opened| assert!(opened.settings().get(key).is_some()))
         }
-        Interaction::Variant(id) => faultscope_labs::open(&format!("{}:{id}", session.lab().id)).map(drop),
+        Interaction::Variant(id) => open_link(lab, &format!("{}:{id}", session.lab().id)).map(drop),
         Interaction::Select(_) => Ok(()),
     };
     result.unwrap_or_else(|error| panic!("{}: {interaction:?}: {error}", session.spec()));
 }
 
-fn hotspots_are_in_view_and_apply(lab: &'static Lab) {
+pub fn hotspots_are_in_view_and_apply(lab: &'static Lab) {
     let specs = variants(lab).map(|variant| format!("{}:{}", lab.id, variant.info().id));
     for spec in specs.chain([lab.opening.to_owned()]) {
-        let mut session = faultscope_labs::open(&spec).expect("the run should open");
+        let mut session = open_link(lab, &spec).expect("the run should open");
         session.advance(1_000_000, 1_000);
         for (width, height) in [(870.0, 570.0), (390.0, 480.0)] {
             let (class, now_us) = (ScreenClass::from_size(width, height), session.now_us());
             let options = RenderOptions { width, height, class, now_us, ..RenderOptions::default() };
-            let found = check_hotspots(&session, &options);
+            let found = check_hotspots(lab, &session, &options);
             // Drop targets exist only during a drag, and a selection may outlive what it refers to.
             let dragged = found.into_iter().find_map(|placed| placed.hotspot.drag_selection);
             for selection in dragged.into_iter().chain([vec![u32::MAX; 3]]) {
-                check_hotspots(&session, &RenderOptions { selection, ..options.clone() });
+                check_hotspots(lab, &session, &RenderOptions { selection, ..options.clone() });
             }
         }
     }
 }
 
-fn check_hotspots(session: &Session, options: &RenderOptions) -> Vec<PlacedHotspot> {
+fn check_hotspots(lab: &'static Lab, session: &Session, options: &RenderOptions) -> Vec<PlacedHotspot> {
     let (found, spec) = (hotspots(session, options), session.spec());
     let view = Rect::new(0.0, 0.0, options.width, options.height).inflated(0.5);
     for (index, PlacedHotspot { bounds, hotspot, .. }) in found.iter().enumerate() {
         assert!(bounds.area() > 0.0 && view.contains_rect(*bounds), "{spec}: {hotspot:?} is out of view");
         let is_unique = found[..index].iter().all(|other| other.hotspot.label != hotspot.label);
         assert!(is_unique && !hotspot.label.is_empty(), "{spec}: {hotspot:?} needs a unique label");
-        check_interaction(session, &hotspot.interaction);
+        check_interaction(lab, session, &hotspot.interaction);
     }
     found
 }
 
-fn core_path_is_short(lab: &'static Lab) {
+pub fn core_path_is_short(lab: &'static Lab) {
     let core = lab.lessons.iter().filter(|lesson| lesson.is_core).count();
     assert!((3..=5).contains(&core), "{} has {core} core lessons", lab.id);
 }
 
 /// `published_lessons.txt` lists lesson ids that links may contain, so no line may ever be removed from it.
-fn old_lesson_ids_resolve() {
-    for name in include_str!("../published_lessons.txt").lines() {
-        let lesson = name.split_once('/').and_then(|(lab, id)| faultscope_labs::lab(lab)?.lesson(id));
-        assert!(lesson.is_some(), "{name} needs a `renamed` or `redirect` line in its lab's catalogue");
+pub fn old_lesson_ids_resolve(lab: &'static Lab) {
+    for id in data_lines(lab, "published_lessons.txt") {
+        assert!(
+            lab.lesson(&id).is_some(),
+            "{id} needs a `renamed` or `redirect` line in the lab's catalogue"
+        );
     }
-    for lab in faultscope_labs::all_labs() {
-        for (old, new) in lab.lesson_redirects.iter().chain(lab.renamed_lessons) {
-            assert_eq!(lab.lesson(old).map(|lesson| lesson.id), Some(*new));
-        }
+    for (old, new) in lab.lesson_redirects.iter().chain(lab.renamed_lessons) {
+        assert_eq!(lab.lesson(old).map(|lesson| lesson.id), Some(*new));
     }
 }

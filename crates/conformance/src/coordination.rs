@@ -4,7 +4,7 @@ use faultscope_protocol::coordination;
 
 /// Returns the newest state persisted by a majority of `servers` servers. It reads only disks
 /// and shares no code with the monitors.
-pub(crate) fn committed_by_disks(
+pub fn committed_by_disks(
     mut disks: Vec<&coordination::State>,
     servers: usize,
 ) -> Option<&coordination::State> {

@@ -1,29 +1,20 @@
 //! Determinism tests: a run spec fully determines a run, however it is repeated, reopened or navigated.
 
-use faultscope_framework::lab::config_builder::build_config;
+use faultscope_lab::config_builder::build_config;
 use faultscope_sim::Run;
 
 use super::translations::example_values;
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(same_seed_gives_same_run),
-    per_lab!(node_digest_does_not_change_verdicts),
-    per_lab!(seeking_reproduces_every_state),
-    per_lab!(run_spec_reproduces_run),
-    per_lab!(acting_in_the_past_can_be_undone),
-    per_lab!(commands_get_no_duplicate_or_post_crash_reply),
-];
-
 const UNTIL_US: u64 = 4_000_000;
 
-fn play(spec: &RunSpec) -> Session {
-    let mut session = faultscope_labs::open_spec(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+fn play(lab: &'static Lab, spec: &RunSpec) -> Session {
+    let mut session = Session::open(lab, spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     session.play_ahead(UNTIL_US, 100_000);
     session
 }
 
-fn same_seed_gives_same_run(lab: &'static Lab) {
+pub fn same_seed_gives_same_run(lab: &'static Lab) {
     for variant in variants(lab) {
         let [first, _] = [1, 2].map(|seed| {
             let first = trial(lab, variant, seed, UNTIL_US).evaluate();
@@ -43,7 +34,7 @@ fn same_seed_gives_same_run(lab: &'static Lab) {
 }
 
 /// A node digest that omits something a monitor reads would hide or delay a violation.
-fn node_digest_does_not_change_verdicts(lab: &'static Lab) {
+pub fn node_digest_does_not_change_verdicts(lab: &'static Lab) {
     for variant in variants(lab) {
         let properties = variant.properties(&Settings::defaults(&variant.settings()));
         if properties.iter().all(|property| property.digest_fn.is_none()) {
@@ -62,7 +53,7 @@ fn node_digest_does_not_change_verdicts(lab: &'static Lab) {
                 .map(str::to_owned),
         );
         for spec in specs {
-            let session = faultscope_labs::open(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+            let session = open_link(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
             let verdicts = |use_digest: bool| {
                 let mut config =
                     build_config(variant, session.settings(), session.seed(), session.run().config().manual);
@@ -82,10 +73,10 @@ fn node_digest_does_not_change_verdicts(lab: &'static Lab) {
     }
 }
 
-fn seeking_reproduces_every_state(lab: &'static Lab) {
+pub fn seeking_reproduces_every_state(lab: &'static Lab) {
     for variant in variants(lab) {
         let spec = trial(lab, variant, 5, UNTIL_US).spec();
-        let mut session = play(&spec);
+        let mut session = play(lab, &spec);
         let last = session.len();
         let mut fingerprints = vec![session.run().state_after(0).world.fingerprint()];
         session.run().replay(1, last, |state, _| fingerprints.push(state.world.fingerprint()));
@@ -104,12 +95,12 @@ fn seeking_reproduces_every_state(lab: &'static Lab) {
     }
 }
 
-fn run_spec_reproduces_run(lab: &'static Lab) {
+pub fn run_spec_reproduces_run(lab: &'static Lab) {
     for variant in variants(lab) {
-        let mut session = play(&trial(lab, variant, 7, UNTIL_US).spec());
+        let mut session = play(lab, &trial(lab, variant, 7, UNTIL_US).spec());
         session.seek_step(session.len() * 2 / 3);
         let spec = session.spec().to_string();
-        let reopened = faultscope_labs::open(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let reopened = open_link(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         assert_eq!(reopened.step(), session.step(), "{spec}");
         assert_eq!(reopened.world().fingerprint(), session.world().fingerprint(), "{spec}");
         assert_eq!(reopened.spec().to_string(), spec);
@@ -117,10 +108,10 @@ fn run_spec_reproduces_run(lab: &'static Lab) {
 }
 
 /// An action in the past replaces the future, undo restores it, and redo reproduces the replacement.
-fn acting_in_the_past_can_be_undone(lab: &'static Lab) {
+pub fn acting_in_the_past_can_be_undone(lab: &'static Lab) {
     for variant in variants(lab) {
         let fault_free = RunSpec { actions: Vec::new(), ..trial(lab, variant, 9, UNTIL_US).spec() };
-        let mut session = play(&fault_free);
+        let mut session = play(lab, &fault_free);
         let end = session.len();
         let before = session.run().head().world.fingerprint();
         session.seek_step(end / 2);
@@ -143,13 +134,16 @@ fn acting_in_the_past_can_be_undone(lab: &'static Lab) {
 
 /// No command is answered twice, or after its node has crashed. Each client command is given to every server,
 /// and all servers then crash and restart.
-fn commands_get_no_duplicate_or_post_crash_reply(lab: &'static Lab) {
+pub fn commands_get_no_duplicate_or_post_crash_reply(lab: &'static Lab) {
     for variant in variants(lab) {
         for command in variant.commands().iter().filter(|command| command.target.is_client()) {
             let arguments = command.arguments.iter().map(|argument| example_values(argument.kind)[0].clone());
             let tokens: Vec<String> = std::iter::once(command.name.to_owned()).chain(arguments).collect();
             for seed in 1..=2 {
-                assert_replies_are_valid(&command_then_crash_spec(lab, variant, &tokens.join("."), seed));
+                assert_replies_are_valid(
+                    lab,
+                    &command_then_crash_spec(lab, variant, &tokens.join("."), seed),
+                );
             }
         }
     }
@@ -170,8 +164,8 @@ fn command_then_crash_spec(lab: &Lab, variant: &dyn Variant, command: &str, seed
     spec
 }
 
-fn assert_replies_are_valid(spec: &str) {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+fn assert_replies_are_valid(lab: &'static Lab, spec: &str) {
+    let mut session = open_link(lab, spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     session.play_ahead(2_500_000, 100_000);
     // The node and crash time of each pending command. A reply at the instant of the crash is allowed.
     let mut pending = BTreeMap::new();

@@ -1,13 +1,10 @@
 //! Tests that monitors see as much when writes take no time. Such a run has no step that completes a forced write.
 
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::schema::engine;
+use faultscope_lab::schema::engine;
 use faultscope_sim::PropertyKind;
 
 use crate::prelude::*;
-
-pub(super) const CHECKS: &[Check] =
-    &[per_lab!(instant_writes_hide_no_property), per_lab!(instant_writes_hide_no_violation)];
 
 /// Returns `trial` with forced writes that take `disk_us`.
 fn with_disk_us(mut trial: Trial, disk_us: u64) -> Trial {
@@ -17,7 +14,7 @@ fn with_disk_us(mut trial: Trial, disk_us: u64) -> Trial {
 
 /// A property that is checked at the default settings is also checked with `disk_us=0-0`, and a correct variant
 /// keeps it.
-fn instant_writes_hide_no_property(lab: &'static Lab) {
+pub fn instant_writes_hide_no_property(lab: &'static Lab) {
     let mut problems = Vec::new();
     for variant in variants(lab) {
         let usual = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, by_tier(4, 20) * 1_000_000) };
@@ -39,11 +36,12 @@ fn instant_writes_hide_no_property(lab: &'static Lab) {
 ///
 /// A stored counterexample is timed for its own disk, so it is compared with writes of 1 µs, which have almost the
 /// same timing as instant ones. If it no longer fails, random faults must expose the variant instead.
-fn instant_writes_hide_no_violation(lab: &'static Lab) {
+pub fn instant_writes_hide_no_violation(lab: &'static Lab) {
     let mut problems = Vec::new();
     for variant in variants(lab) {
         let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
-        let (brief, instant) = (violated_claims(broken_by, "1-1"), violated_claims(broken_by, "0-0"));
+        let (brief, instant) =
+            (violated_claims(lab, broken_by, "1-1"), violated_claims(lab, broken_by, "0-0"));
         for id in brief.iter().filter(|id| !instant.contains(id)) {
             problems.push(format!("{id} is violated with disk_us=1-1 but not 0-0: {broken_by}"));
         }
@@ -59,12 +57,12 @@ fn instant_writes_hide_no_violation(lab: &'static Lab) {
 }
 
 /// Returns the claims that the run `link` violates when `disk_us` has the given value.
-fn violated_claims(link: &str, disk_us: &str) -> Vec<&'static str> {
+fn violated_claims(lab: &'static Lab, link: &str, disk_us: &str) -> Vec<&'static str> {
     let mut spec: RunSpec = link.parse().expect("the counterexample should parse");
     spec.settings.retain(|(key, _)| key != engine::DISK_US.key);
     spec.settings.push((engine::DISK_US.key.to_owned(), disk_us.to_owned()));
     spec.cursor = None;
-    let mut session = faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
+    let mut session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
     let last_us = session.run().actions().last().map_or(0, |scheduled| scheduled.time.at_us);
     session.play_ahead(last_us + 10_000_000, 500_000);
     let results = session.properties().iter().map(|property| verdict::evaluate_property(&session, property));

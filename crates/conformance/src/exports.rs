@@ -10,30 +10,17 @@ use faultscope_scene::{HitTarget, Layer, Theme, out_of_view, overlaps};
 use super::is_reference;
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(shiviz_export_parses_and_validates),
-    per_lab!(mermaid_export_respects_length_limit),
-    per_lab!(run_file_round_trips),
-    per_lab!(spacetime_diagrams_have_no_overlap_or_clipping),
-    per_lab!(every_message_has_arrow_from_send_to_arrival),
-    per_lab!(lanes_have_no_gaps),
-    per_lab!(oversized_window_error_reports_what_fits),
-    per_lab!(cones_are_the_closure_of_program_order_and_messages),
-    per_lab!(animation_has_expected_frames_and_size),
-    per_lab!(event_span_export_is_slice_of_full_export),
-];
-
 const UNTIL_US: u64 = 2_000_000;
 
-fn play(spec: &RunSpec) -> Session {
-    let mut session = faultscope_labs::open_spec(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+fn play(lab: &'static Lab, spec: &RunSpec) -> Session {
+    let mut session = Session::open(lab, spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     session.play_ahead(UNTIL_US, 50_000);
     session
 }
 
 /// Returns one run of each variant under random faults.
 fn sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
-    variants(lab).map(move |variant| play(&trial(lab, variant, seed, UNTIL_US).spec()))
+    variants(lab).map(move |variant| play(lab, &trial(lab, variant, seed, UNTIL_US).spec()))
 }
 
 fn capture_output(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result<()>) -> String {
@@ -100,7 +87,7 @@ fn check_shiviz(events: &[(String, String, VectorClock)]) -> Result<(), String> 
     Ok(())
 }
 
-fn shiviz_export_parses_and_validates(lab: &'static Lab) {
+pub fn shiviz_export_parses_and_validates(lab: &'static Lab) {
     for session in sessions(lab, 5) {
         let run = session.spec_without_cursor();
         let halves =
@@ -142,7 +129,7 @@ fn assert_corrupt_logs_are_rejected(events: Vec<(String, String, VectorClock)>) 
 
 // Mermaid. The browser tests parse these diagrams with Mermaid itself.
 
-fn mermaid_export_respects_length_limit(lab: &'static Lab) {
+pub fn mermaid_export_respects_length_limit(lab: &'static Lab) {
     for session in sessions(lab, 5) {
         for lang in Lang::ALL {
             let mut last = 0;
@@ -168,12 +155,12 @@ fn mermaid_export_respects_length_limit(lab: &'static Lab) {
 
 // Run files.
 
-fn run_file_round_trips(lab: &'static Lab) {
+pub fn run_file_round_trips(lab: &'static Lab) {
     for mut session in sessions(lab, 9) {
         session.seek_step(session.len() / 2);
         let file = export::run_file(&session);
         let text = import::spec_from_bytes(file.as_bytes()).expect("the file should contain a run spec");
-        let reopened = faultscope_labs::open(&text).expect("the run spec should open");
+        let reopened = open_link(lab, &text).expect("the run spec should open");
         assert_eq!((reopened.spec(), reopened.step()), (session.spec(), session.step()));
         assert_eq!(reopened.world().fingerprint(), session.world().fingerprint(), "{text}");
     }
@@ -195,7 +182,7 @@ fn diagram_frame(width: f64, lang: Lang) -> spacetime::SpacetimeOptions {
     spacetime::SpacetimeOptions { width, lang, playhead_us: None, cone_step: None }
 }
 
-fn spacetime_diagrams_have_no_overlap_or_clipping(lab: &'static Lab) {
+pub fn spacetime_diagrams_have_no_overlap_or_clipping(lab: &'static Lab) {
     for seed in 3..=4 {
         for session in sessions(lab, seed) {
             let run = session.spec_without_cursor();
@@ -217,14 +204,14 @@ fn spacetime_diagrams_have_no_overlap_or_clipping(lab: &'static Lab) {
     }
 }
 
-fn every_message_has_arrow_from_send_to_arrival(lab: &'static Lab) {
+pub fn every_message_has_arrow_from_send_to_arrival(lab: &'static Lab) {
     let (mut arrived, mut lost) = (0, 0);
     for variant in variants(lab) {
         let mut text = trial(lab, variant, 6, UNTIL_US).spec();
         // Healing a random fault would reset the loss rate.
         text.actions.clear();
         text.settings.push(("loss_ppm".to_owned(), "50000".to_owned()));
-        let session = play(&text);
+        let session = play(lab, &text);
         for window in windows(&session) {
             let options = diagram_frame(900.0, Lang::En);
             let chart = spacetime::chart(&session, window, Lang::En)
@@ -275,7 +262,7 @@ fn every_message_has_arrow_from_send_to_arrival(lab: &'static Lab) {
     assert!(!is_reference(lab) || (arrived > 500 && lost > 20), "{arrived} arrived, {lost} lost");
 }
 
-fn lanes_have_no_gaps(lab: &'static Lab) {
+pub fn lanes_have_no_gaps(lab: &'static Lab) {
     for session in sessions(lab, 8) {
         for window in windows(&session) {
             let chart = spacetime::chart(&session, window, Lang::En)
@@ -300,7 +287,7 @@ fn lanes_have_no_gaps(lab: &'static Lab) {
     }
 }
 
-fn oversized_window_error_reports_what_fits(lab: &'static Lab) {
+pub fn oversized_window_error_reports_what_fits(lab: &'static Lab) {
     for session in sessions(lab, 5).filter(|session| session.len() > spacetime::MAX_STEPS) {
         let window = TimeWindow { from_us: 0, until_us: session.end_us() };
         let error = spacetime::chart(&session, window, Lang::En)
@@ -339,7 +326,7 @@ fn causal_pasts(session: &Session, span: StepRange) -> BTreeMap<u64, BTreeSet<u6
     pasts
 }
 
-fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
+pub fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
     let mut past_steps = 0;
     for session in sessions(lab, 7) {
         let from_us = session.end_us() / 2;
@@ -370,7 +357,7 @@ fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
 
 // Animation.
 
-fn animation_has_expected_frames_and_size(lab: &'static Lab) {
+pub fn animation_has_expected_frames_and_size(lab: &'static Lab) {
     for session in sessions(lab, 2) {
         let frame = RenderOptions { width: 760.0, height: 520.0, ..RenderOptions::default() };
         let options = AnimationOptions {
@@ -402,7 +389,7 @@ fn animation_has_expected_frames_and_size(lab: &'static Lab) {
     }
 }
 
-fn event_span_export_is_slice_of_full_export(lab: &'static Lab) {
+pub fn event_span_export_is_slice_of_full_export(lab: &'static Lab) {
     for session in sessions(lab, 3) {
         let lines = |span: StepRange| -> Vec<Value> {
             let text = capture_output(|out| export::events(&session, span, out));

@@ -3,19 +3,18 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::config_builder::build_config;
+use faultscope_lab::config_builder::build_config;
 use faultscope_sim::{ActionTime, Run, ScheduledAction};
 
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[per_lab!(crash_before_first_write_is_tolerated)];
-
 /// The times for which the node is down: shorter than a timeout, longer than one, and the two extremes.
 const DOWNTIMES_US: [u64; 4] = [50_000, 1_200_000, 1, 6_000_000];
+
 /// The time for which a run is searched for first writes, and for which it continues after the restart.
 const OBSERVED_US: u64 = 1_000_000;
 
-fn crash_before_first_write_is_tolerated(lab: &'static Lab) {
+pub fn crash_before_first_write_is_tolerated(lab: &'static Lab) {
     let (mut problems, mut count) = (Vec::new(), 0);
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
         let fault_free = trial(lab, variant, 1, OBSERVED_US);

@@ -1,28 +1,20 @@
 //! A lesson can light, hide and annotate any node or part of any lab, and nothing else changes place.
 
-use faultscope_framework::lab::diagram::parts::group_of;
-use faultscope_framework::lab::i18n::LocalizedString;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::focus::{Focus, FocusNote};
 use faultscope_framework::run::opening::seek_start;
+use faultscope_lab::diagram::parts::group_of;
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Scene, out_of_view};
 
 use crate::prelude::*;
-
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(dimmed_nodes_keep_their_places_and_names),
-    per_lab!(hidden_node_leaves_no_mark),
-    per_lab!(hidden_and_masked_parts_leave_no_mark),
-    per_lab!(every_node_has_room_for_a_note),
-    per_lab!(no_text_is_under_13_px_on_a_laptop),
-];
 
 /// The sizes of the diagram on a laptop and on a phone.
 const SIZES: [(f64, f64); 2] = [(870.0, 670.0), (390.0, 515.0)];
 
 /// Returns the opening run at its first frame, which has messages in flight, and its nodes.
 fn opening(lab: &'static Lab) -> (Session, Vec<NodeId>) {
-    let mut session = faultscope_labs::open(lab.opening).expect("the opening should be valid");
+    let mut session = open_link(lab, lab.opening).expect("the opening should be valid");
     seek_start(&mut session);
     let nodes = session.world().nodes().map(|node| node.id).collect();
     (session, nodes)
@@ -45,7 +37,7 @@ fn is_text(mark: &Mark) -> bool {
     matches!(mark.shape, Shape::Text(_))
 }
 
-fn dimmed_nodes_keep_their_places_and_names(lab: &'static Lab) {
+pub fn dimmed_nodes_keep_their_places_and_names(lab: &'static Lab) {
     let (mut session, nodes) = opening(lab);
     for size in SIZES {
         let plain = draw(&mut session, Focus::default(), size);
@@ -67,7 +59,7 @@ fn dimmed_nodes_keep_their_places_and_names(lab: &'static Lab) {
     }
 }
 
-fn hidden_node_leaves_no_mark(lab: &'static Lab) {
+pub fn hidden_node_leaves_no_mark(lab: &'static Lab) {
     let (mut session, nodes) = opening(lab);
     let plain = draw(&mut session, Focus::default(), SIZES[0]);
     let hidden = nodes[0];
@@ -81,7 +73,7 @@ fn hidden_node_leaves_no_mark(lab: &'static Lab) {
     }
 }
 
-fn hidden_and_masked_parts_leave_no_mark(lab: &'static Lab) {
+pub fn hidden_and_masked_parts_leave_no_mark(lab: &'static Lab) {
     let (mut session, _) = opening(lab);
     let parts = session.variant().parts();
     for &part in &parts {
@@ -94,7 +86,7 @@ fn hidden_and_masked_parts_leave_no_mark(lab: &'static Lab) {
     }
 }
 
-fn every_node_has_room_for_a_note(lab: &'static Lab) {
+pub fn every_node_has_room_for_a_note(lab: &'static Lab) {
     const WORDS: &str = "look here";
     let (mut session, nodes) = opening(lab);
     for (size, &id) in SIZES.into_iter().flat_map(|size| nodes.iter().map(move |id| (size, id))) {
@@ -108,7 +100,7 @@ fn every_node_has_room_for_a_note(lab: &'static Lab) {
     }
 }
 
-fn no_text_is_under_13_px_on_a_laptop(lab: &'static Lab) {
+pub fn no_text_is_under_13_px_on_a_laptop(lab: &'static Lab) {
     let (mut session, _) = opening(lab);
     for mark in draw(&mut session, Focus::default(), SIZES[0]).marks() {
         assert!(!matches!(&mark.shape, Shape::Text(text) if text.text_style.size < 13.0), "{mark:?}");

@@ -1,4 +1,4 @@
-//! Fuzz tests of the link, lesson and import parsers, and of the work needed to open a link.
+//! Fuzz tests of a lab's run specs and lessons, and of the work needed to open a link.
 
 use faultscope_framework::run::{import, link};
 use faultscope_sim::KeyedRandom;
@@ -8,24 +8,17 @@ use proptest::prelude::{Strategy, any};
 use proptest::sample::{Index, select};
 use proptest::{prop_oneof, proptest};
 
-use super::{lab_seed, reference_lab, second_node};
+use super::{lab_seed, second_node};
 use crate::prelude::*;
-
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(mutated_inputs_neither_panic_nor_stall),
-    once!(link_parser_round_trips_or_rejects),
-    per_lab!(lesson_parser_never_panics),
-    once!(import_parser_never_panics),
-    per_lab!(expensive_specs_open_incrementally),
-];
 
 /// The maximum number of steps that opening a link may simulate before it yields to the page.
 const OPEN_STEP_BUDGET: u64 = 20_000;
+
 /// The sampling interval: one in this many valid mutated run specs is opened.
 const OPEN_INTERVAL: u64 = 20;
 
 /// Returns two run specs per variant: one with every action verb and one with random faults.
-fn seed_corpus(lab: &'static Lab) -> Vec<String> {
+pub fn seed_corpus(lab: &'static Lab) -> Vec<String> {
     let every_verb = "@1crash.n1;@2crash.n2.1;@2crash.z1;@3restart.n1;@4pause.n1;@5resume.n1;@6cut.n1_n2;@6cut.z1;\
         @7oneway.n1.n2;@8heal;@8heal.2;@9latency.1000-2000;@10latency.n1-n2.1-2;@10latency.z1-z2.heavy.1-2;\
         @10latency.exponential.5-9;@11loss.5;@12duplication.7;@12reordering.n1-n2.7;@13disk.n2.1-5;@14wipe.n1;\
@@ -41,7 +34,7 @@ fn seed_corpus(lab: &'static Lab) -> Vec<String> {
 }
 
 /// Mutates run specs, lessons, packed links and run files.
-fn mutated_inputs_neither_panic_nor_stall(lab: &'static Lab) {
+pub fn mutated_inputs_neither_panic_nor_stall(lab: &'static Lab) {
     let inputs = by_tier(1_000_u64, 50_000);
     let specs = seed_corpus(lab);
     let packed: Vec<String> = specs.iter().map(|text| packed_link(text)).collect();
@@ -50,7 +43,7 @@ fn mutated_inputs_neither_panic_nor_stall(lab: &'static Lab) {
     let mut stats = FuzzStats::default();
     for number in first..first + inputs {
         let index = number as usize;
-        stats.try_spec(&mutated(&specs[index % specs.len()], number));
+        stats.try_spec(lab, &mutated(&specs[index % specs.len()], number));
         match number % 20 {
             0 => try_lesson(&mutated(lessons[index / 20 % lessons.len()], number)),
             1 => try_link(&mutated(&packed[index / 20 % packed.len()], number)),
@@ -73,7 +66,7 @@ struct FuzzStats {
 
 impl FuzzStats {
     /// Parses a run spec, and opens a sample of the valid ones as the web app does.
-    fn try_spec(&mut self, text: &str) {
+    fn try_spec(&mut self, lab: &'static Lab, text: &str) {
         let run = match link::decode_link(text) {
             Ok(run) => run,
             Err(error) => {
@@ -85,12 +78,12 @@ impl FuzzStats {
         assert_eq!(run.to_string().parse().as_ref(), Ok(&run), "{text}");
         // A spec that the lab rejects does not count, so the next one is tried.
         if self.opened * OPEN_INTERVAL < self.parsed {
-            self.open(text);
+            self.open(lab, text);
         }
     }
 
-    fn open(&mut self, text: &str) {
-        match faultscope_labs::catalogue::open_incrementally(text) {
+    fn open(&mut self, lab: &'static Lab, text: &str) {
+        match open_incrementally(lab, text) {
             Ok(session) => {
                 self.opened += 1;
                 assert!(session.len() <= OPEN_STEP_BUDGET, "{text}: {} steps at once", session.len());
@@ -101,7 +94,7 @@ impl FuzzStats {
 }
 
 /// Generates texts from `corpus` in which up to three short ranges are replaced by arbitrary tokens.
-fn spliced(corpus: Vec<String>) -> impl Strategy<Value = String> {
+pub fn spliced(corpus: Vec<String>) -> impl Strategy<Value = String> {
     let token = prop_oneof![".{0,4}", "[0-9]{1,22}", "[-;:@._=+#%${}\n ]{1,3}"];
     (select(corpus), vec((any::<Index>(), 0..8_usize, token), 1..4)).prop_map(|(text, edits)| {
         let mut chars: Vec<char> = text.chars().collect();
@@ -113,28 +106,9 @@ fn spliced(corpus: Vec<String>) -> impl Strategy<Value = String> {
     })
 }
 
-fn link_parser_round_trips_or_rejects() {
-    let links =
-        prop_oneof![8 => spliced(seed_corpus(reference_lab())), 1 => "z1\\.[A-Za-z0-9_-]{0,60}", 1 => ".*"];
-    proptest!(proptest_config(1_000), |(text in links)| try_link(&text));
-}
-
-fn lesson_parser_never_panics(lab: &'static Lab) {
+pub fn lesson_parser_never_panics(lab: &'static Lab) {
     let lessons = spliced(lab.lessons.iter().map(|lesson| lesson.text.to_owned()).collect());
     proptest!(proptest_config(200), |(text in lessons)| try_lesson(&text));
-}
-
-fn import_parser_never_panics() {
-    let formats = |spec: String| {
-        [
-            format!("https://example.org/#{}", spec.replace(';', "%3B")),
-            serde_json::json!({ "run": spec }).to_string(),
-            spec,
-        ]
-    };
-    let texts = spliced(seed_corpus(reference_lab()).into_iter().flat_map(formats).collect());
-    let files = prop_oneof![3 => texts.prop_map(String::into_bytes), 1 => vec(any::<u8>(), 0..200)];
-    proptest!(proptest_config(1_000), |(bytes in files)| try_file(&bytes));
 }
 
 fn try_lesson(lesson: &str) {
@@ -144,14 +118,14 @@ fn try_lesson(lesson: &str) {
 }
 
 /// Checks that a link either decodes to a run spec that round-trips, or gives an error message.
-fn try_link(text: &str) {
+pub fn try_link(text: &str) {
     match link::decode_link(text) {
         Ok(run) => assert_eq!(run.to_string().parse().as_ref(), Ok(&run), "{text}"),
         Err(error) => assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{text}"),
     }
 }
 
-fn try_file(bytes: &[u8]) {
+pub fn try_file(bytes: &[u8]) {
     if let Err(error) = import::spec_from_bytes(bytes) {
         assert!(Lang::ALL.iter().all(|&lang| !error.message(lang).is_empty()), "{bytes:?}");
     }
@@ -167,7 +141,7 @@ fn packed_link(text: &str) -> String {
 }
 
 /// Opening incrementally must return promptly, even for valid specs that demand the maximum work.
-fn expensive_specs_open_incrementally(lab: &'static Lab) {
+pub fn expensive_specs_open_incrementally(lab: &'static Lab) {
     let all: Vec<String> = variants(lab)
         .flat_map(|variant| {
             let head = format!("{}:{};r1;s4", lab.id, variant.info().id);
@@ -182,8 +156,7 @@ fn expensive_specs_open_incrementally(lab: &'static Lab) {
         })
         .collect();
     for text in &all {
-        let session = faultscope_labs::catalogue::open_incrementally(text)
-            .unwrap_or_else(|error| panic!("{text:.120}: {error:?}"));
+        let session = open_incrementally(lab, text).unwrap_or_else(|error| panic!("{text:.120}: {error:?}"));
         assert!(session.len() <= OPEN_STEP_BUDGET, "{text:.120}: {} steps at once", session.len());
     }
 }

@@ -1,44 +1,37 @@
 //! Golden tests, which ensure that existing links keep replaying identically.
 //!
-//! Each line of `tests/golden/LAB.txt` holds a run's fingerprint, digests of its English log, Chinese log,
+//! Each line of a lab's `tests/data/golden.txt` holds a run's fingerprint, digests of its English log, Chinese log,
 //! node states and diagrams, and its run spec. To update the files, run
-//! `cargo test-native --test conformance golden::` with one of:
+//! `cargo test -p lab-ID golden:: -- --include-ignored` with one of:
 //!
 //! - `UPDATE_GOLDEN=1`, which accepts changed logs and diagrams, and adds runs for new variants.
 //! - `UPDATE_GOLDEN=behavior`, which also accepts changed fingerprints and states. Existing links then replay
 //!   differently, so the changelog must say why.
 //!
-//! Neither changes or removes a run spec. `INSTA_UPDATE=always` updates the readable logs, `LAB.snap`.
+//! Neither changes or removes a run spec. `INSTA_UPDATE=always` updates the readable log, `event_log.snap`.
 
 use std::fs;
-use std::path::PathBuf;
 
 use faultscope_framework::render::export;
 use faultscope_framework::render::export::{format_fingerprint, states};
-use faultscope_framework::run::link;
 use faultscope_scene::Theme;
 use faultscope_sim::StableHasher;
 
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(runs_are_unchanged),
-    once!(every_file_belongs_to_a_lab),
-    once!(bad_lines_are_rejected),
-    once!(packed_links_are_unchanged),
-    per_lab!(event_log_matches_snapshot),
-];
-
 /// The virtual duration of each run, in microseconds.
 const UNTIL_US: u64 = 3_000_000;
+
 const MAX_STEPS: u64 = 4_000;
+
 const SEEDS: [u64; 3] = [1, 2, 3];
+
 /// The number of points at which each run is rendered.
 const DIAGRAM_SAMPLES: u64 = 3;
 
 /// The changes that may be written to a golden file. Each level includes the previous ones.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
-enum GoldenUpdateLevel {
+pub enum GoldenUpdateLevel {
     Nothing,
     Presentation,
     Behavior,
@@ -64,11 +57,7 @@ const COLUMNS: [(&str, GoldenUpdateLevel); 5] = [
     ("diagrams", GoldenUpdateLevel::Presentation),
 ];
 
-fn golden_dir() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden")
-}
-
-fn digest(bytes: &[u8]) -> String {
+pub fn digest(bytes: &[u8]) -> String {
     let mut hasher = StableHasher::new(0);
     std::hash::Hasher::write(&mut hasher, bytes);
     format_fingerprint(std::hash::Hasher::finish(&hasher))
@@ -110,10 +99,9 @@ fn render_diagrams(session: &mut Session) -> String {
 }
 
 /// Computes a run's digests in the order of [`COLUMNS`].
-fn compute_digests(spec: &str) -> Result<[String; 5], String> {
+pub fn compute_digests(lab: &'static Lab, spec: &str) -> Result<[String; 5], String> {
     let run: RunSpec = spec.parse().map_err(|error| format!("cannot open {spec}: {error:?}"))?;
-    let mut session =
-        faultscope_labs::open_spec(&run).map_err(|error| format!("cannot open {spec}: {error:?}"))?;
+    let mut session = Session::open(lab, &run).map_err(|error| format!("cannot open {spec}: {error:?}"))?;
     session.play_ahead(UNTIL_US, MAX_STEPS);
     Ok([
         format_fingerprint(session.run().head().world.fingerprint()),
@@ -125,7 +113,7 @@ fn compute_digests(spec: &str) -> Result<[String; 5], String> {
 }
 
 /// Replays every line of a golden file and returns the up-to-date lines, or the changes that `update` forbids.
-fn replay_stored(stored: &str, update: GoldenUpdateLevel) -> Result<String, String> {
+pub fn replay_stored(lab: &'static Lab, stored: &str, update: GoldenUpdateLevel) -> Result<String, String> {
     let (mut current, mut changes) = (String::new(), Vec::new());
     let mut specs = BTreeSet::new();
     for line in stored.lines() {
@@ -136,7 +124,7 @@ fn replay_stored(stored: &str, update: GoldenUpdateLevel) -> Result<String, Stri
         if !specs.insert(spec) {
             return Err(format!("duplicate run: {spec}"));
         }
-        let actual = compute_digests(spec)?;
+        let actual = compute_digests(lab, spec)?;
         for (index, (column, required)) in COLUMNS.into_iter().enumerate() {
             if actual[index] != expected[index] && update < required {
                 changes.push(format!("{column} changed: {spec}"));
@@ -147,14 +135,14 @@ fn replay_stored(stored: &str, update: GoldenUpdateLevel) -> Result<String, Stri
     if changes.is_empty() { Ok(current) } else { Err(changes.join("\n")) }
 }
 
-fn runs_are_unchanged(lab: &'static Lab) {
-    let (update, path) = (GoldenUpdateLevel::from_env(), golden_dir().join(format!("{}.txt", lab.id)));
+pub fn runs_are_unchanged(lab: &'static Lab) {
+    let (update, path) = (GoldenUpdateLevel::from_env(), data_dir(lab).join("golden.txt"));
     let stored = if path.exists() {
         fs::read_to_string(&path).expect("the golden file should be readable")
     } else {
         String::new()
     };
-    let mut current = replay_stored(&stored, update).unwrap_or_else(|problems| {
+    let mut current = replay_stored(lab, &stored, update).unwrap_or_else(|problems| {
         panic!("{problems}\nIf this is intended, see UPDATE_GOLDEN in {}", file!())
     });
     for variant in variants(lab) {
@@ -168,68 +156,24 @@ fn runs_are_unchanged(lab: &'static Lab) {
         );
         for seed in SEEDS {
             let spec = trial(lab, variant, seed, UNTIL_US).spec().to_string();
-            let digests = compute_digests(&spec).expect("the generated run should open");
+            let digests = compute_digests(lab, &spec).expect("the generated run should open");
             current += &format!("{} {spec}\n", digests.join(" "));
         }
     }
     if update != GoldenUpdateLevel::Nothing {
+        fs::create_dir_all(data_dir(lab)).expect("the folder should be writable");
         fs::write(path, current).expect("the golden file should be writable");
     }
 }
 
-/// Removing or renaming a lab would otherwise leave its links unchecked.
-fn every_file_belongs_to_a_lab() {
-    for entry in fs::read_dir(golden_dir()).expect("the golden directory should be readable") {
-        let path = entry.expect("the directory entry should be readable").path();
-        let id = path.file_prefix().and_then(|prefix| prefix.to_str());
-        assert!(id.and_then(faultscope_labs::lab).is_some(), "{} belongs to no lab", path.display());
-    }
-}
-
-fn bad_lines_are_rejected() {
-    let spec = "raft:basic;r1;s1;servers=3;clients=0";
-    let digests = compute_digests(spec).expect("the run spec should open");
-    let line = format!("{} {spec}\n", digests.join(" "));
-    assert_eq!(replay_stored(&line, GoldenUpdateLevel::Nothing).as_ref(), Ok(&line));
-    for (stored, problem) in [
-        (line.repeat(2), "duplicate"),
-        (line.replace("basic", "deleted"), "cannot open"),
-        (spec.to_owned(), "malformed"),
-    ] {
-        assert!(replay_stored(&stored, GoldenUpdateLevel::Behavior).expect_err(problem).starts_with(problem));
-    }
-    for (digest, is_behavior) in digests.iter().zip([true, false, false, true, false]) {
-        let stale = line.replace(digest, "0");
-        assert!(replay_stored(&stale, GoldenUpdateLevel::Nothing).is_err());
-        assert_eq!(replay_stored(&stale, GoldenUpdateLevel::Presentation).is_err(), is_behavior);
-        assert_eq!(replay_stored(&stale, GoldenUpdateLevel::Behavior).as_ref(), Ok(&line));
-    }
-}
-
-/// Each line of `packed_links.txt` holds a `z1.` link and its run spec. The format is frozen, so the file must
-/// never be regenerated.
-fn packed_links_are_unchanged() {
-    let lines = include_str!("../packed_links.txt").lines();
-    let vectors: Vec<_> = lines.filter_map(|line| line.split_once(' ')).collect();
-    assert_eq!(vectors.len(), 3);
-    for (packed, spec) in vectors {
-        assert_eq!(link::decompress(packed), Ok(Some(spec.to_owned())));
-        assert_eq!(link::encode_link(&spec.parse().expect("the run spec should parse")), packed);
-        // After the prefix and the two-byte length, character 6 encodes checksum bits only.
-        let mut corrupt = packed.to_owned();
-        corrupt.replace_range(6..7, if &packed[6..7] == "A" { "B" } else { "A" });
-        assert!(link::decompress(&corrupt).is_err(), "a wrong checksum should be rejected");
-    }
-}
-
 /// A digest shows only that a log changed; this snapshot of its first steps shows how.
-fn event_log_matches_snapshot(lab: &'static Lab) {
+pub fn event_log_matches_snapshot(lab: &'static Lab) {
     let spec = RunSpec::new(lab.id, lab.variants[0].info().id);
-    let mut session = faultscope_labs::open_spec(&spec).expect("the run spec should open");
+    let mut session = Session::open(lab, &spec).expect("the run spec should open");
     session.play_ahead(UNTIL_US, MAX_STEPS);
     let log: String = render_log(&session, Lang::En).split_inclusive('\n').take(40).collect();
     let mut settings = insta::Settings::clone_current();
-    settings.set_snapshot_path(golden_dir());
+    settings.set_snapshot_path(data_dir(lab));
     settings.set_prepend_module_to_snapshot(false);
-    settings.bind(|| insta::assert_snapshot!(lab.id, log, &spec.to_string()));
+    settings.bind(|| insta::assert_snapshot!("event_log", log, &spec.to_string()));
 }

@@ -6,20 +6,6 @@ use faultscope_sim::{KeyedRandom, NodePosition};
 
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(diagrams_are_legible),
-    per_lab!(small_diagrams_keep_each_nodes_data),
-    per_lab!(small_diagrams_never_cut_off_a_value),
-    once!(small_diagrams_keep_the_main_values),
-    once!(playground_services_and_large_clusters_are_legible),
-    once!(playground_raft_is_legible),
-    per_lab!(uniquely_named_nodes_do_not_show_their_ids),
-    per_lab!(diagrams_aggregate_at_the_largest_settings),
-    per_lab!(diagrams_are_the_same_after_seeking_back),
-    per_lab!(diagrams_with_dragged_nodes_are_legible),
-    per_lab!(node_positions_survive_links_and_undo),
-];
-
 const UNTIL_US: u64 = 4_000_000;
 
 /// Diagram sizes from a desktop down to a 360 × 640 phone, a phone in landscape and a 300-pixel embed.
@@ -34,12 +20,11 @@ const VIEWPORTS: [(ScreenClass, f64, f64); 8] = [
     (ScreenClass::Miniature, 304.0, 190.0),
 ];
 
-fn diagrams_are_legible(lab: &'static Lab) {
+pub fn diagrams_are_legible(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     for variant in variants(lab) {
         let spec = trial(lab, variant, 3, UNTIL_US).spec();
-        let mut session =
-            faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let mut session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         session.play_ahead(UNTIL_US, 100_000);
         let last = session.len();
         let intervals = 60;
@@ -63,49 +48,15 @@ fn diagrams_are_legible(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
-fn playground_services_and_large_clusters_are_legible() {
-    let source = "export function onMessage(node, msg) {
-        if (msg.src[0] !== 'c') return;
-        for (const service of ['seq-kv', 'lin-kv', 'lww-kv']) {
-            node.send(service, { type: 'write', key: `a long key of ${node.id}`, value: msg });
-            node.send(service, { type: 'read', key: 'a long key of n1' });
-        }
-        node.reply(msg, { type: `${msg.body.type}_ok`, value: 0 });
-    }";
-    let code =
-        faultscope_framework::lab::code_setting::encode(source).expect("the program should fit a link");
-    for servers in [1, 3, 5, 9, 25] {
-        let spec = format!("playground:g-counter;r1;s1;servers={servers};code={code};@900000crash.n1");
-        let mut session = faultscope_labs::open(&spec).expect("the run should open");
-        session.advance(1_000_000, 1_000);
-        assert_eq!(layout_problems(&session, session.now_us(), true), [], "{servers} servers");
-    }
-}
-
-/// The other checks run the starter, which neither replicates entries nor loads snapshots.
-fn playground_raft_is_legible() {
-    for servers in [1, 3, 4, 7, 25] {
-        let faults = "@1000000cut.n1;@1500000crash.n1;@1800000restart.n1;@2000000heal";
-        let spec =
-            format!("playground:raft;r1;s1;servers={servers};code=solution;think_us=1000-2000;{faults}");
-        let mut session = faultscope_labs::open(&spec).expect("the run should open");
-        session.seek_step(0);
-        for at_us in [1_400_000, 1_700_000, 2_100_000] {
-            session.advance(at_us, 1_000);
-            assert_eq!(layout_problems(&session, session.now_us(), true), [], "{spec};t{}", session.step());
-        }
-    }
-}
-
 /// Diagram sizes in a 346-pixel embed, a 700-pixel embed without and with a lesson, and a phone in landscape.
 const SMALL_SIZES: [(f64, f64); 5] =
     [(346.0, 351.0), (636.0, 424.0), (462.0, 587.0), (367.0, 342.0), (431.0, 342.0)];
 
 /// A box that has data in a large diagram is never left empty in a small one, and no text is scaled down.
-fn small_diagrams_keep_each_nodes_data(lab: &'static Lab) {
+pub fn small_diagrams_keep_each_nodes_data(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     for spec in [lab.opening.to_owned(), format!("{};r1;s1", qualified_name(lab, lab.variants[0]))] {
-        let mut session = faultscope_labs::open(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let mut session = open_link(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         for (now_us, lang) in
             [300_000, 700_000, 1_500_000].into_iter().flat_map(|at| Lang::ALL.map(|it| (at, it)))
         {
@@ -133,12 +84,13 @@ fn small_diagrams_keep_each_nodes_data(lab: &'static Lab) {
 }
 
 /// Diagram sizes in a narrow embed, a short one, a wide one and a phone.
-const EMBED_SIZES: [(f64, f64); 4] = [(346.0, 400.0), (420.0, 300.0), (700.0, 400.0), (390.0, 480.0)];
+pub const EMBED_SIZES: [(f64, f64); 4] = [(346.0, 400.0), (420.0, 300.0), (700.0, 400.0), (390.0, 480.0)];
+
 /// A size at which diagrams show all their data.
-const FULL_SIZE: (f64, f64) = (1_000.0, 600.0);
+pub const FULL_SIZE: (f64, f64) = (1_000.0, 600.0);
 
 /// Returns the texts of the diagram at the session's cursor, each with its hit target.
-fn texts(session: &Session, (width, height): (f64, f64), lang: Lang) -> Vec<(HitTarget, String)> {
+pub fn texts(session: &Session, (width, height): (f64, f64), lang: Lang) -> Vec<(HitTarget, String)> {
     let options = RenderOptions { width, height, lang, now_us: session.now_us(), ..RenderOptions::default() };
     let scene = render(session, &options);
     let texts = scene.marks().filter_map(|mark| match &mark.shape {
@@ -149,8 +101,8 @@ fn texts(session: &Session, (width, height): (f64, f64), lang: Lang) -> Vec<(Hit
 }
 
 /// Text refers to such a node by its name alone, so its id in the diagram would be a second name.
-fn uniquely_named_nodes_do_not_show_their_ids(lab: &'static Lab) {
-    let mut session = faultscope_labs::open(lab.opening).expect("the opening scenario should open");
+pub fn uniquely_named_nodes_do_not_show_their_ids(lab: &'static Lab) {
+    let mut session = open_link(lab, lab.opening).expect("the opening scenario should open");
     session.advance(700_000, 20_000);
     for size in [(390.0, 300.0), (431.0, 342.0), FULL_SIZE] {
         let texts = texts(&session, size, Lang::En);
@@ -163,7 +115,7 @@ fn uniquely_named_nodes_do_not_show_their_ids(lab: &'static Lab) {
 }
 
 /// Truncation never keeps a caption while cutting off its value, as in "φ =…".
-fn small_diagrams_never_cut_off_a_value(lab: &'static Lab) {
+pub fn small_diagrams_never_cut_off_a_value(lab: &'static Lab) {
     let has_value = |text: &str| text.contains(|ch: char| ch.is_ascii_digit() || ch == '✓');
     let mut problems = BTreeMap::new();
     for variant in variants(lab) {
@@ -195,56 +147,6 @@ fn small_diagrams_never_cut_off_a_value(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
-/// Values that must be shown at every size. Each entry has a run spec, a time in microseconds, a substring that
-/// identifies the value's text in the full diagram, and the alternative substrings for a small diagram.
-const MAIN_VALUES: [(&str, u64, &str, &[&str]); 15] = [
-    ("detector:phi;r1;s1", 1_500_000, "φ =", &["φ"]),
-    ("detector:heartbeat;r1;s1", 700_000, "timeout ", &[" ms"]),
-    ("queue:acks-all;r1;s1;partitions=2;consumers=2", 1_500_000, "lag ", &["lag "]),
-    ("queue:work-queue;r1;s1", 1_500_000, " done", &[" done"]),
-    ("balance:weighted;r1;s1;clients=3", 1_500_000, "% of traffic", &["%"]),
-    ("balance:weighted;r1;s1;clients=3", 1_500_000, " OK", &[" OK"]),
-    ("raft:basic;r1;s1;clients=0;@300000do.n1.write.x.7", 500_000, "x=7", &["x=7"]),
-    ("raft:fixed-timeout;r1;s1", 3_000_000, "term ", &["term ", "T"]),
-    ("paxos:multi;r1;s1;acceptors=5", 1_500_000, ".n", &[".n"]),
-    ("replication:quorum-ack;r1;s1;standbys=3", 700_000, "epoch ", &["epoch ", "E"]),
-    ("quorum:strict;r1;s1;servers=4;clients=3", 700_000, "v", &["v"]),
-    ("lock:ttl-fenced;r1;s1;clients=2;work_us=150000", 700_000, " · token", &[" · ", "token"]),
-    ("lock:none;r1;s1", 1_500_000, " lost", &[" lost"]),
-    ("mapreduce:mapreduce;r1;s1;jobs=1;pause_us=120000;latency_us=8000-16000", 250_000, "reduces ", &["/"]),
-    ("mapreduce:one-rack;r1;s1", 1_500_000, "only rack", &["only rack"]),
-];
-
-/// Each of the [`MAIN_VALUES`] appears with the same number, and as often, at every size.
-fn small_diagrams_keep_the_main_values() {
-    let last_number = |text: &str| {
-        let mut numbers = text.rsplit(|ch: char| !ch.is_ascii_digit() && ch != '.');
-        numbers.find(|number| !number.is_empty()).map(str::to_owned)
-    };
-    let mut problems = Vec::new();
-    for (spec, now_us, full_part, small_parts) in MAIN_VALUES {
-        let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-        session.advance(now_us, 100_000);
-        let values = |size, parts: &[&str]| -> Vec<String> {
-            let texts = texts(&session, size, Lang::En).into_iter();
-            let matching = texts.filter(|(target, text)| {
-                !matches!(target, HitTarget::Message(_)) && parts.iter().any(|part| text.contains(part))
-            });
-            matching.filter_map(|(_, text)| last_number(&text)).collect()
-        };
-        let expected = values(FULL_SIZE, &[full_part]);
-        assert!(!expected.is_empty(), "{spec} does not show {full_part:?}");
-        for size in EMBED_SIZES {
-            let shown = values(size, small_parts);
-            let count = |values: &[String], value| values.iter().filter(|other| *other == value).count();
-            if expected.iter().any(|value| count(&shown, value) < count(&expected, value)) {
-                problems.push(format!("{spec} at {size:?}: {full_part:?} is {shown:?}, not {expected:?}"));
-            }
-        }
-    }
-    assert!(problems.is_empty(), "{problems:#?}");
-}
-
 /// Returns whether a node has a widget, or a status in addition to its name and id.
 fn has_data(scene: &Scene, id: NodeId) -> bool {
     let marks =
@@ -259,7 +161,7 @@ fn is_disc(scene: &Scene, id: NodeId) -> bool {
 }
 
 /// Raises each setting that adds nodes to its maximum, alone and then together with the earlier ones.
-fn diagrams_aggregate_at_the_largest_settings(lab: &'static Lab) {
+pub fn diagrams_aggregate_at_the_largest_settings(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     for variant in variants(lab) {
         let base = format!("{};r1;s1", qualified_name(lab, variant));
@@ -303,7 +205,7 @@ fn diagrams_aggregate_at_the_largest_settings(lab: &'static Lab) {
 }
 
 /// A diagram, including its recorded history, depends only on the step and not on how it was reached.
-fn diagrams_are_the_same_after_seeking_back(lab: &'static Lab) {
+pub fn diagrams_are_the_same_after_seeking_back(lab: &'static Lab) {
     for variant in variants(lab) {
         let spec = trial(lab, variant, 2, UNTIL_US).spec();
         let mut session = Session::at_start(lab, &spec).expect("the run should open");
@@ -328,7 +230,7 @@ fn diagrams_are_the_same_after_seeking_back(lab: &'static Lab) {
 }
 
 /// Renders the current state in every viewport and language, and returns `(viewport, problem)` pairs.
-pub(crate) fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -> Vec<(String, String)> {
+pub fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -> Vec<(String, String)> {
     let mut problems = Vec::new();
     for (class, width, height) in VIEWPORTS {
         for lang in Lang::ALL {
@@ -346,13 +248,12 @@ pub(crate) fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -
 const LAYOUTS: u64 = 6;
 
 /// The random layouts include nodes dragged onto each other or out of view.
-fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
+pub fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     let mut rendered = 0;
     for variant in variants(lab) {
         let spec = trial(lab, variant, 5, UNTIL_US).spec();
-        let mut session =
-            faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let mut session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         session.play_ahead(UNTIL_US, 100_000);
         for sample in 1..=6 {
             session.seek_step(session.len() * sample / 6);
@@ -388,9 +289,9 @@ fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
 }
 
 /// Node positions are stored in the link and take part in undo.
-fn node_positions_survive_links_and_undo(lab: &'static Lab) {
+pub fn node_positions_survive_links_and_undo(lab: &'static Lab) {
     let mut session =
-        faultscope_labs::open(lab.preview_spec).unwrap_or_else(|error| panic!("{}: {error:?}", lab.id));
+        open_link(lab, lab.preview_spec).unwrap_or_else(|error| panic!("{}: {error:?}", lab.id));
     let first = session.world().nodes().map(|node| node.id).next().expect("the run should have a node");
     let original = session.spec();
     session.set_node_positions(vec![(first, 100, 200)], false);
@@ -398,7 +299,7 @@ fn node_positions_survive_links_and_undo(lab: &'static Lab) {
     session.set_node_positions(vec![(first, 300, 420)], true);
     session.set_node_positions(vec![(first, 300, 420)], false);
     let link = session.link();
-    let opened = faultscope_labs::open(&link).unwrap_or_else(|error| panic!("{link}: {error:?}"));
+    let opened = open_link(lab, &link).unwrap_or_else(|error| panic!("{link}: {error:?}"));
     assert_eq!(opened.node_positions(), [(first, 300, 420)], "{link}");
     assert_eq!(opened.spec(), session.spec(), "{link}");
     assert!(

@@ -6,16 +6,14 @@ use faultscope_scene::{HitTarget, Scene};
 
 use crate::prelude::*;
 
-pub(crate) const CHECKS: &[Check] =
-    &[per_lab!(lessons_label_their_messages), once!(crowd_has_a_label_for_each_type)];
-
 const FRAME_US: u64 = 50_000;
+
 /// The sizes of the diagram during a lesson, on a laptop and on a phone.
 const SIZES: [(f64, f64); 2] = [(870.0, 511.0), (390.0, 354.0)];
 
 /// For how long the viewer could see one foreground message that is not dimmed. Times are real, in microseconds.
 #[derive(Default)]
-struct Sighting {
+pub struct Sighting {
     name: &'static str,
     /// The time in flight, apart from any for which the cursor stood at its departure.
     traveling_us: u64,
@@ -26,8 +24,8 @@ struct Sighting {
 
 /// What the viewer saw of one step.
 #[derive(Default)]
-struct Viewing {
-    messages: BTreeMap<u64, Sighting>,
+pub struct Viewing {
+    pub messages: BTreeMap<u64, Sighting>,
     /// For each type, the real time for which one was travelling and for which one was identified, in microseconds.
     types: BTreeMap<&'static str, (u64, u64)>,
 }
@@ -107,7 +105,7 @@ impl Viewing {
 }
 
 /// Plays every step at each size. Returns a description of each, with what was seen of it.
-fn view_lesson(lab: &'static Lab, text: &str) -> Vec<(String, Viewing)> {
+pub fn view_lesson(lab: &'static Lab, text: &str) -> Vec<(String, Viewing)> {
     let lesson = Lesson::parse(text).expect("the lesson should parse");
     let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson should open");
     let mut viewings = Vec::new();
@@ -122,7 +120,7 @@ fn view_lesson(lab: &'static Lab, text: &str) -> Vec<(String, Viewing)> {
     viewings
 }
 
-fn assert_legible(viewings: &[(String, Viewing)]) {
+pub fn assert_legible(viewings: &[(String, Viewing)]) {
     let describe = |(place, viewing): &(String, Viewing)| {
         let faults = viewing.faults();
         (!faults.is_empty()).then(|| format!("{place}: {}", faults.join("; ")))
@@ -131,18 +129,7 @@ fn assert_legible(viewings: &[(String, Viewing)]) {
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
 }
 
-fn lessons_label_their_messages(lab: &'static Lab) {
+pub fn lessons_label_their_messages(lab: &'static Lab) {
     let lessons = lab.lessons.iter();
     assert_legible(&lessons.flat_map(|source| view_lesson(lab, source.text)).collect::<Vec<_>>());
-}
-
-/// All nine servers campaign at once, which puts 72 requests in flight.
-fn crowd_has_a_label_for_each_type() {
-    let fire = (1..=9).map(|server| format!("  do fire.n{server}.0\n")).collect::<Vec<_>>().concat();
-    let text = format!(
-        "run raft:basic;r1;s1;servers=9;clients=0\nstep\n  until time >= 1ms\n{fire}  until time >= 80ms\n  text: Votes.\n"
-    );
-    let viewings = view_lesson(crate::reference_lab(), &text);
-    assert!(viewings.iter().all(|(_, viewing)| viewing.messages.len() > 72));
-    assert_legible(&viewings);
 }

@@ -1,40 +1,22 @@
 //! Tests of lessons, and of the event, state and history exports.
 
 use std::fs;
-use std::path::Path;
 
-use faultscope_framework::lab::LessonSource;
-use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::render::{export, lesson_review};
 use faultscope_framework::run::lesson::{LessonErrorKind, PlayedBeat, unchecked_numerals};
 use faultscope_framework::run::predicate::RenamedField;
 use faultscope_framework::run::session::PredicateError;
+use faultscope_lab::LessonSource;
+use faultscope_lab::i18n::LocalizedText;
 
+use super::has_workload;
 use super::layout::layout_problems;
-use super::{has_workload, reference_lab};
 use crate::prelude::*;
-
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(every_lesson_passes),
-    per_lab!(core_lessons_are_written_as_beats),
-    per_lab!(lessons_have_a_recap_and_no_unchecked_numerals),
-    per_lab!(handouts_have_every_placeholder_filled),
-    once!(lesson_player_checks_claims_and_goals),
-    per_lab!(renamed_fields_are_rejected_with_their_new_name),
-    per_lab!(renamed_fields_are_gone_from_states),
-    per_lab!(authors_names_appear_in_text_and_diagram),
-    per_lab!(correct_answers_vary_in_position),
-    per_lab!(quoted_names_match_ui_titles),
-    per_lab!(lesson_files_and_lists_agree),
-    per_lab!(event_export_is_complete_and_causal),
-    per_lab!(partial_state_agrees_with_state),
-    per_lab!(state_and_history_exports_are_consistent),
-];
 
 const UNTIL_US: u64 = 3_000_000;
 
-fn authors_names_appear_in_text_and_diagram(lab: &'static Lab) {
+pub fn authors_names_appear_in_text_and_diagram(lab: &'static Lab) {
     let mut missing = Vec::new();
     for (source, built_in) in lessons(lab).filter(|(source, _)| source.is_core) {
         let name = |node: &str| {
@@ -59,7 +41,7 @@ fn authors_names_appear_in_text_and_diagram(lab: &'static Lab) {
     assert!(missing.is_empty(), "the diagram lacks the name: {missing:?}");
 }
 
-fn lessons_have_a_recap_and_no_unchecked_numerals(lab: &'static Lab) {
+pub fn lessons_have_a_recap_and_no_unchecked_numerals(lab: &'static Lab) {
     let mut problems = Vec::new();
     for (source, lesson) in lessons(lab) {
         if lesson.recap.len() != 2 {
@@ -72,7 +54,7 @@ fn lessons_have_a_recap_and_no_unchecked_numerals(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
-fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
+pub fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
     for (source, lesson) in lessons(lab) {
         for lang in Lang::ALL {
             let options = RenderOptions { lang, ..RenderOptions::default() };
@@ -87,7 +69,7 @@ fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
 }
 
 /// [`every_lesson_passes`] checks the number and length of the beats.
-fn core_lessons_are_written_as_beats(lab: &'static Lab) {
+pub fn core_lessons_are_written_as_beats(lab: &'static Lab) {
     let mut missing = Vec::new();
     for (source, lesson) in lessons(lab).filter(|(source, _)| source.is_core) {
         let steps = lesson.steps.iter().filter(|step| !step.has_beats);
@@ -96,7 +78,7 @@ fn core_lessons_are_written_as_beats(lab: &'static Lab) {
     assert!(missing.is_empty(), "these steps have no beats: {missing:#?}");
 }
 
-fn every_lesson_passes(lab: &'static Lab) {
+pub fn every_lesson_passes(lab: &'static Lab) {
     let mut problems = Vec::new();
     for source in lab.lessons {
         let name = format!("{}/{}", lab.id, source.id);
@@ -121,7 +103,7 @@ fn verify_lesson(
         problems.push(format!("{}/{id} does not end with a goal", lab.id));
     }
     // Play to the end, verifying each goal, then step back and check that every state is reproduced.
-    let (mut session, mut player) = faultscope_labs::catalogue::start_lesson(lesson)?;
+    let (mut session, mut player) = Player::new(lab, lesson)?;
     let mut positions = vec![(session.step(), session.world().fingerprint())];
     while player.next(&mut session)? {
         player.verify_goal(&session)?;
@@ -202,7 +184,7 @@ fn is_visible_on_phone(session: &Session, label: &str) -> bool {
     scene.marks().any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == label))
 }
 
-fn renamed_fields_are_rejected_with_their_new_name(lab: &'static Lab) {
+pub fn renamed_fields_are_rejected_with_their_new_name(lab: &'static Lab) {
     let predicate = |name: &str| {
         let (path, value) = name.split_once('=').unwrap_or((name, "1"));
         format!("n1.{} = {value}", path.replace('*', "0"))
@@ -233,7 +215,7 @@ fn renamed_fields_are_rejected_with_their_new_name(lab: &'static Lab) {
 }
 
 /// A key or value that is both listed as renamed and still in use could not be tested by any lesson.
-fn renamed_fields_are_gone_from_states(lab: &'static Lab) {
+pub fn renamed_fields_are_gone_from_states(lab: &'static Lab) {
     fn contains(state: &Value, path: &[&str], value: Option<&str>) -> bool {
         match (path, state) {
             ([], _) => value.is_none_or(|value| state == value),
@@ -244,7 +226,7 @@ fn renamed_fields_are_gone_from_states(lab: &'static Lab) {
     }
     for variant in variants(lab) {
         let spec = trial(lab, variant, 1, 3_000_000).spec();
-        let mut session = faultscope_labs::open_spec(&spec).expect("the run should open");
+        let mut session = Session::open(lab, &spec).expect("the run should open");
         session.play_ahead(3_000_000, 1_000);
         session.run().replay(1, session.len(), |sim_state, step| {
             let Some(node) = step.node.and_then(|id| sim_state.world.node(id)) else { return };
@@ -260,60 +242,8 @@ fn renamed_fields_are_gone_from_states(lab: &'static Lab) {
     }
 }
 
-/// Exercises actions, claims, goals, errors and navigation with a lab-independent lesson.
-fn lesson_player_checks_claims_and_goals() {
-    let lab = reference_lab();
-    let variant = lab.variants[0];
-    let run = format!("{}:{};r1;s5", lab.id, variant.info().id);
-    let lesson = |lines: &str| {
-        let head = format!("story x\ntitle\n  en: X\n  zh: 测试\nrun {run}\n");
-        Lesson::parse(&format!("{head}step\n{lines}\n  en: {{N}}\n  zh: 测试\n"))
-            .unwrap_or_else(|error| panic!("{error}"))
-    };
-    let verdict = |lines: &str| {
-        Player::verify(lab, &lesson(lines)).map_err(|error| (error.line, error.is_failed_claim()))
-    };
-    let crash = "  until event deliver at n1 as N\n  do crash.$N\n  claim $N.status = down";
-    assert_eq!(verdict(crash), Ok(()));
-    assert_eq!(verdict(&format!("{crash}\n  claim n2.status = down")), Err((10, true)));
-    assert_eq!(
-        verdict(&format!("{crash}\n  until n1.status = up")),
-        Err((10, true)),
-        "the condition never holds"
-    );
-    assert_eq!(verdict(&format!("{crash}\n  until broken no-such-property")), Err((10, false)));
-    assert_eq!(verdict("  do crash.n99"), Err((7, false)));
-    let goal = |allowed: u32, reach: &str| {
-        format!(
-            "{crash}\n  goal\n    reach {reach}\n    within 2s\n    allow crash {allowed}\n    solve do crash.n2\n    solve do restart.n2\n    solve do crash.n2"
-        )
-    };
-    assert_eq!(
-        verdict(&goal(2, "n2.status = down and not time >= 3s")),
-        Ok(()),
-        "restarts do not count against the budget"
-    );
-    assert_eq!(verdict(&goal(1, "n2.status = down")), Err((10, true)), "over budget");
-    assert_eq!(verdict(&goal(2, "n3.status = down")), Err((10, true)), "not reached");
-    assert_eq!(verdict(&goal(2, "n1.status = down")), Err((10, true)), "reached already");
-
-    let (mut session, mut player) =
-        faultscope_labs::catalogue::start_lesson(&lesson(crash)).expect("the lesson's run should open");
-    assert_eq!((player.position(), player.narration(Lang::En)), (None, "X".to_owned()));
-    assert_eq!(player.next(&mut session), Ok(true));
-    assert_eq!((player.position(), player.narration(Lang::En)), (Some(0), "n1".to_owned()));
-    let before = session.spec();
-    session.apply_action(Action::Heal).expect("the action should be accepted");
-    assert_ne!(session.spec(), before);
-    player.restore(&mut session).expect("the lesson's run should be restored");
-    assert_eq!(session.spec(), before, "restoring should return to the lesson's state");
-    assert_eq!(player.next(&mut session), Ok(false));
-    assert_eq!(player.back(&mut session), Ok(true));
-    assert_eq!((player.position(), session.step()), (None, 0));
-}
-
 /// A predictable position would let learners answer without reading.
-fn correct_answers_vary_in_position(lab: &'static Lab) {
+pub fn correct_answers_vary_in_position(lab: &'static Lab) {
     let mut positions: BTreeMap<usize, usize> = BTreeMap::new();
     for (_, lesson) in lessons(lab) {
         for question in lesson.steps.iter().filter_map(|step| step.question.as_ref()) {
@@ -330,7 +260,7 @@ fn correct_answers_vary_in_position(lab: &'static Lab) {
 }
 
 /// Every quoted name in a lesson matches a title in the UI.
-fn quoted_names_match_ui_titles(lab: &'static Lab) {
+pub fn quoted_names_match_ui_titles(lab: &'static Lab) {
     let mut unknown = BTreeSet::new();
     for (source, lesson) in lessons(lab) {
         for lang in Lang::ALL {
@@ -384,21 +314,12 @@ fn ui_titles(lab: &Lab, lang: Lang) -> BTreeSet<&'static str> {
 }
 
 /// An unlisted lesson file would go untested, and a misnamed one could not be found.
-fn lesson_files_and_lists_agree(lab: &'static Lab) {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(lab.id).join("lessons");
-    let files: BTreeSet<String> = fs::read_dir(&folder)
-        .map(|entries| {
-            entries
-                .map(|entry| {
-                    entry
-                        .expect("the directory entry should be readable")
-                        .file_name()
-                        .to_string_lossy()
-                        .into_owned()
-                })
-                .collect()
-        })
-        .unwrap_or_default();
+pub fn lesson_files_and_lists_agree(lab: &'static Lab) {
+    let folder = lab_dir(lab).join("lessons");
+    let entries = fs::read_dir(&folder).expect("the lab should have a folder of lessons");
+    let names = entries.map(|entry| entry.expect("the directory entry should be readable").file_name());
+    let mut files: BTreeSet<String> = names.map(|name| name.to_string_lossy().into_owned()).collect();
+    files.retain(|name| name != "chapter.i18n" && *name != format!("{}.narrator", lab.id));
     let listed: BTreeSet<String> = lab.lessons.iter().map(|lesson| format!("{}.lesson", lesson.id)).collect();
     assert_eq!(files, listed, "{}", folder.display());
 }
@@ -412,20 +333,20 @@ fn capture_json_lines(write: impl FnOnce(&mut Vec<u8>) -> std::io::Result<()>) -
         .collect()
 }
 
-fn play(spec: &RunSpec) -> Session {
-    let mut session = faultscope_labs::open_spec(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+fn play(lab: &'static Lab, spec: &RunSpec) -> Session {
+    let mut session = Session::open(lab, spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     session.play_ahead(UNTIL_US, 50_000);
     session
 }
 
-fn event_export_is_complete_and_causal(lab: &'static Lab) {
+pub fn event_export_is_complete_and_causal(lab: &'static Lab) {
     const KINDS: [&str; 12] = [
         "boot", "deliver", "timer", "command", "reply", "durable", "lost", "crash", "restart", "pause",
         "resume", "fault",
     ];
     for variant in variants(lab) {
         let text = trial(lab, variant, 6, UNTIL_US).spec();
-        let session = play(&text);
+        let session = play(lab, &text);
         let last = session.run().steps_until(UNTIL_US);
         let lines = capture_json_lines(|out| export::events(&session, last, out));
         let header = &lines[0];
@@ -473,10 +394,10 @@ fn event_export_is_complete_and_causal(lab: &'static Lab) {
 }
 
 /// Predicates read fields through `partial_state`, and traces show `state`.
-fn partial_state_agrees_with_state(lab: &'static Lab) {
+pub fn partial_state_agrees_with_state(lab: &'static Lab) {
     const SAMPLE_INTERVAL: u64 = 97;
     let variant = lab.variants[0];
-    let session = play(&trial(lab, variant, 8, UNTIL_US).spec());
+    let session = play(lab, &trial(lab, variant, 8, UNTIL_US).spec());
     session.run().replay(1, session.len(), |state, step| {
         for node in state.world.nodes().filter(|_| step.number % SAMPLE_INTERVAL == 0) {
             let whole = variant.state(node);
@@ -489,10 +410,10 @@ fn partial_state_agrees_with_state(lab: &'static Lab) {
     });
 }
 
-fn state_and_history_exports_are_consistent(lab: &'static Lab) {
+pub fn state_and_history_exports_are_consistent(lab: &'static Lab) {
     for variant in variants(lab) {
         let text = trial(lab, variant, 8, UNTIL_US).spec();
-        let session = play(&text);
+        let session = play(lab, &text);
         let last = session.len();
         let mut known: BTreeMap<String, Value> = BTreeMap::new();
         for line in capture_json_lines(|out| export::states(&session, last, out)) {

@@ -1,144 +1,141 @@
-//! Conformance tests: lab-independent checks that every lab and variant in the catalogue must pass.
+//! The conformance checks, which every lab and variant must pass, and helpers for the labs' own tests.
 //!
-//! Tests are named `module::check::lab`, so `cargo test-native --test conformance ::raft` checks one lab.
-//! `FAULTSCOPE_TIER` sets the number of seeds and samples. A failure prints its run spec, which opens in the
-//! web app and the CLI.
+//! A check is a function of a lab that fails by panicking. [`tests!`] lists the checks, and declares them as tests in a lab's
+//! package, where `cargo test -p lab-raft conformance::` runs them. `FAULTSCOPE_TIER` sets the number of seeds and samples.
+//! A failure prints its run spec, which opens in the web app and the CLI.
 
-mod clock_faults;
-mod controls;
-mod determinism;
-mod disks;
-mod experiments;
-mod explain;
-mod exports;
-mod faults;
-mod first_write;
-mod focus;
-mod fuzz;
-mod goals;
-mod golden;
-mod harness;
-mod layout;
-mod legibility;
-mod lesson_runs;
-mod lessons_and_traces;
-mod narrator;
-mod opening;
-mod pacing;
-mod pacing_recording;
-mod prelude;
-#[cfg(all_labs)]
-mod products;
-mod properties;
-mod real_systems;
-mod reported_runs;
-mod request_liveness;
-mod rules;
-mod settling;
-mod sources;
-mod stability;
-mod stale_verdicts;
-mod statistics;
-mod time_travel;
-mod timers;
-mod transitions;
-mod translations;
+#![expect(missing_docs, reason = "as with any test, a check's name says what it asserts")]
 
-use std::process::ExitCode;
+pub mod clock_faults;
+pub mod controls;
+pub mod coordination;
+pub mod determinism;
+pub mod disks;
+pub mod experiments;
+pub mod explain;
+pub mod exports;
+pub mod faults;
+pub mod first_write;
+pub mod focus;
+pub mod fuzz;
+pub mod goals;
+pub mod golden;
+pub mod layout;
+pub mod legibility;
+pub mod lesson_runs;
+pub mod lessons_and_traces;
+mod list;
+pub mod narrator;
+pub mod opening;
+pub mod pacing;
+pub mod pacing_recording;
+pub mod prelude;
+pub mod properties;
+pub mod reported_runs;
+pub mod rules;
+pub mod settling;
+pub mod skills;
+pub mod sources;
+pub mod stability;
+pub mod stale_verdicts;
+pub mod statistics;
+pub mod testing;
+pub mod time_travel;
+pub mod timers;
+pub mod transitions;
+pub mod translations;
+
+use std::fs;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
 
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Lab, Variant};
+use faultscope_framework::run::session::Session;
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::Settings;
+use faultscope_lab::{Lab, Variant};
 use faultscope_sim::KeyedRandom;
-
-const REFERENCE_LAB_ID: &str = "raft";
 
 /// Simulations run 10 to 20% faster with this allocator than with glibc's.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-fn main() -> ExitCode {
-    harness::run(&[
-        clock_faults::CHECKS,
-        controls::CHECKS,
-        determinism::CHECKS,
-        disks::CHECKS,
-        experiments::CHECKS,
-        explain::CHECKS,
-        exports::CHECKS,
-        faults::CHECKS,
-        first_write::CHECKS,
-        fuzz::CHECKS,
-        goals::CHECKS,
-        golden::CHECKS,
-        layout::CHECKS,
-        legibility::CHECKS,
-        lesson_runs::CHECKS,
-        lessons_and_traces::CHECKS,
-        narrator::CHECKS,
-        pacing::CHECKS,
-        opening::CHECKS,
-        #[cfg(all_labs)]
-        products::CHECKS,
-        properties::CHECKS,
-        real_systems::CHECKS,
-        reported_runs::CHECKS,
-        request_liveness::CHECKS,
-        rules::CHECKS,
-        settling::CHECKS,
-        sources::CHECKS,
-        stability::CHECKS,
-        stale_verdicts::CHECKS,
-        statistics::CHECKS,
-        time_travel::CHECKS,
-        timers::CHECKS,
-        transitions::CHECKS,
-        focus::CHECKS,
-        translations::CHECKS,
-    ])
+/// Returns the root of the workspace.
+pub fn repository_dir() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-fn variants(lab: &Lab) -> impl Iterator<Item = &'static dyn Variant> {
+/// Returns the folder of a lab's package.
+pub fn lab_dir(lab: &Lab) -> PathBuf {
+    repository_dir().join("labs").join(lab.id)
+}
+
+/// Returns the folder of a lab's golden files and other test data.
+pub fn data_dir(lab: &Lab) -> PathBuf {
+    lab_dir(lab).join("tests/data")
+}
+
+/// Returns the lines of a file in [`data_dir`], except for comments and blank lines. A lab with no lines needs no file.
+pub fn data_lines(lab: &Lab, name: &str) -> Vec<String> {
+    let text = match fs::read_to_string(data_dir(lab).join(name)) {
+        Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
+        result => result.unwrap_or_else(|error| panic!("{name}: {error}")),
+    };
+    text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned).collect()
+}
+
+/// Opens a plain or compressed run spec at its cursor.
+pub fn open_link(lab: &'static Lab, link: &str) -> Result<Session, OpenError> {
+    Session::from_link(link, &|spec| Session::open(lab, spec))
+}
+
+/// Opens a link as the page does. See [`Session::open_incremental`].
+pub fn open_incrementally(lab: &'static Lab, link: &str) -> Result<Session, OpenError> {
+    Session::from_link(link, &|spec| Session::open_incremental(lab, spec))
+}
+
+/// Opens a link without executing any steps.
+pub fn open_at_start(lab: &'static Lab, link: &str) -> Result<Session, OpenError> {
+    Session::from_link(link, &|spec| Session::at_start(lab, spec))
+}
+
+/// Returns the lab's variants.
+pub fn variants(lab: &Lab) -> impl Iterator<Item = &'static dyn Variant> {
     lab.variants.iter().copied()
 }
 
-/// Returns a seed below 1,000 that differs between labs, and does not depend on which other labs are built.
+/// Returns a seed below 1,000 that differs between labs.
 fn lab_seed(lab: &Lab) -> u64 {
     KeyedRandom::new(0, lab.id, 0, 0).below(1_000).into()
 }
 
-/// Returns the lab on which lab-independent behaviour is tested.
-fn reference_lab() -> &'static Lab {
-    faultscope_labs::lab(REFERENCE_LAB_ID).expect("the catalogue should contain Raft")
-}
-
-/// Returns whether `lab` is the [`reference_lab`]. A check that has nothing to examine in some labs, such as
+/// Returns whether `lab` is Raft. A check that has nothing to examine in some labs, such as
 /// those without clients, must show on this one that it is not vacuous.
 fn is_reference(lab: &Lab) -> bool {
-    lab.id == REFERENCE_LAB_ID
+    lab.id == "raft"
 }
 
 /// Returns a trial with default settings that uses `seed` for both the run and its faults.
-fn trial(lab: &'static Lab, variant: &'static dyn Variant, seed: u64, until_us: u64) -> Trial {
+pub fn trial(lab: &'static Lab, variant: &'static dyn Variant, seed: u64, until_us: u64) -> Trial {
     let settings = Settings::defaults(&variant.settings());
     Trial { lab, variant, settings, seed, faults: FaultPlan::Random(seed), until_us }
 }
 
 /// Returns `lab:variant`, for use in messages.
-fn qualified_name(lab: &Lab, variant: &dyn Variant) -> String {
+pub fn qualified_name(lab: &Lab, variant: &dyn Variant) -> String {
     format!("{}:{}", lab.id, variant.info().id)
 }
 
 /// Returns the second server or, if the variant has only one, the first client.
-fn second_node(variant: &dyn Variant) -> NodeId {
+pub fn second_node(variant: &dyn Variant) -> NodeId {
     let cluster = variant.cluster_spec(&Settings::defaults(&variant.settings()));
     let server = NodeId::server(2);
     if cluster.nodes.iter().any(|node| node.id == server) { server } else { NodeId::client(1) }
 }
 
 /// Returns whether a variant's clients generate a workload.
-fn has_workload(variant: &dyn Variant) -> bool {
+pub fn has_workload(variant: &dyn Variant) -> bool {
     let cluster = variant.cluster_spec(&Settings::defaults(&variant.settings()));
     cluster.factory.workload_delay_us(0).is_some()
 }

@@ -4,18 +4,15 @@ use faultscope_framework::run::lesson::narrator::{Script, check};
 
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] =
-    &[per_lab!(every_variant_has_three_challenges), per_lab!(every_move_gets_a_complete_sentence)];
-
 fn script(lab: &Lab) -> Script {
-    let path = format!("{}/src/{id}/{id}.narrator", env!("CARGO_MANIFEST_DIR"), id = lab.id);
-    let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
-    let script = Script::parse(&text).unwrap_or_else(|error| panic!("{path}: {error}"));
-    assert_eq!(script.lab, lab.id, "{path}");
+    let path = lab_dir(lab).join(format!("lessons/{}.narrator", lab.id));
+    let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+    let script = Script::parse(&text).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+    assert_eq!(script.lab, lab.id);
     script
 }
 
-fn every_variant_has_three_challenges(lab: &'static Lab) {
+pub fn every_variant_has_three_challenges(lab: &'static Lab) {
     let script = script(lab);
     let mut problems = check::text_problems(lab, &script);
     for variant in variants(lab) {
@@ -25,7 +22,7 @@ fn every_variant_has_three_challenges(lab: &'static Lab) {
     assert!(problems.is_empty(), "\n{}", problems.join("\n"));
 }
 
-fn every_move_gets_a_complete_sentence(lab: &'static Lab) {
+pub fn every_move_gets_a_complete_sentence(lab: &'static Lab) {
     let opening: RunSpec = lab.opening.parse().expect("the opening should be valid");
     let reports =
         check::survey(lab, &script(lab), &opening.variant, Lang::En).expect("the opening should open");

@@ -6,19 +6,18 @@ use faultscope_sim::ScheduledAction;
 
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] =
-    &[per_lab!(opening_is_correct_and_alive), once!(unfit_openings_are_rejected)];
-
 /// The span of virtual time in which there must still be traffic, in microseconds.
 const LATE_US: (u64, u64) = (15_000_000, 20_000_000);
+
 /// The latest time at which a command may start the load, in microseconds.
 const LOAD_START_US: u64 = 100_000;
+
 const MAX_STEPS: u64 = 200_000;
 
 /// Returns why a run is unfit as an opening scenario, if it is.
-fn find_problem(text: &str) -> Option<String> {
+pub fn find_problem(lab: &'static Lab, text: &str) -> Option<String> {
     let spec: RunSpec = text.parse().expect("the run spec should parse");
-    let mut session = faultscope_labs::open_spec(&spec).expect("the run should open");
+    let mut session = Session::open(lab, &spec).expect("the run should open");
     if session.variant().info().correctness != Correctness::Correct {
         return Some("the variant is flawed".to_owned());
     }
@@ -49,17 +48,6 @@ fn find_problem(text: &str) -> Option<String> {
     is_outside_model.then(|| "it violates an assumption".to_owned())
 }
 
-fn opening_is_correct_and_alive(lab: &'static Lab) {
-    assert_eq!(find_problem(lab.opening), None, "{}", lab.opening);
-}
-
-fn unfit_openings_are_rejected() {
-    for (spec, problem) in [
-        ("raft:forget-vote", "the variant is flawed"),
-        ("raft:basic;@5000000crash.n1", "it has scheduled actions or a cursor"),
-        ("commit:2pc;r1;s5;clients=1;transfers=1", "it opens without traffic"),
-        ("raft:basic;r1;s1;clients=1;commands=15;think_us=150000-250000", "its traffic ends"),
-    ] {
-        assert_eq!(find_problem(spec).as_deref(), Some(problem), "{spec}");
-    }
+pub fn opening_is_correct_and_alive(lab: &'static Lab) {
+    assert_eq!(find_problem(lab, lab.opening), None, "{}", lab.opening);
 }

@@ -1,47 +1,31 @@
 //! Plays lessons and free runs on a virtual clock, and checks that a viewer can follow them.
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::liveness_timeout_us;
 use faultscope_framework::render::diagram::render;
-use faultscope_framework::render::export::{self, AnimationOptions};
-use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::opening::seek_start;
 use faultscope_framework::run::pacing::last_effect;
 use faultscope_framework::run::playback::{CursorTransition, Pace, Playback, PlaybackTarget, TickOutcome};
-use faultscope_scene::Theme;
-use faultscope_sim::Property;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::liveness_timeout_us;
 
-use crate::pacing_recording::{Event, MAX_PLAYING_US, Recording};
+use crate::pacing_recording::{MAX_PLAYING_US, Recording};
 use crate::prelude::*;
 
-pub(crate) const CHECKS: &[Check] = &[
-    per_lab!(lessons_can_be_followed),
-    per_lab!(opening_can_be_followed),
-    per_lab!(direct_controls_can_be_followed),
-    once!(programs_can_be_followed),
-    once!(large_cluster_can_be_followed),
-    once!(failing_program_reaches_its_verdict),
-    once!(exported_animation_can_be_followed),
-    once!(hurried_step_is_rejected),
-    once!(election_in_beats_can_be_followed),
-    once!(still_step_is_rejected),
-    once!(released_message_is_seen_before_it_arrives),
-    once!(text_and_directives_select_the_foreground),
-];
+pub const FRAME_US: u64 = 25_000;
 
-const FRAME_US: u64 = 25_000;
 /// The number of times that an event in a lesson must be shown in full before it may be accelerated.
-const SHOWN_REPEATS: usize = 3;
+pub const SHOWN_REPEATS: usize = 3;
+
 /// The longest step that leads to an on-call exercise, in microseconds.
 const MAX_ALERT_US: u64 = 8_000_000;
+
 /// The longest time for which a playing step may show one picture, in microseconds.
 const MAX_STILL_US: u64 = 3_000_000;
+
 /// The real time between the pictures that are compared, in microseconds.
 const SAMPLE_US: u64 = 200_000;
 
 /// Plays until playback pauses, or for `max_us` of real time.
-fn record(session: &mut Session, target: PlaybackTarget, max_us: u64) -> Recording {
+pub fn record(session: &mut Session, target: PlaybackTarget, max_us: u64) -> Recording {
     let (mut recording, mut playback) = (Recording::new(session, FRAME_US), Playback::default());
     playback.set_paced(true);
     playback.set_target(target);
@@ -55,7 +39,7 @@ fn record(session: &mut Session, target: PlaybackTarget, max_us: u64) -> Recordi
     recording
 }
 
-fn record_transition(session: &mut Session, transition: CursorTransition) -> Recording {
+pub fn record_transition(session: &mut Session, transition: CursorTransition) -> Recording {
     let target = PlaybackTarget::Transition(transition.with_lead_in());
     let mut recording = record(session, target, MAX_PLAYING_US + FRAME_US);
     recording.must_show_end = true;
@@ -116,7 +100,7 @@ fn beat_faults(player: &Player, session: &mut Session) -> Vec<(usize, String)> {
 }
 
 /// Plays a lesson as the page does, and describes what is wrong with each step.
-fn lesson_faults(lab: &'static Lab, text: &str) -> Vec<String> {
+pub fn lesson_faults(lab: &'static Lab, text: &str) -> Vec<String> {
     let lesson = Lesson::parse(text).expect("the lesson should parse");
     let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson should open");
     let mut faults = Vec::new();
@@ -152,14 +136,14 @@ fn lesson_faults(lab: &'static Lab, text: &str) -> Vec<String> {
     faults
 }
 
-fn lessons_can_be_followed(lab: &'static Lab) {
+pub fn lessons_can_be_followed(lab: &'static Lab) {
     let faults: Vec<String> = lab.lessons.iter().flat_map(|source| lesson_faults(lab, source.text)).collect();
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
 }
 
 /// Continuous playback shows every foreground message, and never goes for long without a step.
-fn opening_can_be_followed(lab: &'static Lab) {
-    let mut session = faultscope_labs::open(lab.opening).expect("the opening should be valid");
+pub fn opening_can_be_followed(lab: &'static Lab) {
+    let mut session = open_link(lab, lab.opening).expect("the opening should be valid");
     session.seek_step(session.boot_steps());
     session.discard_future();
     let recording = record(&mut session, PlaybackTarget::Continuous, 2 * MAX_PLAYING_US);
@@ -170,8 +154,8 @@ fn opening_can_be_followed(lab: &'static Lab) {
     assert!(longest as u64 * FRAME_US <= 3_000_000, "nothing happens for {longest} frames");
 }
 
-fn direct_controls_can_be_followed(lab: &'static Lab) {
-    let mut start = faultscope_labs::open(lab.opening).expect("the opening should be valid");
+pub fn direct_controls_can_be_followed(lab: &'static Lab) {
+    let mut start = open_link(lab, lab.opening).expect("the opening should be valid");
     seek_start(&mut start);
     let mut faults = Vec::new();
     let controls = start.variant().controls(start.world(), start.settings());
@@ -193,121 +177,4 @@ fn direct_controls_can_be_followed(lab: &'static Lab) {
         faults.extend(fault.map(|fault| format!("{}: {fault}", session.spec_without_cursor())));
     }
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
-}
-
-fn programs_can_be_followed() {
-    for spec in ["playground:echo;r1;s1", "playground:broadcast;r1;s1;code=solution"] {
-        let mut session = faultscope_labs::open(spec).expect("the run should open");
-        seek_start(&mut session);
-        session.discard_future();
-        let recording = record(&mut session, PlaybackTarget::Continuous, MAX_PLAYING_US);
-        assert!(recording.messages(&session).iter().any(Event::is_shown), "{spec}");
-        assert_eq!(recording.fault(&session, SHOWN_REPEATS), None, "{spec}");
-    }
-}
-
-fn large_cluster_can_be_followed() {
-    let mut session = faultscope_labs::open("detector:swim;r1;s1;members=70").expect("the run should open");
-    session.seek_time(300_000);
-    session
-        .apply_action(Action::Crash { node: NodeId::server(3), keep: 0 })
-        .expect("the server should crash");
-    let recording = record(&mut session, PlaybackTarget::Continuous, MAX_PLAYING_US);
-    assert!(recording.messages(&session).iter().any(Event::is_shown));
-    assert_eq!(recording.fault(&session, SHOWN_REPEATS), None);
-}
-
-/// Whoever runs a program waits for its verdict, so the requests before it are accelerated.
-fn failing_program_reaches_its_verdict() {
-    let mut session = faultscope_labs::open("playground:echo;r1;s1").expect("the run should open");
-    let recording = record(&mut session, PlaybackTarget::Continuous, MAX_PLAYING_US);
-    assert!(session.properties().iter().any(Property::is_violated));
-    assert_eq!(recording.fault(&session, SHOWN_REPEATS), None);
-}
-
-/// The window is too eventful for 20 s. The file must last as long as a transition that can be followed.
-fn exported_animation_can_be_followed() {
-    let spec =
-        "raft:basic;r1;s1;servers=3;clients=1;think_us=150000-250000;@600000crash.n1;@1200000restart.n1";
-    let mut session = faultscope_labs::open(spec).expect("the run should open");
-    let window = AnimationOptions::new(TimeWindow { from_us: 0, until_us: 1_500_000 });
-    let svg = export::animation(&session, &window, &RenderOptions::default(), Theme::Light)
-        .expect("the animation should be within the size limit");
-    session.advance(window.window.until_us, u64::MAX);
-    let end = session.cursor_position();
-    session.seek_time(0);
-    let transition = CursorTransition::new(&session, session.cursor_position(), &[end], Pace::Normal);
-    let duration =
-        svg.split_once("var(--k) ").and_then(|(_, rule)| rule.split_once("ms")?.0.parse::<u64>().ok());
-    let duration_us = 1_000 * duration.expect("the file should have a duration");
-    assert!(
-        transition.overrun_us() > 0 && duration_us.abs_diff(transition.real_us()) < 400_000,
-        "{duration_us}"
-    );
-    assert_eq!(record_transition(&mut session, transition).fault(&session, 1), None);
-}
-
-const ELECTION: &str =
-    "run raft:basic;r1;s1;clients=0\nstep\n  until any.role = leader\n  text: An election.\n";
-
-fn hurried_step_is_rejected() {
-    assert_eq!(lesson_faults(crate::reference_lab(), ELECTION), [""; 0]);
-    let faults = lesson_faults(crate::reference_lab(), &format!("{ELECTION}  pace quick\n"));
-    assert!(faults.iter().any(|fault| fault.contains("RequestVote")), "{faults:?}");
-}
-
-fn election_in_beats_can_be_followed() {
-    let beat =
-        |until: &str, focus: &str| format!("  beat\n    text: Look.\n    until {until}\n    focus {focus}\n");
-    let beats = [
-        beat("any.role = candidate as C", "$C"),
-        beat("any.role = leader", "$C RequestVote"),
-        beat("all.leader = $C", "AppendEntries timers"),
-    ];
-    let text = format!("run raft:basic;r1;s1;clients=0\nstep\n{}", beats.concat());
-    assert_eq!(lesson_faults(crate::reference_lab(), &text), [""; 0]);
-}
-
-fn still_step_is_rejected() {
-    let text =
-        "run commit:2pc;r1;s1;transfers=0\nstep\n  until time >= 1s\n  pace slow\n  text: Nothing happens.\n";
-    let faults = lesson_faults(faultscope_labs::lab("commit").expect("2PC should be a lab"), text);
-    assert!(faults.iter().any(|fault| fault.contains("stands still")), "{faults:?}");
-}
-
-fn released_message_is_seen_before_it_arrives() {
-    let mut session = faultscope_labs::open("raft:basic;r1;s1;clients=0").expect("the run should open");
-    let id = loop {
-        session.seek_step(session.step() + 1);
-        if let Some(message) = session.world().messages_in_flight().next() {
-            break message.message_id();
-        }
-    };
-    session.apply_action(Action::Hold(id)).expect("the message should be held");
-    session.advance(session.now_us() + 50_000, u64::MAX);
-    session.apply_action(Action::Release(id)).expect("the message should be released");
-    let released = session.step();
-    let recording = record(&mut session, PlaybackTarget::Continuous, 1_000_000);
-    assert!(
-        recording.frames.iter().filter(|frame| frame.step == released).count() as u64 * FRAME_US >= 700_000
-    );
-}
-
-fn text_and_directives_select_the_foreground() {
-    let heartbeats = |lines: &str| {
-        let text = format!("{ELECTION}step\n  until time >= 1s\n  {lines}\n");
-        let (mut session, mut player) = Player::new(crate::reference_lab(), &Lesson::parse(&text)?)?;
-        while player.next(&mut session)? {}
-        let transition = player.transition(&mut session);
-        let messages = record_transition(&mut session, transition).messages(&session);
-        let is_shown = |event: &&Event| event.name == "AppendEntries" && event.is_shown();
-        Ok::<_, LessonError>(messages.iter().filter(is_shown).count() >= 3 * 4)
-    };
-    assert_eq!(heartbeats("text: Time passes."), Ok(false));
-    assert_eq!(heartbeats("text: It sends AppendEntries."), Ok(true));
-    assert_eq!(heartbeats("watch AppendEntries\n  text: Heartbeats."), Ok(true));
-    assert_eq!(heartbeats("until arrives AppendEntries\n  text: Heartbeats."), Ok(true));
-    assert_eq!(heartbeats("ignore AppendEntries\n  text: It sends AppendEntries."), Ok(false));
-    let error = heartbeats("watch AppendEntry\n  text: Heartbeats.").expect_err("the type should be unknown");
-    assert!(error.line == 7 && error.to_string().contains("AppendEntries"), "{error}");
 }

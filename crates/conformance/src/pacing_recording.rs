@@ -5,30 +5,30 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{InFlightMessage, Node, World};
 
 /// The time for which a foreground message or state change must be visible, in microseconds.
 const MIN_VISIBLE_US: u64 = 700_000;
 /// The longest time for which a step or a move may play, in microseconds.
-pub(crate) const MAX_PLAYING_US: u64 = 20_000_000;
+pub const MAX_PLAYING_US: u64 = 20_000_000;
 /// The number of accelerated messages above which a count must be displayed.
 const MAX_UNCOUNTED: usize = 10;
 /// The number of steps up to which every node is examined after every step, and not only the step's own.
 const MAX_EXHAUSTIVE_STEPS: u64 = 500;
 
 /// What a viewer sees during playback.
-pub(crate) struct Recording {
+pub struct Recording {
     /// The real time between frames, in microseconds.
     frame_us: u64,
     start: CursorPosition,
-    pub(crate) frames: Vec<CursorPosition>,
+    pub frames: Vec<CursorPosition>,
     /// The last step that is examined. By default it is that of the last frame.
-    pub(crate) end_step: u64,
+    pub end_step: u64,
     /// Whether the last state of each node must be shown during playback. Otherwise it counts as staying visible.
-    pub(crate) must_show_end: bool,
+    pub must_show_end: bool,
     /// The focus with which the last frame was drawn.
     focus: Focus,
     /// Whether a repetition's count was displayed.
@@ -36,7 +36,7 @@ pub(crate) struct Recording {
 }
 
 impl Recording {
-    pub(crate) fn new(session: &Session, frame_us: u64) -> Self {
+    pub fn new(session: &Session, frame_us: u64) -> Self {
         let (start, focus) = (session.cursor_position(), session.focus().clone());
         Self {
             frame_us,
@@ -49,7 +49,7 @@ impl Recording {
         }
     }
 
-    pub(crate) fn add_frame(&mut self, session: &Session, has_count: bool) {
+    pub fn add_frame(&mut self, session: &Session, has_count: bool) {
         self.frames.push(session.cursor_position());
         self.focus.clone_from(session.focus());
         self.end_step = session.step();
@@ -57,7 +57,7 @@ impl Recording {
     }
 
     /// Returns the real time that playback took, in microseconds.
-    pub(crate) const fn real_us(&self) -> u64 {
+    pub const fn real_us(&self) -> u64 {
         self.frames.len() as u64 * self.frame_us
     }
 
@@ -68,7 +68,7 @@ impl Recording {
     }
 
     /// Returns the foreground messages that are sent during playback.
-    pub(crate) fn messages(&self, session: &Session) -> Vec<Event> {
+    pub fn messages(&self, session: &Session) -> Vec<Event> {
         let launched = |world: &World, is_new: &dyn Fn(&InFlightMessage) -> bool| -> BTreeMap<_, _> {
             let style = |message: &InFlightMessage| {
                 self.focus.message_style(session.variant(), world, message, Lang::En)
@@ -148,7 +148,7 @@ impl Recording {
 
     /// Describes the first way in which playback breaks the rules. An event may be accelerated once its like has
     /// been shown `repeats` times.
-    pub(crate) fn fault(&self, session: &Session, repeats: usize) -> Option<String> {
+    pub fn fault(&self, session: &Session, repeats: usize) -> Option<String> {
         if self.real_us() > MAX_PLAYING_US {
             return Some("it takes more than 20 s".to_owned());
         }
@@ -156,7 +156,7 @@ impl Recording {
     }
 
     /// Like [`Recording::fault`], for playback that has no time limit.
-    pub(crate) fn hurried(&self, session: &Session, repeats: usize) -> Option<String> {
+    pub fn hurried(&self, session: &Session, repeats: usize) -> Option<String> {
         let messages = self.messages(session);
         let brief = messages.iter().filter(|event| event.shown_us < MIN_VISIBLE_US / 2).count();
         let uncounted =
@@ -168,15 +168,15 @@ impl Recording {
 }
 
 /// A message or state, and for how long it is visible.
-pub(crate) struct Event {
+pub struct Event {
     /// A description that is equal for events that repeat each other.
-    pub(crate) name: String,
+    pub name: String,
     step: u64,
     shown_us: u64,
 }
 
 impl Event {
-    pub(crate) const fn is_shown(&self) -> bool {
+    pub const fn is_shown(&self) -> bool {
         self.shown_us >= MIN_VISIBLE_US
     }
 }

@@ -1,19 +1,21 @@
 //! The names that most conformance tests use.
 
-pub(crate) use std::collections::{BTreeMap, BTreeSet};
+pub use std::collections::{BTreeMap, BTreeSet};
 
-pub(crate) use faultscope_core::NodeId;
-pub(crate) use faultscope_framework::analysis::check::{FaultPlan, Trial};
-pub(crate) use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-pub(crate) use faultscope_framework::lab::i18n::Lang;
-pub(crate) use faultscope_framework::lab::schema::{SettingKind, SettingValue, Settings};
-pub(crate) use faultscope_framework::lab::{Correctness, Lab, Variant};
-pub(crate) use faultscope_framework::run::lesson::{Lesson, Player};
-pub(crate) use faultscope_framework::run::session::Session;
-pub(crate) use faultscope_scene::Shape;
-pub(crate) use faultscope_sim::{Action, RunSpec, StepKind};
-pub(crate) use faultscope_testing::by_tier;
-pub(crate) use serde_json::Value;
+pub use faultscope_core::NodeId;
+pub use faultscope_framework::analysis::check::{FaultPlan, Trial};
+pub use faultscope_framework::run::lesson::{Lesson, Player};
+pub use faultscope_framework::run::session::Session;
+pub use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+pub use faultscope_lab::i18n::Lang;
+pub use faultscope_lab::schema::{SettingKind, SettingValue, Settings};
+pub use faultscope_lab::{Correctness, Lab, Variant};
+pub use faultscope_scene::Shape;
+pub use faultscope_sim::{Action, RunSpec, StepKind};
+pub use faultscope_testing::by_tier;
+pub use serde_json::Value;
 
-pub(crate) use crate::harness::{Check, once, per_lab};
-pub(crate) use crate::{qualified_name, trial, variants};
+pub use crate::{
+    data_dir, data_lines, lab_dir, open_at_start, open_incrementally, open_link, qualified_name,
+    repository_dir, trial, variants,
+};

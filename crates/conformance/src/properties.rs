@@ -8,29 +8,17 @@ use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{assumptions, counterexample_lessons, verdict};
-use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::liveness_timeout_us;
+use faultscope_lab::config_builder::build_config;
+use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run};
 
 use super::{has_workload, is_reference};
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(correct_variants_hold_under_random_faults),
-    per_lab!(correct_variants_hold_under_message_loss),
-    per_lab!(counterexamples_break_only_naive_variants),
-    per_lab!(shrinking_preserves_violation),
-    per_lab!(correct_variants_make_progress_without_faults),
-    per_lab!(every_lab_checks_correct_and_naive_variants),
-    per_lab!(liveness_is_decided_only_after_healing),
-    per_lab!(search_finds_violations_of_naive_variants),
-    per_lab!(generated_challenge_lessons_pass),
-];
-
 /// The minimum number of steps in a run under random faults.
 const MIN_STEPS: u64 = 2_000;
 
-fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
+pub fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
     for variant in variants(lab) {
         if variant.info().correctness != Correctness::Correct {
             continue;
@@ -62,7 +50,7 @@ fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
 
 /// Configured message loss counts as a fault: it excuses liveness, and variants that tolerate loss must stay
 /// safe.
-fn correct_variants_hold_under_message_loss(lab: &'static Lab) {
+pub fn correct_variants_hold_under_message_loss(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
         let tolerates_loss = variant.info().assumptions.faults.contains(&FaultKind::Loss);
         for loss_ppm in [10_000, 300_000, 1_000_000] {
@@ -103,13 +91,13 @@ fn evaluate_with_min_steps(lab: &'static Lab, variant: &'static dyn Variant, see
 
 /// A counterexample violates a claim of its naive variant, but no property of a correct variant that tolerates it.
 ///
-/// Each line of `counterexamples.txt` is `LAB:VARIANT PROPERTY... [| FIX...]`. It lists exactly the properties that
+/// Each line of `counterexamples.txt` is `VARIANT PROPERTY... [| FIX...]`. It lists exactly the properties that
 /// the counterexample violates. A fix is a variant, optionally with `;KEY=VALUE`, that must withstand the same run
 /// even if the run is outside its assumptions.
-fn counterexamples_break_only_naive_variants(lab: &'static Lab) {
-    let lines = include_str!("../counterexamples.txt").lines();
+pub fn counterexamples_break_only_naive_variants(lab: &'static Lab) {
+    let lines = data_lines(lab, "counterexamples.txt");
     let mut expectations: BTreeMap<&str, &str> =
-        lines.filter_map(|line| line.strip_prefix(lab.id)?.strip_prefix(':')?.split_once(' ')).collect();
+        lines.iter().filter_map(|line| line.split_once(' ')).collect();
     let mut withstood = 0;
     for variant in variants(lab) {
         let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
@@ -152,7 +140,7 @@ fn violated_after_last_action(session: &mut Session) -> Vec<&'static str> {
 }
 
 /// In each lab, a violation found under random faults shrinks to a run that still violates the property.
-fn shrinking_preserves_violation(lab: &'static Lab) {
+pub fn shrinking_preserves_violation(lab: &'static Lab) {
     let naive = lab.variants.iter().filter(|variant| variant.info().correctness != Correctness::Correct);
     let trials = naive.flat_map(|variant| (0..5).map(|seed| trial(lab, *variant, seed, 10_000_000)));
     let found = trials.into_iter().find_map(|trial| {
@@ -161,14 +149,19 @@ fn shrinking_preserves_violation(lab: &'static Lab) {
         Some((trial, result, outcome))
     });
     let (trial, result, outcome) = found.unwrap_or_else(|| panic!("{}: no violation found", lab.id));
-    assert_shrunk_run_violates(&trial, &result, &outcome);
+    assert_shrunk_run_violates(lab, &trial, &result, &outcome);
 }
 
 /// Asserts that the shrunk run spec, as the CLI prints it, opens and shows the violation at its cursor.
-fn assert_shrunk_run_violates(trial: &Trial, result: &TrialResult, outcome: &PropertyResult) {
+fn assert_shrunk_run_violates(
+    lab: &'static Lab,
+    trial: &Trial,
+    result: &TrialResult,
+    outcome: &PropertyResult,
+) {
     let ShrunkRun { run, verdict, .. } = trial.shrink(result, outcome);
     assert!(run.actions.len() <= result.counterexample(outcome).actions.len());
-    let session = faultscope_labs::open(&run.to_string()).unwrap_or_else(|error| panic!("{run}: {error:?}"));
+    let session = open_link(lab, &run.to_string()).unwrap_or_else(|error| panic!("{run}: {error:?}"));
     let (PropertyVerdict::Violated { step, evidence, .. }, Some(cursor)) = (&verdict, run.cursor) else {
         let property = session
             .properties()
@@ -197,7 +190,7 @@ fn assert_shrunk_run_violates(trial: &Trial, result: &TrialResult, outcome: &Pro
 }
 
 /// Without faults, a correct variant serves requests and satisfies its properties non-vacuously.
-fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
+pub fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
     let duration_s = 60;
     for variant in variants(lab) {
         if variant.info().correctness != Correctness::Correct {
@@ -207,7 +200,7 @@ fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
         let command = variant.commands().iter().find(|command| command.target.is_client());
         let faults = command.filter(|_| !has_workload(variant)).map_or(FaultPlan::None, |command| {
             let spec = format!("{};r1;s1;@1000do.c1.{}", qualified_name(lab, variant), command.name);
-            FaultPlan::Scheduled(faultscope_labs::open(&spec).expect("the run should open").spec().actions)
+            FaultPlan::Scheduled(open_link(lab, &spec).expect("the run should open").spec().actions)
         });
         let fault_free = Trial { faults, ..trial(lab, variant, 1, duration_s * 1_000_000) };
         let result = fault_free.evaluate();
@@ -233,7 +226,7 @@ fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
 
 /// Every variant claims a property, every claim is checked, and every lab has both correct and naive
 /// variants.
-fn every_lab_checks_correct_and_naive_variants(lab: &'static Lab) {
+pub fn every_lab_checks_correct_and_naive_variants(lab: &'static Lab) {
     let mut counts = [0; 2];
     for variant in variants(lab) {
         let is_naive = usize::from(variant.info().correctness != Correctness::Correct);
@@ -255,7 +248,7 @@ fn every_lab_checks_correct_and_naive_variants(lab: &'static Lab) {
 
 /// An unsatisfied liveness property is unmet once all faults have healed. Before that it is inconclusive,
 /// with a reason.
-fn liveness_is_decided_only_after_healing(lab: &'static Lab) {
+pub fn liveness_is_decided_only_after_healing(lab: &'static Lab) {
     let never = || {
         Property::new(
             PropertyId::unchecked("never"),
@@ -312,11 +305,11 @@ fn liveness_is_decided_only_after_healing(lab: &'static Lab) {
 }
 
 /// Starting shortly before the stored violation, the web app's default search finds a violation unaided.
-fn search_finds_violations_of_naive_variants(lab: &'static Lab) {
+pub fn search_finds_violations_of_naive_variants(lab: &'static Lab) {
     let mut count = 0;
     for variant in variants(lab) {
         let Some(spec) = counterexample_lessons::run_before_violation(lab, variant) else { continue };
-        let session = faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         // The web app's default bounds.
         let bounds = Bounds { crashes: Some(1), timers: Some(6), ..Bounds::default() };
         let mut search = Explorer::new(&session, bounds);
@@ -335,7 +328,7 @@ fn search_finds_violations_of_naive_variants(lab: &'static Lab) {
 
 /// *Watch it fail* reaches its violation, and the goal of *Break it yourself* is met by the stored run but
 /// not by waiting.
-fn generated_challenge_lessons_pass(lab: &'static Lab) {
+pub fn generated_challenge_lessons_pass(lab: &'static Lab) {
     let mut failures = Vec::new();
     for variant in variants(lab) {
         for source in counterexample_lessons::sources(variant) {

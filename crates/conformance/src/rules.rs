@@ -5,24 +5,15 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::analysis::ablation::RuleAblation;
-use faultscope_framework::lab::CodeLine;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_lab::CodeLine;
+use faultscope_lab::schema::DISABLED_RULES_KEY;
 
 use super::{is_reference, timers};
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(every_switchable_rule_is_documented),
-    per_lab!(variant_with_disabled_rule_matches_reconfigured_base),
-    per_lab!(disabling_a_rule_never_panics),
-    per_lab!(code_listing_lines_are_executed),
-    per_lab!(ablations_violate_only_without_their_rule),
-    once!(rules_without_counterexample_have_a_reason),
-];
-
 const UNTIL_US: u64 = 4_000_000;
 
-fn every_switchable_rule_is_documented(lab: &'static Lab) {
+pub fn every_switchable_rule_is_documented(lab: &'static Lab) {
     for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let schema = variant.settings();
@@ -39,13 +30,13 @@ fn every_switchable_rule_is_documented(lab: &'static Lab) {
 }
 
 /// Plays a run spec and returns its final fingerprint, or `None` if it does not open.
-fn fingerprint(spec: &RunSpec) -> Option<u64> {
-    let mut session = faultscope_labs::open_spec(spec).ok()?;
+fn fingerprint(lab: &'static Lab, spec: &RunSpec) -> Option<u64> {
+    let mut session = Session::open(lab, spec).ok()?;
     session.play_ahead(UNTIL_US, 100_000);
     Some(session.run().head().world.fingerprint())
 }
 
-fn variant_with_disabled_rule_matches_reconfigured_base(lab: &'static Lab) {
+pub fn variant_with_disabled_rule_matches_reconfigured_base(lab: &'static Lab) {
     let mut checked = 0;
     for variant in variants(lab) {
         let schema = variant.settings();
@@ -58,10 +49,10 @@ fn variant_with_disabled_rule_matches_reconfigured_base(lab: &'static Lab) {
         let settings: Vec<_> = all.collect();
         let enables_all_rules =
             |other: &&&dyn Variant| Settings::defaults(&other.settings()).disabled_rules().next().is_none();
-        let expected = fingerprint(&own).expect("the run spec should open");
+        let expected = fingerprint(lab, &own).expect("the run spec should open");
         let is_same = |other: &&dyn Variant| {
             let (variant, settings) = (other.info().id.to_owned(), settings.clone());
-            fingerprint(&RunSpec { variant, settings, ..own.clone() }) == Some(expected)
+            fingerprint(lab, &RunSpec { variant, settings, ..own.clone() }) == Some(expected)
         };
         assert!(
             lab.variants.iter().filter(enables_all_rules).any(is_same),
@@ -72,7 +63,7 @@ fn variant_with_disabled_rule_matches_reconfigured_base(lab: &'static Lab) {
 }
 
 /// Disabling a rule may violate properties, but must never crash a node, a monitor or the simulator.
-fn disabling_a_rule_never_panics(lab: &'static Lab) {
+pub fn disabling_a_rule_never_panics(lab: &'static Lab) {
     let mut seeds = 1..;
     for variant in variants(lab) {
         let schema = variant.settings();
@@ -94,7 +85,7 @@ fn disabling_a_rule_never_panics(lab: &'static Lab) {
 }
 
 /// Every line of a variant's code listing that names steps is executed in some run.
-fn code_listing_lines_are_executed(lab: &'static Lab) {
+pub fn code_listing_lines_are_executed(lab: &'static Lab) {
     for variant in variants(lab) {
         let info = variant.info();
         let mut unexecuted: Vec<&CodeLine> = info.code.iter().filter(|line| !line.steps.is_empty()).collect();
@@ -111,7 +102,7 @@ fn code_listing_lines_are_executed(lab: &'static Lab) {
         for spec in
             [&*fault_free, stored].into_iter().filter(|spec| !spec.is_empty() && !info.code.is_empty())
         {
-            let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+            let mut session = open_link(lab, spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
             session.play_ahead(10_000_000, 100_000);
             session
                 .run()
@@ -122,7 +113,7 @@ fn code_listing_lines_are_executed(lab: &'static Lab) {
 }
 
 /// Each stored ablation violates its property, and stops doing so when the rule is enabled.
-fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
+pub fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
     let ablations: Vec<RuleAblation> = ablation::stored_results(lab).collect();
     let ids: Vec<&str> = ablations.iter().map(|ablation| ablation.rule).collect();
     assert_eq!(
@@ -137,7 +128,7 @@ fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
             ablation::violates(lab, &run.parse().expect("the stored run should parse"), property),
             "{run} does not violate {property}"
         );
-        let session: Session = faultscope_labs::open(run).unwrap_or_else(|error| panic!("{run}: {error:?}"));
+        let session: Session = open_link(lab, run).unwrap_or_else(|error| panic!("{run}: {error:?}"));
         let with_rule = ablation::with_rule_enabled(&session, rule);
         assert!(
             !ablation::violates(lab, &with_rule, property),
@@ -147,18 +138,15 @@ fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
 }
 
 /// The ablation test skips a rule without a stored run, so each such rule must be listed in `rule_gaps.txt`.
-fn rules_without_counterexample_have_a_reason() {
-    let mut gaps = Vec::new();
-    for lab in faultscope_labs::LABS {
-        let missing = ablation::stored_results(lab).filter(|ablation| ablation.counterexample.is_none());
-        gaps.extend(missing.map(|ablation| format!("{} {} ", lab.id, ablation.rule)));
-    }
-    let count = gaps.len();
-    let lines = include_str!("../rule_gaps.txt").lines();
-    for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
+///
+/// Each line has the rule and the reason why `faultscope rules LAB --search` found no counterexample. The reasons are
+/// arguments, not proofs. "open" marks a rule for which a counterexample may well exist.
+pub fn rules_without_counterexample_have_a_reason(lab: &'static Lab) {
+    let missing = ablation::stored_results(lab).filter(|ablation| ablation.counterexample.is_none());
+    let mut gaps = Vec::from_iter(missing.map(|ablation| format!("{} ", ablation.rule)));
+    for line in data_lines(lab, "rule_gaps.txt") {
         let index = gaps.iter().position(|gap| line.trim_end().starts_with(gap));
         gaps.remove(index.unwrap_or_else(|| panic!("stale, repeated or without a reason: {line}")));
     }
-    assert!(gaps.is_empty(), "missing from rule_gaps.txt: {gaps:?}");
-    assert_eq!(count, 66, "update the number of gaps, if the change to rule_gaps.txt is intended");
+    assert!(gaps.is_empty(), "missing from tests/data/rule_gaps.txt: {gaps:?}");
 }

@@ -2,12 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::link::encode_link;
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::Lang;
 use faultscope_practice::figure::{Item, Part, Ring, Table, Timeline};
-use faultscope_practice::{Answer, Figure, Picture, Question, Response, Text};
+use faultscope_practice::{Answer, Figure, Picture, Question, Response, Skill, Text};
 use faultscope_scene::{out_of_view, overlaps};
 use faultscope_testing::by_tier;
+
+use crate::open_at_start;
 
 /// The number of seeds on which variety is measured.
 const SEEDS: u64 = 500;
@@ -18,12 +21,12 @@ const MAX_GUESS_PERCENT: u64 = 60;
 const MAX_PHONE_WIDTH: f64 = 420.0;
 
 /// What the student sees, in English.
-pub(crate) struct Shown<'a> {
-    pub(crate) prompt: &'a str,
-    pub(crate) assumptions: &'a str,
-    pub(crate) figure: &'a Figure,
+pub struct Shown<'a> {
+    pub prompt: &'a str,
+    pub assumptions: &'a str,
+    pub figure: &'a Figure,
     /// The labels of the choices.
-    pub(crate) choices: Vec<&'a str>,
+    pub choices: Vec<&'a str>,
 }
 
 impl Shown<'_> {
@@ -32,46 +35,44 @@ impl Shown<'_> {
     }
 
     /// Returns the table with this index among the tables.
-    pub(crate) fn table(&self, index: usize) -> &Table {
+    pub fn table(&self, index: usize) -> &Table {
         self.part(index, |part| if let Part::Table(table) = part { Some(table) } else { None })
     }
 
     /// Returns the caption with this index among the captions.
-    pub(crate) fn caption(&self, index: usize) -> &str {
+    pub fn caption(&self, index: usize) -> &str {
         self.part(index, |part| if let Part::Caption(text) = part { Some(text.get(Lang::En)) } else { None })
     }
 
-    pub(crate) fn ring(&self) -> &Ring {
+    pub fn ring(&self) -> &Ring {
         self.part(0, |part| if let Part::Ring(ring) = part { Some(ring) } else { None })
     }
 
-    pub(crate) fn timeline(&self) -> &Timeline {
+    pub fn timeline(&self) -> &Timeline {
         self.part(0, |part| if let Part::Timeline(timeline) = part { Some(timeline) } else { None })
     }
 
     /// Selects the choices whose labels satisfy `is_correct`.
-    pub(crate) fn select(&self, is_correct: impl Fn(&str) -> bool) -> Response {
+    pub fn select(&self, is_correct: impl Fn(&str) -> bool) -> Response {
         Response::Choices((0..self.choices.len()).filter(|&index| is_correct(self.choices[index])).collect())
     }
 }
 
 /// Returns an item's English text.
-pub(crate) fn label(item: &Item) -> &str {
+pub fn label(item: &Item) -> &str {
     item.text.get(Lang::En)
 }
 
 /// Returns every run of digits in `text`.
-pub(crate) fn numbers(text: &str) -> Vec<u64> {
+pub fn numbers(text: &str) -> Vec<u64> {
     text.split(|ch: char| !ch.is_ascii_digit()).filter_map(|digits| digits.parse().ok()).collect()
 }
 
 /// Answers a question by the textbook's rule, without simulating it.
-pub(crate) type Oracle = fn(&Shown<'_>) -> Response;
+pub type Oracle = fn(&Shown<'_>) -> Response;
 
 /// Checks every skill of a lab. `oracles` pairs each skill's id with its oracle.
-pub(crate) fn check_lab(id: &str, oracles: &[(&str, Oracle)]) {
-    let (lab, skills) =
-        (faultscope_labs::lab(id).expect("the lab should exist"), faultscope_skills::skills(id));
+pub fn check_lab(lab: &'static Lab, skills: &[Skill], oracles: &[(&str, Oracle)]) {
     assert!(
         skills.iter().map(|skill| skill.id).eq(oracles.iter().map(|(id, _)| *id)),
         "each skill needs an oracle"
@@ -85,7 +86,7 @@ pub(crate) fn check_lab(id: &str, oracles: &[(&str, Oracle)]) {
             let lines = [vec![prompt.clone(), assumptions.clone()], figure.describe()].concat();
             let situation = Vec::from_iter(lines.iter().map(|line| line.get(Lang::En))).join("\n");
             let choices = Vec::from_iter(answer.choices().iter().map(|choice| choice.label.get(Lang::En)));
-            let context = format!("{id}/{name}/{seed}\n{situation}\n{choices:?}\n{}", replay.spec);
+            let context = format!("{}/{name}/{seed}\n{situation}\n{choices:?}\n{}", lab.id, replay.spec);
             let shown = Shown {
                 prompt: prompt.get(Lang::En),
                 assumptions: assumptions.get(Lang::En),
@@ -96,7 +97,7 @@ pub(crate) fn check_lab(id: &str, oracles: &[(&str, Oracle)]) {
             check_texts(answer, lines, &context);
             if seed < by_tier(60, SEEDS) {
                 check_pictures(&question, &context);
-                check_replay(&question, &context);
+                check_replay(lab, &question, &context);
             }
             if seed < SEEDS {
                 situations.insert(situation);
@@ -161,8 +162,8 @@ fn check_pictures(question: &Question, context: &str) {
     }
 }
 
-fn check_replay(Question { replay, .. }: &Question, context: &str) {
-    let session = faultscope_labs::catalogue::open_at_start(&encode_link(&replay.spec));
+fn check_replay(lab: &'static Lab, Question { replay, .. }: &Question, context: &str) {
+    let session = open_at_start(lab, &encode_link(&replay.spec));
     let mut session = session.unwrap_or_else(|error| panic!("{error}: {context}"));
     session.go_to(replay.end, u64::MAX);
     assert!(replay.start.step < replay.end.step, "there is nothing to watch: {context}");

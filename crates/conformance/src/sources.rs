@@ -1,19 +1,13 @@
 //! Tests that each lab states its model's scope, cites and demonstrates every figure about a real system, and
 //! has working metrics.
 
-use faultscope_framework::lab::experiment::TrialSeries;
 use faultscope_framework::render::metrics::metric_values;
+use faultscope_lab::experiment::TrialSeries;
 
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(claimed_numbers_appear_in_lesson_or_experiment),
-    per_lab!(product_presets_open_and_have_measurements),
-    per_lab!(lessons_naming_a_product_cite_a_source),
-    per_lab!(every_metric_is_reported_and_varies),
-];
-
 const UNTIL_US: u64 = 4_000_000;
+
 /// The number of points at which a run's metrics are sampled.
 const SAMPLES: u64 = 24;
 
@@ -40,13 +34,13 @@ fn numbers_in(text: &str) -> BTreeSet<&str> {
         .collect()
 }
 
-fn lesson_texts(lab: &'static Lab) -> impl Iterator<Item = (&'static str, String)> {
+pub fn lesson_texts(lab: &'static Lab) -> impl Iterator<Item = (&'static str, String)> {
     lab.lessons.iter().map(|source| {
         (source.id, english_prose(&Lesson::parse(source.text).expect("the lesson should parse")))
     })
 }
 
-fn claimed_numbers_appear_in_lesson_or_experiment(lab: &'static Lab) {
+pub fn claimed_numbers_appear_in_lesson_or_experiment(lab: &'static Lab) {
     let lessons: BTreeMap<&str, String> = lesson_texts(lab).collect();
     assert!(lab.scope.is_some(), "{}: the model scope is missing", lab.id);
     assert!(!lab.claims.is_empty(), "{}: there are no sourced claims", lab.id);
@@ -68,13 +62,13 @@ fn claimed_numbers_appear_in_lesson_or_experiment(lab: &'static Lab) {
 }
 
 /// Each preset opens with all its settings, and its experiment has a series with a measured reference value.
-fn product_presets_open_and_have_measurements(lab: &'static Lab) {
+pub fn product_presets_open_and_have_measurements(lab: &'static Lab) {
     for product in lab.products {
         let name = format!("{}: {}", lab.id, product.name);
         let mut words = product.name.split([' ', ',']);
         let (product_name, version) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
         assert!(version.contains('.'), "{name}: the version is missing");
-        let session = faultscope_labs::open(product.run).unwrap_or_else(|error| panic!("{name}: {error:?}"));
+        let session = open_link(lab, product.run).unwrap_or_else(|error| panic!("{name}: {error:?}"));
         assert_eq!(session.lab().id, lab.id, "{name}");
         for (key, value) in product.settings() {
             let actual =
@@ -96,33 +90,8 @@ fn product_presets_open_and_have_measurements(lab: &'static Lab) {
     }
 }
 
-/// A lesson that names a product version needs a sourced claim.
-fn lessons_naming_a_product_cite_a_source(lab: &'static Lab) {
-    let sources = faultscope_labs::LABS.iter().flat_map(|lab| lab.claims).map(|claim| claim.source);
-    let is_version = |word: &str| word.starts_with(|ch: char| ch.is_ascii_digit()) && word.contains('.');
-    let products: BTreeSet<&str> = sources
-        .flat_map(|source| source.split_whitespace().zip(source.split_whitespace().skip(1)))
-        .filter_map(|(product, version)| is_version(version).then_some(product))
-        .collect();
-    assert!(products.len() >= 8 || !cfg!(all_labs), "{products:?}");
-    for (id, prose) in lesson_texts(lab) {
-        let words: Vec<&str> = prose.split_whitespace().collect();
-        for pair in words.windows(2).filter(|pair| products.contains(pair[0]) && is_version(pair[1])) {
-            let cites_product = |claim: &&_| {
-                let claim: &faultscope_framework::lab::metric::SourcedClaim = claim;
-                claim.shown_by == id && claim.source.contains(pair[0])
-            };
-            assert!(
-                lab.claims.iter().find(cites_product).is_some(),
-                "{}/{id}: no claim for {pair:?}",
-                lab.id
-            );
-        }
-    }
-}
-
 /// Each metric takes at least two values in random runs or lesson steps.
-fn every_metric_is_reported_and_varies(lab: &'static Lab) {
+pub fn every_metric_is_reported_and_varies(lab: &'static Lab) {
     let mut seen: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
     let mut sample_metrics = |session: &Session| {
         for reading in metric_values(session) {
@@ -131,7 +100,7 @@ fn every_metric_is_reported_and_varies(lab: &'static Lab) {
     };
     for variant in lab.variants {
         let text = trial(lab, *variant, 3, UNTIL_US).spec();
-        let mut session = faultscope_labs::open_spec(&text).expect("the run spec should open");
+        let mut session = Session::open(lab, &text).expect("the run spec should open");
         session.play_ahead(UNTIL_US, 100_000);
         for sample in 1..=SAMPLES {
             session.seek_step(session.len() * sample / SAMPLES);

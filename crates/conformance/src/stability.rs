@@ -7,18 +7,12 @@ use super::lesson_runs::played_runs;
 use super::second_node;
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(nodes_and_partitions_stay_in_place),
-    per_lab!(nodes_and_partitions_stay_in_place_during_lessons),
-    per_lab!(dots_never_cover_message_labels),
-    per_lab!(movements_end_in_the_true_frame),
-    per_lab!(message_labels_only_approach_their_true_places),
-];
-
 /// Faults that change the state of every lab, but give no node a reason to move.
 const FAULTS: &str =
     "@300000cut.n2;@700000heal;@750000cut.n1_c1;@1100000heal;@1200000crash.n1;@1600000restart.n1";
+
 const UNTIL_US: u64 = 2_000_000;
+
 /// The sizes of the diagram on a laptop and on a phone.
 const SIZES: [(f64, f64); 2] = [(870.0, 560.0), (390.0, 480.0)];
 
@@ -73,7 +67,7 @@ impl Places {
     }
 }
 
-fn nodes_and_partitions_stay_in_place(lab: &'static Lab) {
+pub fn nodes_and_partitions_stay_in_place(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     for size in SIZES {
         let mut places = Places::default();
@@ -87,7 +81,7 @@ fn nodes_and_partitions_stay_in_place(lab: &'static Lab) {
 }
 
 /// In a lesson, a command may also move the node that receives it, as when a server joins a ring.
-fn nodes_and_partitions_stay_in_place_during_lessons(lab: &'static Lab) {
+pub fn nodes_and_partitions_stay_in_place_during_lessons(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     let runs = lab
         .lessons
@@ -117,7 +111,7 @@ fn nodes_and_partitions_stay_in_place_during_lessons(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
-fn dots_never_cover_message_labels(lab: &'static Lab) {
+pub fn dots_never_cover_message_labels(lab: &'static Lab) {
     for_each_frame(lab, SIZES[0], &mut |session, scene| {
         let mut labels: Vec<&Mark> = Vec::new();
         for mark in scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_))) {
@@ -147,7 +141,7 @@ fn pills(scene: &Scene) -> BTreeMap<HitTarget, Rect> {
 }
 
 /// A pill is drawn between its previous place and its true one, however much the speed of playback varies.
-fn message_labels_only_approach_their_true_places(lab: &'static Lab) {
+pub fn message_labels_only_approach_their_true_places(lab: &'static Lab) {
     let Some(source) = lab.lessons.first() else { return };
     let lesson = Lesson::parse(source.text).expect("the lesson should parse");
     let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson should start");
@@ -173,7 +167,7 @@ fn message_labels_only_approach_their_true_places(lab: &'static Lab) {
 
 /// A picture shows only messages that are in flight, with their routes in their true places, and only texts of
 /// true frames. It is the true frame once movements have ended.
-fn movements_end_in_the_true_frame(lab: &'static Lab) {
+pub fn movements_end_in_the_true_frame(lab: &'static Lab) {
     let (mut motion, mut true_texts, mut frames, mut moving_frames) = (Motion::default(), Vec::new(), 0, 0);
     let text =
         |mark: &Mark| if let Shape::Text(text) = &mark.shape { Some(text.content.clone()) } else { None };

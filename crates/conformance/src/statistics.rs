@@ -7,13 +7,10 @@ use faultscope_sim::WINDOW_US;
 use super::is_reference;
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] =
-    &[per_lab!(statistics_match_exported_events), per_lab!(message_size_is_plausible_for_content)];
-
 const UNTIL_US: u64 = 3_000_000;
 
-fn play(spec: &RunSpec) -> Session {
-    let mut session = faultscope_labs::open_spec(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+fn play(lab: &'static Lab, spec: &RunSpec) -> Session {
+    let mut session = Session::open(lab, spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     session.play_ahead(UNTIL_US, 30_000);
     session
 }
@@ -127,10 +124,10 @@ fn check_latencies(statistics: &Statistics, events: &[Value], spec: &RunSpec) {
     }
 }
 
-fn statistics_match_exported_events(lab: &'static Lab) {
+pub fn statistics_match_exported_events(lab: &'static Lab) {
     let (mut answers, mut losses, mut unavailable) = (0, 0, 0);
     for variant in variants(lab) {
-        let mut session = play(&trial(lab, variant, 11, UNTIL_US).spec());
+        let mut session = play(lab, &trial(lab, variant, 11, UNTIL_US).spec());
         let (last, events) = (session.len(), exported_events(&session));
         for step in [last, last / 3, last * 2 / 3 + 1, 0] {
             session.seek_step(step);
@@ -146,9 +143,9 @@ fn statistics_match_exported_events(lab: &'static Lab) {
     );
 }
 
-fn message_size_is_plausible_for_content(lab: &'static Lab) {
+pub fn message_size_is_plausible_for_content(lab: &'static Lab) {
     for variant in variants(lab) {
-        let session = play(&trial(lab, variant, 11, UNTIL_US).spec());
+        let session = play(lab, &trial(lab, variant, 11, UNTIL_US).spec());
         let spec = session.spec_without_cursor();
         session.run().replay(1, session.len(), |_, step| {
             for sent in &step.sent {

@@ -8,28 +8,32 @@ use std::ops::Range;
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict::{self, PropertyVerdict};
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::cli_tool::{Host, ToolError};
-use faultscope_framework::lab::config_builder::parse_settings;
-use faultscope_framework::lab::experiment::{ProductPreset, TrialSeries};
-use faultscope_framework::lab::interaction::{Interaction, PlacedHotspot};
-use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::diagram::{hotspots, render};
+use faultscope_framework::render::export;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::cli_tool::{Host, ToolError};
+use faultscope_lab::config_builder::parse_settings;
+use faultscope_lab::experiment::{ProductPreset, TrialSeries};
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::{Interaction, PlacedHotspot};
+use faultscope_lab::{Correctness, Lab};
 use faultscope_scene::{HitTarget, Mark, Scene, Shape};
 use faultscope_sim::{MonitorStatus, Property, Run, RunSpec, SimState, Step, StepKind};
 use faultscope_testing::by_tier;
 use serde_json::Value;
 
+use crate::{open_at_start, open_link};
+
 /// The most steps that a test simulates at once.
 const MAX_STEPS: u64 = 1_000_000;
 /// The width and height of the diagram on a large desktop, in pixels.
-pub(crate) const DESKTOP: (f64, f64) = (1_000.0, 560.0);
+pub const DESKTOP: (f64, f64) = (1_000.0, 560.0);
 /// The width and height of the diagram on a laptop, in pixels.
-pub(crate) const LAPTOP_SCREEN: (f64, f64) = (870.0, 570.0);
+pub const LAPTOP_SCREEN: (f64, f64) = (870.0, 570.0);
 
 /// Returns the run spec that breaks a naive variant.
-pub(crate) fn counterexample(lab: &Lab, variant: &str) -> &'static str {
+pub fn counterexample(lab: &Lab, variant: &str) -> &'static str {
     match lab.variant(variant).map(|variant| variant.info().correctness) {
         Some(Correctness::Naive { broken_by, .. }) => broken_by,
         _ => panic!("{}:{variant} should be a naive variant", lab.id),
@@ -37,12 +41,12 @@ pub(crate) fn counterexample(lab: &Lab, variant: &str) -> &'static str {
 }
 
 /// Returns the seeds of an oracle test, given their number in the full tier.
-pub(crate) fn oracle_seeds(full: u64) -> Range<u64> {
+pub fn oracle_seeds(full: u64) -> Range<u64> {
     1_000..1_000 + by_tier(full, 100)
 }
 
 /// Returns a trial that uses `seed` for both the run and its faults, with `overrides` in run spec syntax.
-pub(crate) fn random_trial(
+pub fn random_trial(
     lab: &'static Lab,
     id: &str,
     overrides: &[(&str, &str)],
@@ -56,19 +60,14 @@ pub(crate) fn random_trial(
 }
 
 /// Returns a [`random_trial`] for each of the lab's variants and each of the [`oracle_seeds`].
-pub(crate) fn oracle_trials(
-    lab: &'static Lab,
-    overrides: &[(&str, &str)],
-    seeds: u64,
-    until_us: u64,
-) -> Vec<Trial> {
+pub fn oracle_trials(lab: &'static Lab, overrides: &[(&str, &str)], seeds: u64, until_us: u64) -> Vec<Trial> {
     let trials = |id| oracle_seeds(seeds).map(move |seed| random_trial(lab, id, overrides, seed, until_us));
     lab.variants.iter().flat_map(|variant| trials(variant.info().id)).collect()
 }
 
 /// Asserts that an oracle has `found` exactly those of `ids` that the monitors have `reported`, except that it may
 /// miss `unobservable`.
-pub(crate) fn assert_agrees(
+pub fn assert_agrees(
     found: &BTreeSet<&str>,
     reported: &BTreeSet<&str>,
     ids: &[&str],
@@ -81,18 +80,17 @@ pub(crate) fn assert_agrees(
 }
 
 /// Simulates a run spec once, passing every step to `observer`.
-pub(crate) fn observe(spec: &str, until_us: u64, observer: impl FnMut(&SimState, &Step)) -> Run {
+pub fn observe(lab: &'static Lab, spec: &str, until_us: u64, observer: impl FnMut(&SimState, &Step)) -> Run {
     let spec: RunSpec = spec.parse().expect("the run spec should parse");
-    let lab = faultscope_labs::lab(&spec.lab).expect("the lab should exist");
     let mut run = Session::at_start(lab, &spec).expect("the run spec should open").run().clone();
     run.play_with_observer(until_us, u64::MAX, observer);
     run
 }
 
 /// Returns every note of a run, with its node and its time in milliseconds.
-pub(crate) fn notes_of<N: Clone + 'static>(spec: &str, until_us: u64) -> Vec<(u64, NodeId, N)> {
+pub fn notes_of<N: Clone + 'static>(lab: &'static Lab, spec: &str, until_us: u64) -> Vec<(u64, NodeId, N)> {
     let mut all = Vec::new();
-    observe(spec, until_us, |_, step| {
+    observe(lab, spec, until_us, |_, step| {
         all.extend(
             step_notes::<N>(step).filter_map(|note| Some((step.at_us / 1_000, step.node?, note.clone()))),
         );
@@ -101,105 +99,110 @@ pub(crate) fn notes_of<N: Clone + 'static>(spec: &str, until_us: u64) -> Vec<(u6
 }
 
 /// Returns the notes of type `N` that a step emitted.
-pub(crate) fn step_notes<N: 'static>(step: &Step) -> impl Iterator<Item = &N> {
+pub fn step_notes<N: 'static>(step: &Step) -> impl Iterator<Item = &N> {
     step.notes.iter().filter_map(|note| note.get())
 }
 
 /// Returns the messages of type `M` that a step sent.
-pub(crate) fn sent_messages<M: 'static>(step: &Step) -> impl Iterator<Item = &M> {
+pub fn sent_messages<M: 'static>(step: &Step) -> impl Iterator<Item = &M> {
     step.sent.iter().filter_map(|sent| sent.body.get())
 }
 
 /// Returns the message, command or reply of a step of this kind.
-pub(crate) fn body_of<B: 'static>(step: &Step, kind: StepKind) -> Option<&B> {
+pub fn body_of<B: 'static>(step: &Step, kind: StepKind) -> Option<&B> {
     step.body.as_ref().filter(|_| step.kind == kind)?.get()
 }
 
 /// Returns the safety properties that `run` has violated.
-pub(crate) fn violations_of(run: &Run) -> BTreeSet<&'static str> {
+pub fn violations_of(run: &Run) -> BTreeSet<&'static str> {
     let properties = run.head().properties.iter();
     properties.filter(|property| property.is_violated()).map(|property| property.id).collect()
 }
 
 /// Opens a run spec, which simulates its first seconds and at least one second after its last action.
-pub(crate) fn open(spec: &str) -> Session {
-    faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"))
+pub fn open(lab: &'static Lab, spec: &str) -> Session {
+    open_link(lab, spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"))
 }
 
 /// Opens a run spec, simulates at least until `until_us`, and moves the cursor to the last step.
-pub(crate) fn play(spec: &str, until_us: u64) -> Session {
-    let mut session = open(spec);
+pub fn play(lab: &'static Lab, spec: &str, until_us: u64) -> Session {
+    let mut session = open(lab, spec);
     session.play_ahead(until_us, MAX_STEPS);
     session.seek_step(session.len());
     session
 }
 
 /// Returns the property with this id, as of the last simulated step.
-pub(crate) fn property_of<'a>(session: &'a Session, id: &str) -> &'a Property {
+pub fn property_of<'a>(session: &'a Session, id: &str) -> &'a Property {
     let found = session.properties().iter().find(|property| property.id == id);
     found.unwrap_or_else(|| panic!("{} has no property {id}", session.link()))
 }
 
 /// Returns the verdict on a property at the last simulated step.
-pub(crate) fn verdict_on(session: &Session, id: &str) -> PropertyVerdict {
+pub fn verdict_on(session: &Session, id: &str) -> PropertyVerdict {
     verdict::for_session(session, property_of(session, id))
 }
 
 /// Returns whether a safety property has been violated, or a reachability property witnessed.
-pub(crate) fn is_triggered(session: &Session, id: &str) -> bool {
+pub fn is_triggered(session: &Session, id: &str) -> bool {
     matches!(property_of(session, id).status, MonitorStatus::Triggered { .. })
 }
 
 /// Returns whether the monitor of a liveness property has nothing left to wait for.
-pub(crate) fn is_satisfied(session: &Session, id: &str) -> bool {
+pub fn is_satisfied(session: &Session, id: &str) -> bool {
     matches!(property_of(session, id).status, MonitorStatus::Satisfied { .. })
 }
 
 /// Returns the properties for which [`is_triggered`] holds after [`play`].
-pub(crate) fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
-    let session = play(spec, until_us);
+pub fn triggered_properties(lab: &'static Lab, spec: &str, until_us: u64) -> Vec<&'static str> {
+    let session = play(lab, spec, until_us);
     session.properties().iter().map(|property| property.id).filter(|id| is_triggered(&session, id)).collect()
 }
 
 /// Returns the safety and liveness properties that a session's run violates.
-pub(crate) fn violated_in(session: &Session) -> Vec<&'static str> {
+pub fn violated_in(session: &Session) -> Vec<&'static str> {
     let ids = session.properties().iter().map(|property| property.id);
     ids.filter(|id| verdict_on(session, id).is_violated()).collect()
 }
 
 /// Returns a node's exported state at the cursor.
-pub(crate) fn state_of(session: &Session, id: NodeId) -> Value {
+pub fn state_of(session: &Session, id: NodeId) -> Value {
     Value::Object(session.variant().state(session.world().node(id).expect("the node should exist")))
 }
 
 /// Returns a node's state machine at the cursor. Panics if the node is down.
-pub(crate) fn machine_of<M: 'static>(session: &Session, id: NodeId) -> &M {
+pub fn machine_of<M: 'static>(session: &Session, id: NodeId) -> &M {
     session.world().node(id).and_then(|node| node.machine()).unwrap_or_else(|| panic!("{id} should be up"))
 }
 
 /// Returns the safety properties that a run violates within `seconds`.
-pub(crate) fn violated_invariants(spec: &str, seconds: u64) -> Vec<&'static str> {
-    let session = play(spec, seconds * 1_000_000);
+pub fn violated_invariants(lab: &'static Lab, spec: &str, seconds: u64) -> Vec<&'static str> {
+    let session = play(lab, spec, seconds * 1_000_000);
     session.properties().iter().filter(|it| it.is_violated()).map(|it| it.id).collect()
 }
 
 /// Returns the safety and liveness properties that a run violates within `seconds`.
-pub(crate) fn violated_properties(spec: &str, seconds: u64) -> Vec<&'static str> {
-    violated_in(&play(spec, seconds * 1_000_000))
+pub fn violated_properties(lab: &'static Lab, spec: &str, seconds: u64) -> Vec<&'static str> {
+    violated_in(&play(lab, spec, seconds * 1_000_000))
 }
 
 /// Opens a run spec and plays it until `at_us`.
-pub(crate) fn session_at(spec: &str, at_us: u64) -> Session {
-    let mut session = open(spec);
+pub fn session_at(lab: &'static Lab, spec: &str, at_us: u64) -> Session {
+    let mut session = open(lab, spec);
     session.seek_step(0);
     session.advance(at_us, MAX_STEPS);
     session
 }
 
 /// Visits a dozen evenly spaced steps up to `until_us`, first in order and then in reverse.
-pub(crate) fn visit_forwards_and_backwards(spec: &str, until_us: u64, mut visit: impl FnMut(&Session)) {
+pub fn visit_forwards_and_backwards(
+    lab: &'static Lab,
+    spec: &str,
+    until_us: u64,
+    mut visit: impl FnMut(&Session),
+) {
     const SAMPLES: u64 = 12;
-    let mut session = session_at(spec, until_us);
+    let mut session = session_at(lab, spec, until_us);
     let last = session.step();
     for sample in (1..=SAMPLES).chain((1..SAMPLES).rev()) {
         session.seek_step(last * sample / SAMPLES);
@@ -208,60 +211,92 @@ pub(crate) fn visit_forwards_and_backwards(spec: &str, until_us: u64, mut visit:
 }
 
 /// Visits `samples` evenly spaced steps of a variant's run under random faults, from the last one backwards.
-pub(crate) fn visit_random_run(
+pub fn visit_random_run(
     lab: &'static Lab,
     id: &str,
     until_us: u64,
     samples: u64,
     mut visit: impl FnMut(&Session),
 ) {
-    let mut session = play(&random_trial(lab, id, &[], 3, until_us).spec().to_string(), until_us);
+    let mut session = play(lab, &random_trial(lab, id, &[], 3, until_us).spec().to_string(), until_us);
     for sample in (0..=samples).rev() {
         session.seek_step(session.len() * sample / samples);
         visit(&session);
     }
 }
 
+/// Opens a run spec and plays it until `seconds`. Panics if that takes too many steps.
+pub fn run_for(lab: &'static Lab, spec: &str, seconds: u64) -> Session {
+    let mut session = open(lab, spec);
+    assert!(session.advance(seconds * 1_000_000, MAX_STEPS), "{spec}");
+    session
+}
+
+/// Counts the matching steps before the cursor.
+pub fn count_steps(session: &Session, is_match: impl Fn(&Step) -> bool) -> u32 {
+    let mut count = 0;
+    session.run().replay(1, session.step(), |_, step| count += u32::from(is_match(step)));
+    count
+}
+
+/// Counts the steps before the cursor that emitted a note with this name.
+pub fn count_notes(session: &Session, name: &str) -> u32 {
+    count_steps(session, |step| step.notes.iter().any(|note| note.name() == name))
+}
+
+/// Returns whether the property with this id is violated.
+pub fn violates(session: &Session, id: &str) -> bool {
+    verdict::evaluate_property(session, property_of(session, id)).is_violated()
+}
+
+/// Plays a run for five seconds, and returns it with its English summary.
+pub fn summarize_run(lab: &'static Lab, spec: &str) -> (Session, String) {
+    let mut session = open_at_start(lab, spec).expect(spec);
+    session.advance(5_000_000, u64::MAX);
+    let summary = export::summary(&session, u64::MAX).format(Lang::En);
+    (session, summary)
+}
+
 /// Returns the options that draw the session's current moment at a width and height, in pixels.
-pub(crate) fn render_options(session: &Session, (width, height): (f64, f64)) -> RenderOptions {
+pub fn render_options(session: &Session, (width, height): (f64, f64)) -> RenderOptions {
     RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() }
 }
 
 /// Draws the diagram at a width and height, in pixels.
-pub(crate) fn diagram_at(session: &Session, size: (f64, f64)) -> Scene {
+pub fn diagram_at(session: &Session, size: (f64, f64)) -> Scene {
     render(session, &render_options(session, size))
 }
 
 /// Returns the marks that belong to `owner`. With `None`, returns those of no node, link or message.
-pub(crate) fn marks_of(scene: &Scene, owner: impl Into<Option<NodeId>>) -> impl Iterator<Item = &Mark> {
+pub fn marks_of(scene: &Scene, owner: impl Into<Option<NodeId>>) -> impl Iterator<Item = &Mark> {
     let target = owner.into().map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
     scene.marks().filter(move |mark| mark.hit_target == target)
 }
 
 /// Returns the texts among `marks`, in drawing order.
-pub(crate) fn texts_of<'a>(marks: impl Iterator<Item = &'a Mark>) -> Vec<String> {
+pub fn texts_of<'a>(marks: impl Iterator<Item = &'a Mark>) -> Vec<String> {
     let text =
         |mark: &Mark| if let Shape::Text(text) = &mark.shape { Some(text.content.to_string()) } else { None };
     marks.filter_map(text).collect()
 }
 
 /// Returns every text of [`diagram_at`].
-pub(crate) fn texts_at(session: &Session, size: (f64, f64)) -> Vec<String> {
+pub fn texts_at(session: &Session, size: (f64, f64)) -> Vec<String> {
     texts_of(diagram_at(session, size).marks())
 }
 
 /// Returns the labels that a desktop-sized diagram draws for `owner`. With `None`, returns those of no node.
-pub(crate) fn node_labels(session: &Session, owner: impl Into<Option<NodeId>>) -> Vec<String> {
+pub fn node_labels(session: &Session, owner: impl Into<Option<NodeId>>) -> Vec<String> {
     texts_of(marks_of(&diagram_at(session, DESKTOP), owner))
 }
 
 /// Returns whether any of `labels` contains `part`.
-pub(crate) fn any_contains(labels: &[String], part: &str) -> bool {
+pub fn any_contains(labels: &[String], part: &str) -> bool {
     labels.iter().any(|label| label.contains(part))
 }
 
 /// Asserts that the diagram draws `label` for a node.
-pub(crate) fn assert_shows(session: &Session, id: NodeId, label: &str) {
+pub fn assert_shows(session: &Session, id: NodeId, label: &str) {
     let labels = node_labels(session, id);
     assert!(
         labels.iter().any(|shown| shown == label),
@@ -271,55 +306,55 @@ pub(crate) fn assert_shows(session: &Session, id: NodeId, label: &str) {
 }
 
 /// A session with the view state that the page keeps for it.
-pub(crate) struct Page {
-    pub(crate) session: Session,
-    pub(crate) options: RenderOptions,
+pub struct Page {
+    pub session: Session,
+    pub options: RenderOptions,
 }
 
 impl Page {
     /// Shows a run at `at_us`, in a diagram with this width and height.
-    pub(crate) fn open(spec: &str, at_us: u64, size: (f64, f64)) -> Self {
-        let session = session_at(spec, at_us);
+    pub fn open(lab: &'static Lab, spec: &str, at_us: u64, size: (f64, f64)) -> Self {
+        let session = session_at(lab, spec, at_us);
         Self { options: render_options(&session, size), session }
     }
 
     /// Moves the cursor forwards by `duration_us`.
-    pub(crate) fn play(&mut self, duration_us: u64) {
+    pub fn play(&mut self, duration_us: u64) {
         self.options.now_us += duration_us;
         self.session.advance(self.options.now_us, MAX_STEPS);
     }
 
-    pub(crate) fn scene(&self) -> Scene {
+    pub fn scene(&self) -> Scene {
         render(&self.session, &self.options)
     }
 
-    pub(crate) fn texts(&self) -> Vec<String> {
+    pub fn texts(&self) -> Vec<String> {
         texts_of(self.scene().marks())
     }
 
     /// Returns whether any text contains `part`.
-    pub(crate) fn shows(&self, part: &str) -> bool {
+    pub fn shows(&self, part: &str) -> bool {
         any_contains(&self.texts(), part)
     }
 
-    pub(crate) fn hotspots(&self) -> Vec<PlacedHotspot> {
+    pub fn hotspots(&self) -> Vec<PlacedHotspot> {
         hotspots(&self.session, &self.options)
     }
 
     /// Returns the first hotspot whose label starts with `prefix`.
-    pub(crate) fn find(&self, prefix: &str) -> Option<PlacedHotspot> {
+    pub fn find(&self, prefix: &str) -> Option<PlacedHotspot> {
         self.hotspots().into_iter().find(|it| it.hotspot.label.starts_with(prefix))
     }
 
     /// Taps the first hotspot whose label starts with `prefix`, and then plays for `duration_us`.
     #[track_caller]
-    pub(crate) fn tap(&mut self, prefix: &str, duration_us: u64) {
+    pub fn tap(&mut self, prefix: &str, duration_us: u64) {
         self.tap_where(|label| label.starts_with(prefix), duration_us);
     }
 
     /// Taps the first hotspot whose label matches, and then plays for `duration_us`.
     #[track_caller]
-    pub(crate) fn tap_where(&mut self, is_match: impl Fn(&str) -> bool, duration_us: u64) {
+    pub fn tap_where(&mut self, is_match: impl Fn(&str) -> bool, duration_us: u64) {
         let all = Vec::from_iter(self.hotspots().into_iter().map(|placed| placed.hotspot));
         let Some(hotspot) = all.iter().find(|it| is_match(&it.label)) else { panic!("no match in {all:#?}") };
         if !hotspot.keeps_selection {
@@ -340,7 +375,7 @@ impl Page {
 }
 
 /// Returns the series of one of the lab's experiments, with `overrides` in run spec syntax.
-pub(crate) fn all_series(lab: &Lab, id: &str, overrides: &[(&str, &str)]) -> Vec<TrialSeries> {
+pub fn all_series(lab: &Lab, id: &str, overrides: &[(&str, &str)]) -> Vec<TrialSeries> {
     let experiment = lab.experiments.iter().find(|experiment| experiment.id == id);
     let experiment = experiment.unwrap_or_else(|| panic!("{} has no experiment {id}", lab.id));
     let settings = parse_settings(&(experiment.settings)(), overrides.iter().copied())
@@ -349,35 +384,35 @@ pub(crate) fn all_series(lab: &Lab, id: &str, overrides: &[(&str, &str)]) -> Vec
 }
 
 /// Returns the first of [`all_series`] whose name starts with `name`.
-pub(crate) fn named_series(lab: &Lab, id: &str, overrides: &[(&str, &str)], name: &str) -> TrialSeries {
+pub fn named_series(lab: &Lab, id: &str, overrides: &[(&str, &str)], name: &str) -> TrialSeries {
     let found = all_series(lab, id, overrides).into_iter().find(|series| series.name.starts_with(name));
     found.unwrap_or_else(|| panic!("{id} has no series {name:?}"))
 }
 
 /// Returns the value of one trial, or its lower bound if it is censored. Panics if the trial is discarded.
-pub(crate) fn trial_value(series: &TrialSeries, seed: u64) -> f64 {
+pub fn trial_value(series: &TrialSeries, seed: u64) -> f64 {
     (series.trial)(seed).lower_bound().unwrap_or_else(|| panic!("{}: seed {seed} was discarded", series.name))
 }
 
 /// Returns the [`trial_value`] of each of the first `count` seeds.
-pub(crate) fn trial_values(series: &TrialSeries, count: u64) -> Vec<f64> {
+pub fn trial_values(series: &TrialSeries, count: u64) -> Vec<f64> {
     (0..count).map(|seed| trial_value(series, seed)).collect()
 }
 
 /// Returns the mean of [`trial_values`].
-pub(crate) fn trial_mean(series: &TrialSeries, count: u64) -> f64 {
+pub fn trial_mean(series: &TrialSeries, count: u64) -> f64 {
     trial_values(series, count).iter().sum::<f64>() / count as f64
 }
 
 /// Returns the median of [`trial_values`].
-pub(crate) fn trial_median(series: &TrialSeries, count: u64) -> f64 {
+pub fn trial_median(series: &TrialSeries, count: u64) -> f64 {
     let mut values = trial_values(series, count);
     values.sort_by(f64::total_cmp);
     values[values.len() / 2]
 }
 
 /// Returns the sample mean and its standard error.
-pub(crate) fn mean_and_error(samples: &[f64]) -> (f64, f64) {
+pub fn mean_and_error(samples: &[f64]) -> (f64, f64) {
     let count = samples.len() as f64;
     let mean = samples.iter().sum::<f64>() / count;
     let squares: f64 = samples.iter().map(|sample| (sample - mean) * (sample - mean)).sum();
@@ -385,18 +420,18 @@ pub(crate) fn mean_and_error(samples: &[f64]) -> (f64, f64) {
 }
 
 /// Returns the published or predicted value of a series' first statistic.
-pub(crate) fn reference_value(series: &TrialSeries) -> f64 {
+pub fn reference_value(series: &TrialSeries) -> f64 {
     series.statistics[0].reference.expect("the series should have a reference value").value
 }
 
 /// Returns the lab's product preset with this name.
-pub(crate) fn product(lab: &Lab, name: &str) -> ProductPreset {
+pub fn product(lab: &Lab, name: &str) -> ProductPreset {
     let found = lab.products.iter().find(|product| product.name == name);
     *found.unwrap_or_else(|| panic!("{} has no product {name:?}", lab.id))
 }
 
 /// Returns the run spec of a [`product`] with the given seed and actions in place of its own.
-pub(crate) fn product_spec(lab: &Lab, name: &str, seed: u64, actions: &str) -> String {
+pub fn product_spec(lab: &Lab, name: &str, seed: u64, actions: &str) -> String {
     let spec: RunSpec = product(lab, name).run.parse().expect("the preset's run spec should parse");
     format!("{};{actions}", RunSpec { seed, actions: Vec::new(), ..spec })
 }
@@ -419,7 +454,7 @@ impl<F: Fn(&str) -> Result<String, String>> Host for Files<F> {
 }
 
 /// Runs the lab's only command-line tool, and returns its output or its complaint about the input.
-pub(crate) fn tool_output(
+pub fn tool_output(
     lab: &Lab,
     args: &[&str],
     read: impl Fn(&str) -> Result<String, String>,

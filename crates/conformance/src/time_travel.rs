@@ -5,76 +5,60 @@ use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{BranchId, Breakpoint, SessionEvent};
 use faultscope_sim::{KeyedRandom, Status};
 
-use super::{lab_seed, reference_lab, second_node};
+use super::{lab_seed, second_node};
 use crate::prelude::*;
-
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(interactive_session_starts_after_boot_unless_cursor_is_set),
-    per_lab!(acting_in_the_past_forks_a_branch),
-    per_lab!(acting_at_the_end_extends_the_branch),
-    once!(branches_can_be_renamed_deleted_and_restored),
-    once!(oldest_unnamed_branch_is_evicted_with_notice),
-    per_lab!(comparison_finds_divergence_point),
-    per_lab!(run_until_stops_at_first_match),
-    per_lab!(invalid_predicate_is_rejected),
-    per_lab!(run_spec_round_trips_with_random_actions),
-    per_lab!(fingerprint_mismatch_is_reported),
-    once!(distant_cursor_opens_incrementally),
-    per_lab!(five_actions_make_a_short_link),
-];
 
 const UNTIL_US: u64 = 2_000_000;
 
-fn fault_free_sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
+pub fn fault_free_sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
     variants(lab).map(move |variant| {
         let text = RunSpec { seed, ..RunSpec::new(lab.id, variant.info().id) };
-        let mut session =
-            faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+        let mut session = Session::open(lab, &text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
         session.play_ahead(UNTIL_US, 50_000);
         session
     })
 }
 
-fn crash(number: u16) -> Action {
+pub fn crash(number: u16) -> Action {
     Action::Crash { node: NodeId::server(number), keep: 0 }
 }
 
 /// Asserts that a branch's run spec reopens to the same state and cursor.
-fn assert_branch_round_trips(session: &Session, id: BranchId) {
+fn assert_branch_round_trips(lab: &'static Lab, session: &Session, id: BranchId) {
     let text = session.branch_spec(id).expect("the branch should exist");
     let mut copy = session.clone();
     assert!(copy.switch(id));
     let reopened =
-        faultscope_labs::open(&link::encode_link(&text)).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+        open_link(lab, &link::encode_link(&text)).unwrap_or_else(|error| panic!("{text}: {error:?}"));
     assert_eq!(reopened.step(), copy.step(), "{text}");
     assert_eq!(reopened.world().fingerprint(), copy.world().fingerprint(), "{text}");
     assert!(!reopened.has_changed_behavior(), "{text}");
     assert_eq!(reopened.spec(), text);
 }
 
-fn interactive_session_starts_after_boot_unless_cursor_is_set(lab: &'static Lab) {
+pub fn interactive_session_starts_after_boot_unless_cursor_is_set(lab: &'static Lab) {
     for variant in variants(lab) {
         let text = format!("{}:{}", lab.id, variant.info().id);
-        let interactive = faultscope_labs::catalogue::open_incrementally(&text).expect("the run should open");
+        let interactive = open_incrementally(lab, &text).expect("the run should open");
         let world = interactive.world();
         assert!(world.nodes().all(|node| node.status == Status::Up), "{text}");
         assert_eq!((interactive.step(), world.now_us()), (world.nodes().count() as u64, 0), "{text}");
         for step in [0, 1, interactive.boot_steps(), 12] {
             let mut copy = interactive.clone();
             copy.seek_step(step);
-            let reopened = faultscope_labs::catalogue::open_incrementally(&link::encode_link(&copy.spec()))
-                .expect("the run should open");
+            let reopened =
+                open_incrementally(lab, &link::encode_link(&copy.spec())).expect("the run should open");
             assert_eq!(reopened.step(), step, "{text}");
         }
         assert_eq!(
-            faultscope_labs::open(&text).expect("the run should open").step(),
+            open_link(lab, &text).expect("the run should open").step(),
             0,
             "a non-interactive session starts at step 0"
         );
     }
 }
 
-fn acting_in_the_past_forks_a_branch(lab: &'static Lab) {
+pub fn acting_in_the_past_forks_a_branch(lab: &'static Lab) {
     for mut session in fault_free_sessions(lab, 3) {
         let opened = session.current_branch();
         let (len, end) = (session.len(), session.run().head().world.fingerprint());
@@ -92,14 +76,14 @@ fn acting_in_the_past_forks_a_branch(lab: &'static Lab) {
         for lang in Lang::ALL {
             assert!(info.title(lang).contains("n1"), "{}", info.title(lang));
         }
-        assert_branch_round_trips(&session, fork);
-        assert_branch_round_trips(&session, opened);
+        assert_branch_round_trips(lab, &session, fork);
+        assert_branch_round_trips(lab, &session, opened);
         // Acting before both forks again, since it would otherwise alter a recorded action.
         session.seek_step(len / 4);
         session.apply_action(crash(1)).expect("the action should be accepted");
         assert_eq!(session.branches().len(), 3);
         let (actions, second) = (session.run().actions().to_vec(), session.current_branch());
-        assert_branch_round_trips(&session, fork);
+        assert_branch_round_trips(lab, &session, fork);
         // The original branch is unchanged and still seekable.
         assert!(session.switch(opened));
         assert_eq!((session.len(), session.run().head().world.fingerprint()), (len, end));
@@ -117,11 +101,11 @@ fn acting_in_the_past_forks_a_branch(lab: &'static Lab) {
         }
         assert!(!session.redo());
         assert_eq!((session.current_branch(), session.run().actions()), (second, &actions[..]));
-        assert_branch_round_trips(&session, fork);
+        assert_branch_round_trips(lab, &session, fork);
     }
 }
 
-fn acting_at_the_end_extends_the_branch(lab: &'static Lab) {
+pub fn acting_at_the_end_extends_the_branch(lab: &'static Lab) {
     for mut session in fault_free_sessions(lab, 4) {
         session.seek_step(session.len());
         assert!(!session.action_would_fork());
@@ -131,68 +115,7 @@ fn acting_at_the_end_extends_the_branch(lab: &'static Lab) {
     }
 }
 
-fn branches_can_be_renamed_deleted_and_restored() {
-    let mut session = fault_free_sessions(reference_lab(), 5).next().expect("there should be a variant");
-    let opened = session.current_branch();
-    session.seek_step(20);
-    session.apply_action(crash(2)).expect("the action should be accepted");
-    let fork = session.current_branch();
-    assert!(session.rename(fork, "  two\tis \u{0} down ") && !session.rename(BranchId(99), "x"));
-    assert_eq!(session.branch(fork).expect("the branch should exist").title(Lang::En), "two is down");
-    // A named branch is preserved, so acting in its past forks.
-    session.seek_step(30);
-    session.apply_action(crash(1)).expect("the action should be accepted");
-    let third = session.current_branch();
-    assert_eq!(
-        (session.branches().len(), session.branch(third).and_then(|value| value.parent)),
-        (3, Some(fork))
-    );
-    let text = session.branch_spec(fork);
-    assert!(session.delete(fork) && !session.switch(fork) && session.branch_spec(fork).is_none());
-    assert_eq!(session.branch(third).and_then(|value| value.parent), Some(opened));
-    assert!(session.undo());
-    assert_eq!((session.branch_spec(fork), session.current_branch()), (text, third));
-    assert_eq!(session.branch(third).and_then(|value| value.parent), Some(fork));
-    assert!(session.redo() && session.branch(fork).is_none() && session.undo());
-    // Deleting the current branch selects its parent, and undo restores it.
-    assert!(session.delete(third) && session.current_branch() == fork);
-    assert!(session.undo() && session.current_branch() == third);
-    assert!(
-        session.delete(opened) && session.delete(fork) && !session.delete(third),
-        "the last branch cannot be deleted"
-    );
-    assert!(session.undo() && session.undo());
-    assert_eq!(session.branches().iter().map(|branch| branch.id).collect::<Vec<_>>(), [opened, fork, third]);
-}
-
-fn oldest_unnamed_branch_is_evicted_with_notice() {
-    let mut session = fault_free_sessions(reference_lab(), 6).next().expect("there should be a variant");
-    let opened = session.current_branch();
-    let mut created = Vec::new();
-    let max_branches = faultscope_framework::run::session::MAX_BRANCHES;
-    for number in 0..=max_branches as u64 {
-        session.switch(opened);
-        session.seek_step(10 + number);
-        session.apply_action(crash(1)).expect("the action should be accepted");
-        created.push(session.current_branch());
-        session.rename(created[0], "kept");
-    }
-    assert_eq!(session.branches().len(), max_branches);
-    let ids: Vec<BranchId> = session.branches().iter().map(|branch| branch.id).collect();
-    assert!(ids.contains(&opened) && ids.contains(&created[0]) && !ids.contains(&created[1]));
-    let events = session.drain_events();
-    assert!(
-        matches!(&events[0], SessionEvent::BranchDropped(branch, _) if branch.id == created[1]),
-        "{events:?}"
-    );
-    assert!(session.drain_events().is_empty());
-    // Undo skips the evicted branches and reverts everything else.
-    while session.undo() {}
-    assert_eq!(session.current_branch(), opened);
-    assert!(session.run().actions().is_empty());
-}
-
-fn comparison_finds_divergence_point(lab: &'static Lab) {
+pub fn comparison_finds_divergence_point(lab: &'static Lab) {
     for mut session in fault_free_sessions(lab, 7) {
         let opened = session.current_branch();
         session.seek_step(session.len() / 3);
@@ -226,7 +149,7 @@ fn comparison_finds_divergence_point(lab: &'static Lab) {
 }
 
 /// Compares each stop condition and predicate with a linear scan of the steps.
-fn run_until_stops_at_first_match(lab: &'static Lab) {
+pub fn run_until_stops_at_first_match(lab: &'static Lab) {
     const MAX_STEPS: u64 = 2_000;
     let (n1, n2) = (NodeId::server(1), NodeId::server(2));
     for mut session in fault_free_sessions(lab, 8) {
@@ -309,7 +232,7 @@ fn run_until_stops_at_first_match(lab: &'static Lab) {
     }
 }
 
-fn invalid_predicate_is_rejected(lab: &'static Lab) {
+pub fn invalid_predicate_is_rejected(lab: &'static Lab) {
     for session in fault_free_sessions(lab, 1) {
         for text in ["n1.no-such-field = 3", "n99.status = up", "broken no-such-property", "n1 is up", ""] {
             let error = session.parse_predicate(text).expect_err(text);
@@ -321,13 +244,13 @@ fn invalid_predicate_is_rejected(lab: &'static Lab) {
 }
 
 /// A run with random actions round-trips through its spec, including cursor, panels and fingerprint.
-fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
+pub fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
     for (number, variant) in (lab_seed(lab)..).zip(variants(lab)) {
         let nodes = [NodeId::server(1), second_node(variant)];
         for round in 0..by_tier(3, 30_u64) {
             let seed = round * 1_000 + number;
             let draw = |purpose: &str, below: u32| KeyedRandom::new(seed, purpose, 0, 0).below(below);
-            let mut session = faultscope_labs::open_spec(&trial(lab, variant, seed, 1_000_000).spec())
+            let mut session = Session::open(lab, &trial(lab, variant, seed, 1_000_000).spec())
                 .expect("the run spec should open");
             for act in 0..draw("acts", 6) {
                 let step = KeyedRandom::new(seed, "step", 0, u64::from(act)).below(session.len() as u32 + 1);
@@ -354,7 +277,7 @@ fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
             assert_eq!(text.to_string().parse::<RunSpec>().as_ref(), Ok(&text));
             assert_eq!(link::decode_link(&session.link()).as_ref(), Ok(&text));
             let reopened =
-                faultscope_labs::open(&session.link()).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+                open_link(lab, &session.link()).unwrap_or_else(|error| panic!("{text}: {error:?}"));
             assert_eq!(reopened.spec(), text);
             assert_eq!(reopened.world().fingerprint(), session.world().fingerprint(), "{text}");
             assert!(!reopened.has_changed_behavior());
@@ -362,31 +285,18 @@ fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
     }
 }
 
-fn fingerprint_mismatch_is_reported(lab: &'static Lab) {
+pub fn fingerprint_mismatch_is_reported(lab: &'static Lab) {
     for session in fault_free_sessions(lab, 2) {
         let text = session.spec();
         let other = RunSpec { fingerprint: text.fingerprint.map(|value| value ^ 1), ..text };
-        let mut opened = faultscope_labs::open_spec(&other).expect("the run spec should open");
+        let mut opened = Session::open(lab, &other).expect("the run spec should open");
         assert!(opened.has_changed_behavior());
         assert_eq!(opened.drain_events(), [SessionEvent::BehaviorChanged]);
     }
 }
 
-fn distant_cursor_opens_incrementally() {
-    let mut session = fault_free_sessions(reference_lab(), 9).next().expect("there should be a variant");
-    session.play_ahead(u64::MAX, 60_000);
-    session.seek_step(50_000.min(session.len()));
-    let text = session.link();
-    let mut loading = faultscope_labs::catalogue::open_incrementally(&text).expect("the link should open");
-    assert!(loading.is_loading() && loading.len() < 30_000);
-    assert_eq!(loading.spec().cursor, Some(session.step()), "the URL should not change while loading");
-    while !loading.continue_loading(4_000) {}
-    assert_eq!((loading.link(), loading.step()), (text, session.step()));
-    assert!(!loading.has_changed_behavior());
-}
-
 /// A run with five actions fits in a link of 200 characters.
-fn five_actions_make_a_short_link(lab: &'static Lab) {
+pub fn five_actions_make_a_short_link(lab: &'static Lab) {
     for mut session in fault_free_sessions(lab, 42) {
         let actions = [
             crash(1),

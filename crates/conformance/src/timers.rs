@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::config_builder::build_config;
+use faultscope_lab::config_builder::build_config;
 use faultscope_sim::{ActionTime, Run, ScheduledAction};
 
 use crate::prelude::*;
-
-pub(super) const CHECKS: &[Check] = &[per_lab!(correct_variants_tolerate_premature_timers)];
 
 /// The labs that are tested. Fault models do not say whether timers may fire early, and leases, for one, are unsafe
 /// if they do. Other protocols that tolerate it have random tests of their own in the protocol crate.
@@ -62,10 +60,13 @@ const EXEMPTIONS: &[(&str, &str)] = &[
 ];
 
 const FIRING_INTERVAL_US: u64 = 11_000;
+
 /// The number of each node's armed timers that are fired in turn.
 const TIMERS_PER_NODE: usize = 3;
+
 /// The duration of the faults and the premature timers.
 const FAULTS_US: u64 = 4_000_000;
+
 /// The duration of a run, which is long enough to decide liveness.
 const UNTIL_US: u64 = 10_000_000;
 
@@ -85,7 +86,7 @@ pub(super) fn with_premature_timers(trial: &Trial) -> Trial {
 }
 
 /// Invariants hold throughout, and liveness properties once the faults and the premature timers have ended.
-fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
+pub fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
     if !LAB_IDS.contains(&lab.id) {
         return;
     }

@@ -4,33 +4,25 @@
 
 use std::collections::VecDeque;
 
-use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, SETTLING_US, render};
+use faultscope_framework::render::diagram::{Motion, SETTLING_US, render};
 use faultscope_framework::run::opening::seek_start;
 use faultscope_framework::run::playback::{Playback, PlaybackTarget, TickOutcome};
-use faultscope_framework::run::session::CursorPosition;
-use faultscope_scene::{
-    ColorToken, HitTarget, Identity, Layer, Mark, MarkRole, Point, Rect, Scene, Style, Text, TextStyle,
-    overlaps,
-};
+use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Rect, Scene, Text, overlaps};
 
 use crate::prelude::*;
 
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(opening_shows_no_false_frame),
-    per_lab!(core_lessons_show_no_false_frame),
-    once!(text_of_another_object_is_rejected),
-    once!(label_that_stays_behind_is_rejected),
-    once!(cross_fade_is_rejected),
-];
-
 /// The real time between frames, in microseconds, which gives six for each movement.
 const FRAME_US: u64 = 75_000;
+
 /// The real time for which an opening run plays, in microseconds. Its timelines and lists have scrolled by then.
 const OPENING_US: u64 = 15_000_000;
+
 /// The sizes of the diagram on a laptop and on a phone.
 const SIZES: [(f64, f64); 2] = [(870.0, 511.0), (390.0, 400.0)];
+
 /// The number of true frames that a picture may still show parts of.
 const RECENT_FRAMES: usize = (SETTLING_US / FRAME_US) as usize + 2;
+
 /// The number of faults that a failure lists.
 const MAX_LISTED: usize = 12;
 
@@ -97,7 +89,7 @@ fn is_with_its_object(shown: &Mark, picture: &Scene, marks: &[&Mark], index: usi
 }
 
 /// Describes each text of `picture` that none of the `recent` true frames has at that object.
-fn false_texts(picture: &Scene, recent: &[&Scene]) -> Vec<String> {
+pub fn false_texts(picture: &Scene, recent: &[&Scene]) -> Vec<String> {
     let frames: Vec<Vec<&Mark>> = recent.iter().rev().map(|scene| scene.marks().collect()).collect();
     let mut faults = Vec::new();
     // The labels of messages have their own checks.
@@ -122,7 +114,7 @@ fn false_texts(picture: &Scene, recent: &[&Scene]) -> Vec<String> {
 
 /// Describes each pair of texts that are printed over each other in `picture`, but not in the true frame. A text on
 /// an opaque body may pass over another.
-fn overprinted_texts(picture: &Scene, scene: &Scene) -> Vec<String> {
+pub fn overprinted_texts(picture: &Scene, scene: &Scene) -> Vec<String> {
     let mut pairs = overlaps(picture);
     if pairs.is_empty() {
         return Vec::new();
@@ -225,8 +217,8 @@ fn assert_true_frames(viewers: &[Viewer]) {
     );
 }
 
-fn opening_shows_no_false_frame(lab: &'static Lab) {
-    let mut session = faultscope_labs::open(lab.opening).expect("the opening should be valid");
+pub fn opening_shows_no_false_frame(lab: &'static Lab) {
+    let mut session = open_link(lab, lab.opening).expect("the opening should be valid");
     seek_start(&mut session);
     session.discard_future();
     let mut viewers = SIZES.map(Viewer::new);
@@ -235,7 +227,7 @@ fn opening_shows_no_false_frame(lab: &'static Lab) {
     assert!(!crate::is_reference(lab) || viewers.iter().all(|viewer| viewer.transitions > 0));
 }
 
-fn core_lessons_show_no_false_frame(lab: &'static Lab) {
+pub fn core_lessons_show_no_false_frame(lab: &'static Lab) {
     let mut viewers: Vec<Viewer> = SIZES.into_iter().take(by_tier(1, 2)).map(Viewer::new).collect();
     for source in lab.lessons.iter().filter(|source| source.is_core) {
         let lesson = Lesson::parse(source.text).expect("the lesson should parse");
@@ -259,63 +251,4 @@ fn core_lessons_show_no_false_frame(lab: &'static Lab) {
     }
     assert_true_frames(&viewers);
     assert!(!crate::is_reference(lab) || viewers.iter().all(|viewer| viewer.transitions > 0));
-}
-
-/// Draws events in a row. Each has its number in a box and a 5 in a box below, except that event 1 has only the first.
-/// `label_name` gives the name under which an event's texts are drawn.
-fn timeline(events: &[u32], label_name: fn(u32) -> Identity) -> Scene {
-    let mut scene = Scene::new(400.0, 100.0, "");
-    let mut pen = scene.pen(Layer::Strips, HitTarget::None);
-    for (&id, index) in events.iter().zip(0_u8..) {
-        for (y, content) in
-            [(20.0, id.to_string()), (60.0, "5".to_owned())].into_iter().take(id.min(2) as usize)
-        {
-            let center = Point::new(40.0 + 80.0 * f64::from(index), y);
-            let (at, font) = (center + Point::new(0.0, 4.0), TextStyle::sans(12.0).middle());
-            pen.identify(Identity::named(id)).rect(
-                Rect::from_center(center, 20.0, 20.0),
-                3.0,
-                Style::fill(ColorToken::Sheet),
-            );
-            pen.identify(label_name(id)).text(at, content, font, Style::fill(ColorToken::Ink));
-        }
-    }
-    scene
-}
-
-/// Returns the picture that [`Motion`] paints in the middle of the transition from `before` to `after`.
-fn halfway(before: &Scene, after: &Scene) -> Scene {
-    let (mut motion, at) = (Motion::default(), |step| CursorPosition { step, now_us: 0 });
-    motion.advance(before, at(0), None);
-    motion.advance(after, at(1), Some(0));
-    motion.advance(after, at(1), Some(MOVEMENT_US / 2)).into_owned()
-}
-
-/// Pairing marks by their positions in the list makes the numbers and the fives change places.
-fn text_of_another_object_is_rejected() {
-    let [before, after] = [[1, 2, 3], [2, 3, 4]].map(|events| timeline(&events, Identity::named));
-    assert_eq!(false_texts(&halfway(&before, &after), &[&before, &after]), [""; 0]);
-    let mut scrambled = after.clone();
-    for (mark, predecessor) in scrambled.marks_mut().zip(before.marks()) {
-        mark.shape.move_towards(&predecessor.shape, 0.8);
-    }
-    let faults = false_texts(&scrambled, &[&before, &after]);
-    assert!(faults.iter().any(|fault| fault.starts_with("“5”")), "{faults:?}");
-}
-
-/// A view that names a box but not its label leaves the label behind.
-fn label_that_stays_behind_is_rejected() {
-    let [before, after] = [[2, 3], [3, 4]].map(|events| timeline(&events, |_| Identity::default()));
-    let faults = false_texts(&halfway(&before, &after), &[&before, &after]);
-    assert!(faults.iter().any(|fault| fault.starts_with("“3”")), "{faults:?}");
-}
-
-fn cross_fade_is_rejected() {
-    let [before, after] = [[2], [3]].map(|events| timeline(&events, Identity::named));
-    assert_eq!(overprinted_texts(&halfway(&before, &after), &after), [""; 0]);
-    let mut blended = Scene::new(after.width, after.height, "");
-    for mark in before.marks().chain(after.marks()) {
-        blended.push(Mark { style: mark.style.faded(0.5), ..mark.clone() });
-    }
-    assert!(overprinted_texts(&blended, &after).contains(&"“3” is printed over “2”".to_owned()));
 }

@@ -1,22 +1,12 @@
 //! Tests that all user-visible text exists in every language, and that settings, commands and references are
 //! valid.
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::properties;
-use faultscope_framework::lab::schema::{ArgumentKind, Setting};
-use faultscope_labs::LABS;
+use faultscope_lab::i18n::LocalizedText;
+use faultscope_lab::properties;
+use faultscope_lab::schema::{ArgumentKind, Setting};
 use faultscope_sim::{ParseCommandError, Payload, Status};
 
 use crate::prelude::*;
-
-pub(super) const CHECKS: &[Check] = &[
-    per_lab!(labs_and_variants_are_translated),
-    per_lab!(properties_rules_and_kinds_are_explained),
-    per_lab!(settings_parse_defaults_and_reject_garbage),
-    once!(setting_above_its_limit_is_rejected),
-    per_lab!(every_declared_command_parses),
-    per_lab!(states_messages_and_notes_are_described),
-];
 
 const UNTIL_US: u64 = 4_000_000;
 
@@ -35,12 +25,7 @@ fn is_id(word: &str) -> bool {
         && word.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
 }
 
-fn labs_and_variants_are_translated(lab: &'static Lab) {
-    assert_eq!(
-        faultscope_labs::all_labs().filter(|other| other.id == lab.id).count(),
-        1,
-        "lab ids should be unique"
-    );
+pub fn labs_and_variants_are_translated(lab: &'static Lab) {
     let mut ids = BTreeSet::new();
     for variant in variants(lab) {
         let name = qualified_name(lab, variant);
@@ -55,13 +40,12 @@ fn labs_and_variants_are_translated(lab: &'static Lab) {
         info.assumptions.other.iter().for_each(|&text| assert_translated(text, &name));
         variant.setting_constraints().iter().for_each(|rule| assert_translated(rule.description, &name));
         variant.command_constraints().iter().for_each(|rule| assert_translated(rule.description, &name));
-        let preview =
-            faultscope_labs::open(lab.preview_spec).unwrap_or_else(|error| panic!("{name}: {error:?}"));
+        let preview = open_link(lab, lab.preview_spec).unwrap_or_else(|error| panic!("{name}: {error:?}"));
         assert_eq!(preview.lab().id, lab.id);
     }
 }
 
-fn properties_rules_and_kinds_are_explained(lab: &'static Lab) {
+pub fn properties_rules_and_kinds_are_explained(lab: &'static Lab) {
     for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let settings = Settings::defaults(&variant.settings());
@@ -82,7 +66,7 @@ fn properties_rules_and_kinds_are_explained(lab: &'static Lab) {
     }
 }
 
-fn settings_parse_defaults_and_reject_garbage(lab: &'static Lab) {
+pub fn settings_parse_defaults_and_reject_garbage(lab: &'static Lab) {
     for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let mut keys = BTreeSet::new();
@@ -100,7 +84,7 @@ fn settings_parse_defaults_and_reject_garbage(lab: &'static Lab) {
 }
 
 /// Asserts that a run starts with each extreme value of a setting.
-fn assert_extremes_run(lab: &Lab, variant: &dyn Variant, setting: &Setting) {
+fn assert_extremes_run(lab: &'static Lab, variant: &dyn Variant, setting: &Setting) {
     let values = match setting.kind {
         SettingKind::Number { min, max, .. } => vec![min.to_string(), max.to_string()],
         SettingKind::Range { min, max, .. } => vec![format!("{min}-{min}"), format!("{max}-{max}")],
@@ -118,8 +102,7 @@ fn assert_extremes_run(lab: &Lab, variant: &dyn Variant, setting: &Setting) {
         let spec = format!("{}:{};{}={value}{limits}", lab.id, variant.info().id, setting.key);
         let mut spec: RunSpec = spec.parse().unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         spec.manual = true;
-        let mut session =
-            faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+        let mut session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         assert!(session.step_forward(), "{spec}: no node boots");
     }
 }
@@ -139,39 +122,7 @@ fn maximized_limits(variant: &dyn Variant, setting: &Setting) -> String {
     limits
 }
 
-/// A value above its limit, such as a quorum larger than the cluster, is rejected with both names. A default
-/// is clamped instead.
-fn setting_above_its_limit_is_rejected() {
-    let mut count = 0;
-    let number = |setting: &Setting| match setting.kind {
-        SettingKind::Number { min, max, .. } => (min, max),
-        _ => panic!("{} is not a numeric setting", setting.key),
-    };
-    for (lab, variant) in LABS.iter().flat_map(|lab| variants(lab).map(move |variant| (lab, variant))) {
-        let (schema, context) = (variant.settings(), format!("{}:{}", lab.id, variant.info().id));
-        for setting in &schema {
-            let Some(limit) = schema.iter().find(|other| setting.limit == Some(other.key)) else { continue };
-            let ((_, max), (min_limit, _)) = (number(setting), number(limit));
-            let limited = format!("{}={min_limit}", limit.key);
-            let error = faultscope_labs::open(&format!("{context};{}={max};{limited}", setting.key)).err();
-            let message =
-                error.unwrap_or_else(|| panic!("{context}: {}={max}", setting.key)).message(Lang::En);
-            assert!(message.contains(setting.key) && message.contains(&limited), "{context}: {message}");
-            let session =
-                faultscope_labs::open(&format!("{context};{limited}")).expect("the run spec should open");
-            let value = session.settings().get(setting.key);
-            assert!(
-                matches!(value, Some(SettingValue::Number(value)) if value <= min_limit),
-                "{context}: {}",
-                setting.key
-            );
-            count += 1;
-        }
-    }
-    assert!(count > 10, "{count}");
-}
-
-fn every_declared_command_parses(lab: &'static Lab) {
+pub fn every_declared_command_parses(lab: &'static Lab) {
     for variant in variants(lab) {
         let name = qualified_name(lab, variant);
         let cluster = variant.cluster_spec(&Settings::defaults(&variant.settings()));
@@ -223,12 +174,11 @@ pub(super) fn example_values(kind: ArgumentKind) -> Vec<String> {
 /// Field names that traces reserve, so labs must not use them.
 const TRACE_FIELDS: [&str; 5] = ["step", "at_us", "node", "event", "status"];
 
-fn states_messages_and_notes_are_described(lab: &'static Lab) {
+pub fn states_messages_and_notes_are_described(lab: &'static Lab) {
     for variant in variants(lab) {
         for seed in 4..=5 {
             let text = trial(lab, variant, seed, UNTIL_US).spec();
-            let mut session =
-                faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+            let mut session = Session::open(lab, &text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
             session.play_ahead(UNTIL_US, 100_000);
             let (last, text) = (session.len(), text.to_string());
             session.run().replay(1, last, |sim_state, step| {

@@ -1,10 +1,10 @@
 //! The second run of a comparison. It has the main run's seed and actions, differs in one respect, and
 //! follows the main cursor.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::{Action, ScheduledAction};
 
 use crate::reopen::ReopenedRun;
@@ -174,7 +174,7 @@ fn open_counterpart(main: &Session, versus: &ComparisonSpec) -> Result<ReopenedR
         ComparisonSpec::Variant(id) => reopen::with_variant(main, id),
         ComparisonSpec::Setting(key, value) => reopen::with_setting(main, key, value),
         ComparisonSpec::Run(spec) => {
-            Ok(ReopenedRun { session: faultscope_labs::open_spec(spec)?, omitted: Vec::new() })
+            Ok(ReopenedRun { session: faultscope_catalogue::open_spec(spec)?, omitted: Vec::new() })
         }
     }
 }

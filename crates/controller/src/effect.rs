@@ -1,7 +1,7 @@
 //! What the controller asks the page to do.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
+use faultscope_lab::Lab;
 use faultscope_scene::Point;
 use faultscope_sim::RunSpec;
 

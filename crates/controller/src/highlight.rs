@@ -4,10 +4,10 @@
 use std::rc::Rc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::LegendSymbol;
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::Lab;
+use faultscope_lab::appearance::LegendSymbol;
 use faultscope_scene::{HitTarget, Scene};
 
 /// The opacity of the lines in the space-time diagram that are not highlighted.
@@ -43,7 +43,7 @@ impl ResolvedHighlight {
             Highlight::Nothing | Highlight::MessageKind(_) => None,
             Highlight::Node(node) => Some(Rc::from([node])),
             Highlight::Symbol(symbol) => {
-                let lang = faultscope_framework::lab::i18n::Lang::En;
+                let lang = faultscope_lab::i18n::Lang::En;
                 let has_symbol = |node: &&faultscope_sim::Node| {
                     symbol.appears_in(&session.variant().appearance(session.world(), node, lang))
                 };

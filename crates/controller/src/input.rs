@@ -1,6 +1,6 @@
 //! What the controller learns from outside: events, and facts about the browser.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{Action, NodePosition};
 
 use crate::intent::{Intent, Selection};

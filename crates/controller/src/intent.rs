@@ -4,11 +4,11 @@ use std::any::Any;
 use std::rc::Rc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::lesson::narrator::OutcomeTiming;
 use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomFaults};
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, ScheduledAction};
 
 use crate::highlight::Highlight;

@@ -3,9 +3,9 @@
 //! Slow playback announces a step whenever there is time to hear it. Fast playback is silent and is
 //! summarised when it stops.
 
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::units::{format_thousands, format_time};
 use faultscope_sim::{MonitorStatus, Property, PropertyKind, StepKind};
 
 use crate::strings;

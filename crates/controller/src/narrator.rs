@@ -5,12 +5,12 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::lesson::narrator::{Commentary, Moment, OutcomeTiming, Script, Stage};
 use faultscope_framework::run::lesson::sentence::Sentence;
 use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{Lang, fill};
 
 use crate::notice::{NoticeAction, counterexample_actions};
 use crate::progress::CompletedLessons;

@@ -8,11 +8,11 @@ mod streaks;
 use std::rc::Rc;
 
 pub use draft::Draft;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::{excerpt, unknown_name_message};
-use faultscope_labs::{LAB_SUMMARIES, LabSummary};
+use faultscope_catalogue::skills;
+use faultscope_catalogue::{LAB_SUMMARIES, LabSummary};
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::{excerpt, unknown_name_message};
 use faultscope_practice::{PracticeLink, Question, Response, Skill, Text, text};
-use faultscope_skills::skills;
 pub use fit::FittedPicture;
 pub use replay::{ReplayPlayer, ReplayStatus, mark_targets};
 use serde_json::json;
@@ -53,7 +53,7 @@ impl Request {
             )
         })?;
         let skill = match &link.skill {
-            Some(id) => faultscope_skills::skill(lab.id, id),
+            Some(id) => faultscope_catalogue::skill(lab.id, id),
             None => streaks.first_incomplete(lab.id).or(skills(lab.id).first()),
         };
         let skill = skill.ok_or_else(|| {

@@ -5,10 +5,10 @@ pub mod bug_search;
 pub mod efficiency;
 pub mod failure;
 
-use faultscope_framework::lab::code_setting;
-use faultscope_framework::lab::coding_task::HandlerCall;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::code_setting;
+use faultscope_lab::coding_task::HandlerCall;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{RunSpec, StepKind};
 
 use crate::reopen::remove_stale_actions;

@@ -1,7 +1,7 @@
 //! The record of completed lessons, and that of the challenges met in *Play*.
 
-use faultscope_framework::lab::{Lab, LessonSource};
-use faultscope_labs::LabSummary;
+use faultscope_catalogue::LabSummary;
+use faultscope_lab::{Lab, LessonSource};
 
 /// A set of lessons, or of challenges, in its stored form: `LAB/ID` entries, separated by spaces.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -50,7 +50,7 @@ mod tests {
 
     #[test]
     fn lesson_is_identified_by_lab_and_id() {
-        let [ring, lock] = ["ring", "lock"].map(|id| faultscope_labs::lab(id).unwrap());
+        let [ring, lock] = ["ring", "lock"].map(|id| faultscope_catalogue::lab(id).unwrap());
         let completed = CompletedLessons("ring/hot-key lock/lock-delay".to_owned());
         assert!(completed.contains(ring, "hot-key") && completed.contains(lock, "lock-delay"));
         assert!(!completed.contains(lock, "hot-key") && !completed.contains(ring, "hot"));
@@ -59,7 +59,7 @@ mod tests {
 
     #[test]
     fn progress_follows_a_renamed_lesson_but_not_a_merged_one() {
-        let lock = faultscope_labs::lab("lock").unwrap();
+        let lock = faultscope_catalogue::lab("lock").unwrap();
         let counts =
             |entry: &str| CompletedLessons(entry.to_owned()).contains(lock, "lease-expires-during-pause");
         assert!(counts("lock/two-holders"));

@@ -1,9 +1,9 @@
 //! Reopens a run with another variant, setting or seed, keeping the actions that still apply.
 
-use faultscope_framework::lab::open_error::OpenError;
-use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
 use faultscope_framework::run::{link_recovery, opening};
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::SettingValue;
 use faultscope_sim::{RunSpec, ScheduledAction};
 
 /// The result of reopening a run.
@@ -69,7 +69,7 @@ fn open_lenient(spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun
         OpenError::BadSetting(key, ..) => required_key == Some(key),
         _ => false,
     };
-    let open = |spec: &str| match faultscope_labs::open(spec) {
+    let open = |spec: &str| match faultscope_catalogue::open(spec) {
         Err(error) if is_fatal(&error) => Ok(Err(error)),
         opened => opened.map(Ok),
     };
@@ -86,8 +86,8 @@ fn open_lenient(spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun
 
 #[cfg(test)]
 mod tests {
+    use faultscope_catalogue::LABS;
     use faultscope_core::NodeId;
-    use faultscope_labs::LABS;
     use faultscope_sim::Action;
 
     use super::*;
@@ -95,7 +95,7 @@ mod tests {
     fn sessions() -> impl Iterator<Item = Session> {
         LABS.iter().map(|lab| {
             let spec = format!("{}:{}", lab.id, lab.variants[0].info().id);
-            let mut session = faultscope_labs::open(&spec).unwrap();
+            let mut session = faultscope_catalogue::open(&spec).unwrap();
             session.seek_time(300_000);
             session.apply_action(Action::Crash { node: NodeId::server(1), keep: 0 }).unwrap();
             session
@@ -117,7 +117,8 @@ mod tests {
 
     #[test]
     fn opening_settings_do_not_spoil_a_variant() {
-        let session = faultscope_labs::open(faultscope_labs::lab("quorum").unwrap().opening).unwrap();
+        let session =
+            faultscope_catalogue::open(faultscope_catalogue::lab("quorum").unwrap().opening).unwrap();
         let settings = |id: &str| with_variant(&session, id).unwrap().session.spec_without_cursor().settings;
         assert_eq!(settings("abd"), session.spec_without_cursor().settings);
         assert!(settings("weak").is_empty());
@@ -125,7 +126,7 @@ mod tests {
 
     #[test]
     fn opening_settings_do_not_hide_a_flaw() {
-        let session = faultscope_labs::open(faultscope_labs::lab("ring").unwrap().opening).unwrap();
+        let session = faultscope_catalogue::open(faultscope_catalogue::lab("ring").unwrap().opening).unwrap();
         for (variant, flaw) in [("next-points", "distinct-replicas"), ("unmixed", "within-bound")] {
             let mut flawed = with_variant(&session, variant).unwrap().session;
             flawed.seek_time(100_000);
@@ -138,7 +139,7 @@ mod tests {
 
     #[test]
     fn opening_exceptions_name_variants_and_settings_of_the_opening() {
-        for lab in faultscope_labs::all_labs() {
+        for lab in faultscope_catalogue::all_labs() {
             let settings = lab.opening.parse::<RunSpec>().unwrap().settings;
             for (variant, keys) in lab.opening_exceptions {
                 assert!(lab.variant(variant).is_some(), "{variant}");
@@ -151,10 +152,7 @@ mod tests {
     fn setting_is_applied_or_rejected() {
         for session in sessions() {
             let reopened = with_setting(&session, "loss_ppm", "1000").unwrap();
-            assert_eq!(
-                reopened.session.settings().read(faultscope_framework::lab::schema::engine::LOSS_PPM),
-                1_000
-            );
+            assert_eq!(reopened.session.settings().read(faultscope_lab::schema::engine::LOSS_PPM), 1_000);
             assert_eq!(reopened.session.run().actions(), session.run().actions());
             assert!(matches!(with_setting(&session, "loss_ppm", "lots"), Err(OpenError::BadSetting(..))));
             assert!(matches!(with_setting(&session, "no_such", "1"), Err(OpenError::UnknownSetting(..))));

@@ -1,7 +1,7 @@
 //! The course outline and the featured runs, compiled from `static/content/course.i18n` and `static/content/featured.i18n`.
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_labs::{LabSummary, catalogue};
+use faultscope_catalogue::{self as catalogue, LabSummary};
+use faultscope_lab::i18n::LocalizedText;
 
 /// A unit of the course.
 pub struct CourseUnit {
@@ -51,7 +51,7 @@ pub fn next_lab(lab: &str) -> Option<(&'static str, LocalizedText)> {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_labs::LAB_SUMMARIES;
+    use faultscope_catalogue::LAB_SUMMARIES;
 
     use super::*;
 
@@ -67,7 +67,7 @@ mod tests {
     #[test]
     fn featured_runs_open_and_have_events_to_show() {
         for run in FEATURED_RUNS {
-            let mut session = faultscope_labs::open(run.spec).unwrap();
+            let mut session = faultscope_catalogue::open(run.spec).unwrap();
             assert_eq!(session.lab().id, run.lab);
             let (from_us, until_us) = run.window_us;
             session.advance(until_us, 100_000);

@@ -1,8 +1,8 @@
 //! Localised strings, generated from the catalogues in `locales/`.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Breakpoint;
+use faultscope_lab::i18n::Lang;
 
 include!(concat!(env!("OUT_DIR"), "/strings.rs"));
 
@@ -33,7 +33,7 @@ pub fn verb_label(verb: &str, lang: Lang) -> String {
 
 /// Returns the localised name of a run-to target.
 pub fn stop_label(stop: Breakpoint, lang: Lang) -> String {
-    use faultscope_framework::lab::i18n::LocalizedText;
+    use faultscope_lab::i18n::LocalizedText;
 
     let with_node = |text: LocalizedText, node: NodeId| text.fill(lang, &[("node", &node.to_string())]);
     match stop {
@@ -50,7 +50,7 @@ pub fn stop_label(stop: Breakpoint, lang: Lang) -> String {
 
 /// The strings that the page uses too. The others stay private, so that the compiler reports unused ones.
 pub mod shared {
-    use faultscope_framework::lab::i18n::LocalizedText;
+    use faultscope_lab::i18n::LocalizedText;
 
     macro_rules! share {
         ($($name:ident),*) => { $(#[doc = "A string of this crate's catalogues."] pub const $name: LocalizedText = super::$name;)* };

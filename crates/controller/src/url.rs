@@ -1,8 +1,8 @@
 //! URLs and history entries. The fragment holds the displayed run's spec, and an empty one means the home page.
 
+use faultscope_catalogue::OPENINGS;
 use faultscope_framework::run::import::percent_decode;
 use faultscope_framework::run::session::{SavedBranch, Session};
-use faultscope_labs::catalogue::OPENINGS;
 
 /// A run as the browser's history stores it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -90,8 +90,8 @@ pub fn fragment(spec: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_catalogue::LABS;
     use faultscope_core::NodeId;
-    use faultscope_labs::LABS;
     use faultscope_sim::Action;
 
     use super::*;
@@ -100,13 +100,13 @@ mod tests {
     fn branches_round_trip() {
         for lab in LABS {
             let spec = format!("{}:{}", lab.id, lab.variants[0].info().id);
-            let mut session = faultscope_labs::open(&spec).unwrap();
+            let mut session = faultscope_catalogue::open(&spec).unwrap();
             for at_us in [400_000, 300_000] {
                 session.seek_time(at_us);
                 session.apply_action(Action::Crash { node: NodeId::server(1), keep: 0 }).unwrap();
                 session.rename(session.current_branch(), "a name");
             }
-            let mut restored = faultscope_labs::open(&session.spec().to_string()).unwrap();
+            let mut restored = faultscope_catalogue::open(&session.spec().to_string()).unwrap();
             restore_branches(&mut restored, &serialize_branches(&session));
             assert_eq!(restored.saved_branches(), session.saved_branches());
             assert_eq!(restored.saved_branches().len(), 2);
@@ -121,7 +121,7 @@ mod tests {
 
     #[test]
     fn lab_id_expands_to_the_opening_scenario() {
-        for lab in faultscope_labs::all_labs() {
+        for lab in faultscope_catalogue::all_labs() {
             let default = format!("{}:{}", lab.id, lab.variants[0].info().id);
             assert_eq!(expand_lab_id(format!("{}.", lab.id.to_uppercase())), lab.opening);
             assert_eq!(expand_lab_id(default.clone()), default);

@@ -2,8 +2,8 @@
 //!
 //! The horizontal axis shows the order of events, not their times, so every bar has room for its label.
 
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_history::{Call, Operation, Outcome, Value, Verdict, Violation};
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle};
 
 use crate::report::{Report, label, process_name};

@@ -1,9 +1,9 @@
 //! Localised descriptions of verdicts and errors.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_history::{
     Assumption, Call, History, Operation, Outcome, ReadError, ReadErrorKind, Value, Verdict, Violation,
 };
+use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 
 use crate::strings;
 

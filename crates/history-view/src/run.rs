@@ -2,11 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_framework::lab::linearizability::{
-    CallOutcome, KeyOperation, KeyResult, KeyedOperation, history_event,
-};
 use faultscope_framework::run::session::Session;
 use faultscope_history::{Call, Event, History, Operation, Outcome, Value};
+use faultscope_lab::linearizability::{CallOutcome, KeyOperation, KeyResult, KeyedOperation, history_event};
 
 /// The number of steps replayed by one call of [`RunHistory::advance`].
 const BATCH_STEPS: u64 = 4_096;

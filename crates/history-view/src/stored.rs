@@ -1,12 +1,12 @@
 //! Localised descriptions of the judgment of a stored Maelstrom run.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_history::Outcome;
 use faultscope_history::isolation::Dependency;
 use faultscope_history::stored::{
     Anomaly, AnomalyKind, Judgment, Obstacle, StoredOperation, StoredRun, Workload,
 };
 use faultscope_history::workload::transactions::Model;
+use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 
 use crate::report::{MAX_LISTED, cut};
 use crate::strings;

@@ -21,25 +21,45 @@ use text::{
     text_expr, text_exprs,
 };
 
-/// The file in a lab's folder that holds the opening of its chapter. It is not compiled: xtask reads it.
-pub const CHAPTER_FILE: &str = "chapter.i18n";
-
-/// Compiles every catalogue of the current crate; call it from a build script. For example,
-/// `src/lock/lock.i18n` becomes `lock/lock.rs` in `OUT_DIR`. Errors in a catalogue are reported through
-/// Cargo with their line numbers.
+/// Compiles every catalogue in the current crate's `src`; call it from a build script. For example, `src/lock.i18n`
+/// becomes `lock.rs` in `OUT_DIR`. Errors in a catalogue are reported through Cargo with their line numbers.
 ///
 /// # Panics
 /// Panics if a file cannot be read or written.
 pub fn build() {
-    println!("cargo::rerun-if-changed=src");
+    build_with_imports(&[]);
+}
+
+/// Like [`build`], but an `import` line may also name one of `imports`, the paths of other crates' catalogues.
+///
+/// # Panics
+/// Panics if a file cannot be read or written.
+pub fn build_with_imports(imports: &[&str]) {
+    compile(imports, "pub(crate)");
+}
+
+/// Like [`build`], but makes the generated items public.
+///
+/// # Panics
+/// Panics if a file cannot be read or written.
+pub fn build_public() {
+    compile(&[], "pub");
+}
+
+fn compile(imports: &[&str], visibility: &str) {
+    for path in imports.iter().chain(&["src"]) {
+        println!("cargo::rerun-if-changed={path}");
+    }
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo should set OUT_DIR for build scripts"));
     let mut paths = Vec::new();
     find_catalogs(Path::new("src"), &mut paths);
+    let own_count = paths.len();
+    paths.extend(imports.iter().map(PathBuf::from));
     let read = |path: PathBuf| {
         fs::read_to_string(&path).map(|text| (path, text)).expect("the catalogue should be readable UTF-8")
     };
     let files: Vec<(PathBuf, String)> = paths.into_iter().map(read).collect();
-    for (path, text) in &files {
+    for (path, text) in &files[..own_count] {
         let resolve_import = |name: &str| {
             let found = files.iter().find(|(path, _)| path.file_stem().is_some_and(|stem| stem == name));
             found.map(|(path, text)| (path.as_path(), text.as_str()))
@@ -47,7 +67,8 @@ pub fn build() {
         match generate(path, text, &resolve_import) {
             Ok(generated) => {
                 let out_path = out.join(path.strip_prefix("src").unwrap_or(path)).with_extension("rs");
-                write_if_changed(&out_path, &generated).expect("the generated file should be writable");
+                write_if_changed(&out_path, &generated.replace("pub(crate)", visibility))
+                    .expect("the generated file should be writable");
             }
             Err(error) => println!("cargo::error={}:{error}", path.display()),
         }
@@ -73,7 +94,7 @@ fn find_catalogs(folder: &Path, found: &mut Vec<PathBuf>) {
     for path in paths {
         if path.is_dir() {
             find_catalogs(&path, found);
-        } else if path.extension().is_some_and(|kind| kind == "i18n") && !path.ends_with(CHAPTER_FILE) {
+        } else if path.extension().is_some_and(|kind| kind == "i18n") {
             found.push(path);
         }
     }
@@ -129,7 +150,9 @@ fn generate<'a>(path: &'a Path, text: &'a str, resolve: Resolver<'_, 'a>) -> Res
             list.push_str(&imported);
         }
     }
-    let lab = generated.lab_constant(lab, path.parent().unwrap_or(path))?;
+    // A lab's lessons are beside its `src`. The framework's example is a module, whose lessons are in its folder.
+    let folder = path.parent().filter(|folder| *folder != Path::new("src")).unwrap_or(Path::new(""));
+    let lab = generated.lab_constant(lab, folder)?;
     Ok(lab + &generated.items())
 }
 
@@ -173,8 +196,8 @@ impl Generator {
             // A property shared by several labs has its strings defined once, next to its monitor.
             "property" if id.contains("::") => {
                 let module = id.rsplit_once("::").unwrap_or_default().0;
-                self.properties += &format!("{location}faultscope_framework::lab::{module}::STRINGS,\n");
-                self.property_ids += &format!("{location}pub(crate) use faultscope_framework::lab::{id};\n");
+                self.properties += &format!("{location}faultscope_lab::{module}::STRINGS,\n");
+                self.property_ids += &format!("{location}pub(crate) use faultscope_lab::{id};\n");
             }
             "property" => {
                 let (title, [description]) = (text_expr(entry)?, text_exprs(entry, ["description"])?);
@@ -187,7 +210,7 @@ impl Generator {
                 }
                 self.property_ids += &names::property_id(id, &name, &location);
                 self.properties += &format!(
-                    "faultscope_framework::lab::PropertyStrings {{ id: {id:?}, title: {title}, sentence: {description}, finding: {finding} }},\n"
+                    "faultscope_lab::PropertyStrings {{ id: {id:?}, title: {title}, sentence: {description}, finding: {finding} }},\n"
                 );
             }
             "stall" => self.stall_reasons += &names::stall_reason(entry, &name, &location)?,
@@ -195,7 +218,7 @@ impl Generator {
                 let (id, source) = names::rule_heading(entry)?;
                 let description = text_expr(entry)?;
                 self.rules += &format!(
-                    "faultscope_framework::lab::Rule {{ id: {id:?}, sentence: {description}, source: {source:?} }},\n"
+                    "faultscope_lab::Rule {{ id: {id:?}, sentence: {description}, source: {source:?} }},\n"
                 );
             }
             "message" => {
@@ -203,7 +226,7 @@ impl Generator {
                     return Err(CodegenError::new(entry.line, "expected message NAME ABBREVIATION COLOUR"));
                 };
                 self.kinds += &format!(
-                    "{location}faultscope_framework::lab::MessageKind {{ name: {name:?}, short: {short:?}, ink: {color} }},\n"
+                    "{location}faultscope_lab::MessageKind {{ name: {name:?}, short: {short:?}, ink: {color} }},\n"
                 );
             }
             "timer" => {
@@ -216,19 +239,18 @@ impl Generator {
             }
             "legend" => {
                 self.legend_symbols += &format!(
-                    "{location}(faultscope_framework::lab::appearance::LegendSymbol::{id}, {}),\n",
+                    "{location}(faultscope_lab::appearance::LegendSymbol::{id}, {}),\n",
                     text_expr(entry)?
                 );
             }
             "term" => {
                 let heading = heading(entry);
                 let forms: Vec<&str> = heading.split(", ").collect();
-                let symbol = child(entry, "legend").map(|symbol| {
-                    format!("Some(faultscope_framework::lab::appearance::LegendSymbol::{})", symbol.rest)
-                });
+                let symbol = child(entry, "legend")
+                    .map(|symbol| format!("Some(faultscope_lab::appearance::LegendSymbol::{})", symbol.rest));
                 let (symbol, description) = (symbol.unwrap_or_else(|| "None".to_owned()), text_expr(entry)?);
                 self.glossary += &format!(
-                    "{location}faultscope_framework::lab::GlossaryEntry::new(&{forms:?}, {symbol}, {description}),\n"
+                    "{location}faultscope_lab::GlossaryEntry::new(&{forms:?}, {symbol}, {description}),\n"
                 );
             }
             "field" => {
@@ -238,7 +260,7 @@ impl Generator {
             "scope" => {
                 let [modelled, omitted] = text_exprs(entry, ["modelled", "omitted"])?;
                 self.model_scope = format!(
-                    "Some(faultscope_framework::lab::metric::ModelScope {{ modeled: {modelled}, omitted: {omitted} }})"
+                    "Some(faultscope_lab::metric::ModelScope {{ modeled: {modelled}, omitted: {omitted} }})"
                 );
             }
             "claim" | "metric" => {
@@ -247,12 +269,12 @@ impl Generator {
                 let description = text_expr(entry)?;
                 if entry.keyword == "claim" {
                     self.claims += &format!(
-                        "faultscope_framework::lab::metric::SourcedClaim {{ shown_by: {name:?}, source: {source:?}, statement: {description} }},\n"
+                        "faultscope_lab::metric::SourcedClaim {{ shown_by: {name:?}, source: {source:?}, statement: {description} }},\n"
                     );
                 } else {
                     let expression = required_child(entry, "expression")?.rest;
                     self.metrics += &format!(
-                        "faultscope_framework::lab::metric::MetricSpec {{ name: {name:?}, product: {source:?}, expression: {expression:?}, description: {description} }},\n"
+                        "faultscope_lab::metric::MetricSpec {{ name: {name:?}, product: {source:?}, expression: {expression:?}, description: {description} }},\n"
                     );
                 }
             }
@@ -262,16 +284,16 @@ impl Generator {
                 let flaw = flaw.map_or_else(|| "None".to_owned(), |flaw| format!("Some({flaw})"));
                 let code = child(entry, "code").map_or_else(|| Ok(String::new()), code_lines)?;
                 self.variants += &format!(
-                    "{location}pub(crate) const {name}: faultscope_framework::lab::VariantStrings =\n\
-                     faultscope_framework::lab::VariantStrings {{ id: {id:?}, title: {title}, sentence: {description}, flaw: {flaw}, code: &[{code}] }};\n"
+                    "{location}pub(crate) const {name}: faultscope_lab::VariantStrings =\n\
+                     faultscope_lab::VariantStrings {{ id: {id:?}, title: {title}, sentence: {description}, flaw: {flaw}, code: &[{code}] }};\n"
                 );
             }
             "experiment" => {
                 let title = text_expr(entry)?;
                 let [question, method, source] = text_exprs(entry, ["question", "method", "source"])?;
                 self.experiments += &format!(
-                    "{location}pub(crate) const {name}: faultscope_framework::lab::experiment::ExperimentStrings =\n\
-                     faultscope_framework::lab::experiment::ExperimentStrings {{ id: {id:?}, title: {title}, question: {question}, \
+                    "{location}pub(crate) const {name}: faultscope_lab::experiment::ExperimentStrings =\n\
+                     faultscope_lab::experiment::ExperimentStrings {{ id: {id:?}, title: {title}, question: {question}, \
                      method: {method}, source: {source} }};\n"
                 );
             }
@@ -327,12 +349,13 @@ impl Generator {
             let error =
                 |line, message: &str| CodegenError::new(line, format!("{}: {message}", path.display()));
             let line = listed.map_or(lab.line, |listed| listed.line);
+            println!("cargo::rerun-if-changed={}", path.display());
             let lesson = fs::read_to_string(&path).map_err(|_| error(line, "cannot be read"))?;
             let lesson = parse(&lesson).map_err(|cause| error(line, &cause.to_string()))?;
             let title = lesson.iter().find(|entry| entry.keyword == "title");
             let title = text_expr(title.ok_or_else(|| error(line, "has no title"))?)?;
             lessons += &format!(
-                "faultscope_framework::lab::LessonSource {{ id: {id:?}, title: {title}, is_core: {is_core}, text: faultscope_framework::lab::embedded(include_str!(\
+                "faultscope_lab::LessonSource {{ id: {id:?}, title: {title}, is_core: {is_core}, text: faultscope_lab::embedded(include_str!(\
                  concat!(env!(\"CARGO_MANIFEST_DIR\"), {:?}))) }},\n",
                 format!("/{}", path.display())
             );
@@ -369,8 +392,8 @@ impl Generator {
         } = self;
         let scope = if self.model_scope.is_empty() { "None" } else { &self.model_scope };
         Ok(format!(
-            "{}pub(crate) const LAB: faultscope_framework::lab::Lab = faultscope_framework::lab::Lab {{\n\
-             id: {:?}, family: faultscope_framework::lab::LabFamily::{family}, title: {title}, sentence: {description},\n\
+            "{}pub(crate) const LAB: faultscope_lab::Lab = faultscope_lab::Lab {{\n\
+             id: {:?}, family: faultscope_lab::LabFamily::{family}, title: {title}, sentence: {description},\n\
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], spelling: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
@@ -440,7 +463,7 @@ fn code_lines(block: &Entry<'_>) -> Result<String, CodegenError> {
         let steps: Vec<&str> = steps.split(", ").map(str::trim).filter(|name| !name.is_empty()).collect();
         let (depth, is_wrong, text) = (dashes.len() - 1, entry.keyword.ends_with('!'), text.trim());
         Ok(format!(
-            "faultscope_framework::lab::CodeLine {{ depth: {depth}, text: {text:?}, is_wrong: {is_wrong}, steps: &{steps:?} }},\n"
+            "faultscope_lab::CodeLine {{ depth: {depth}, text: {text:?}, is_wrong: {is_wrong}, steps: &{steps:?} }},\n"
         ))
     };
     block.children.iter().map(line).collect()
@@ -485,7 +508,7 @@ rules Rule
     fn generated_lines_include_source_location() {
         let generated = generate_sample(SAMPLE).expect("Rust");
         for line in [
-            "/* a.i18n:14 */ pub(crate) const WAITS: faultscope_framework::lab::i18n::LocalizedText =",
+            "/* a.i18n:14 */ pub(crate) const WAITS: faultscope_lab::i18n::LocalizedText =",
             "/* a.i18n:17 */ Note::Granted { token: Some(token), owner, .. } =>",
             "/* a.i18n:17 */ (\"0\", &(owner.name).to_string()),",
             "/* a.i18n:19 */ Note::Granted { names, owner, whose, .. } if owner == whose =>",

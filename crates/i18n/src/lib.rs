@@ -196,7 +196,6 @@
 //! `all:`, the header `format NAME TYPE lang` keeps the language parameter.
 
 pub mod codegen;
-pub mod lab_selection;
 pub mod locales;
 
 use std::fmt;

@@ -9,23 +9,25 @@ mod picture;
 mod tally;
 mod values;
 
-pub(crate) mod strings {
+/// Localised strings generated from `raft_diagram.i18n`.
+#[expect(missing_docs, reason = "generated")]
+pub mod strings {
     include!(concat!(env!("OUT_DIR"), "/raft_diagram/raft_diagram.rs"));
 }
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_sim::World;
 
-pub(crate) use self::picture::draw;
-pub(crate) use self::values::{Cluster, Electorate, Log, Remark, Role, Server, Table, Tally, Timer};
+pub use self::picture::draw;
+pub use self::values::{Cluster, Electorate, Log, Remark, Role, Server, Table, Tally, Timer};
 
 /// Returns the short name of a term, such as `T3`, or an empty string for term 0.
-pub(crate) fn term_label(term: u64) -> String {
+pub fn term_label(term: u64) -> String {
     if term == 0 { String::new() } else { format!("T{term}") }
 }
 
 /// Returns the direct controls, of which `request` is the one that sends a request.
-pub(crate) fn controls(world: &World, leader: Option<NodeId>, request: Control) -> Vec<Control> {
+pub fn controls(world: &World, leader: Option<NodeId>, request: Control) -> Vec<Control> {
     // The leader and its clockwise neighbours, as many as possible without forming a majority.
     let mut minority: Vec<NodeId> = world.servers().map(|node| node.id).collect();
     let first = minority.iter().position(|&id| Some(id) == leader).unwrap_or(0);

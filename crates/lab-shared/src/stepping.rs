@@ -2,9 +2,10 @@
 //!
 //! In both, every node accepts the commands `manual`, `automatic` and `reset`.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_sim::World;
 
+#[expect(unreachable_pub, reason = "generated")]
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/stepping/stepping.rs"));
 }
@@ -13,10 +14,11 @@ const MIN_ROW_HEIGHT: f64 = 16.0;
 
 /// The buttons with which the user takes control of a run, and gives it back.
 #[derive(Clone, Copy)]
-pub(crate) struct Stepping<'a> {
-    pub(crate) world: &'a World,
+pub struct Stepping<'a> {
+    /// The world at the cursor.
+    pub world: &'a World,
     /// Whether any node takes steps without a command.
-    pub(crate) is_automatic: bool,
+    pub is_automatic: bool,
 }
 
 impl Stepping<'_> {
@@ -36,26 +38,21 @@ impl Stepping<'_> {
     }
 
     /// Returns a hotspot that takes control and sends `command`, unless the node is not running.
-    pub(crate) fn step(self, label: String, id: NodeId, command: &str) -> Option<Hotspot> {
+    pub fn step(self, label: String, id: NodeId, command: &str) -> Option<Hotspot> {
         let is_up = self.world.node(id)?.status == Status::Up;
         is_up.then(|| self.take_over(label, [Action::command(id, command)]))
     }
 
     /// Returns a hotspot that takes control and resets every node, between the actions `before` and `after`, unless
     /// a node is not running.
-    pub(crate) fn start_over(
-        self,
-        label: String,
-        before: Vec<Action>,
-        after: Vec<Action>,
-    ) -> Option<Hotspot> {
+    pub fn start_over(self, label: String, before: Vec<Action>, after: Vec<Action>) -> Option<Hotspot> {
         let actions = before.into_iter().chain(self.send_to_all("reset")).chain(after);
         self.is_all_up().then(|| self.take_over(label, actions))
     }
 
     /// Draws the buttons that start over, after applying `before_reset`, and resume automatic steps. An exercise has
     /// neither.
-    pub(crate) fn draw_mode_buttons(self, diagram: &mut Diagram<'_>, rect: Rect, before_reset: Vec<Action>) {
+    pub fn draw_mode_buttons(self, diagram: &mut Diagram<'_>, rect: Rect, before_reset: Vec<Action>) {
         if diagram.options.exercise_verbs.is_some() {
             return;
         }
@@ -79,35 +76,35 @@ impl Stepping<'_> {
 
 /// A numbered row for each step, from top to bottom. If they do not fit, the latest are shown.
 #[derive(Clone, Copy)]
-pub(crate) struct StepList {
+pub struct StepList {
     rect: Rect,
     count: usize,
     /// The number of rows in `rect`.
     capacity: usize,
     /// The index of the first step that is shown.
-    pub(crate) first: usize,
+    pub first: usize,
 }
 
 impl StepList {
     /// Lays out `count` steps with room for `expected` ones, after scrolling back by `scroll` steps.
-    pub(crate) fn new(rect: Rect, count: usize, expected: usize, scroll: u32) -> Self {
+    pub fn new(rect: Rect, count: usize, expected: usize, scroll: u32) -> Self {
         let capacity = count.max(expected).min((rect.height / MIN_ROW_HEIGHT) as usize).max(1);
         Self { rect, count, capacity, first: count.saturating_sub(capacity).saturating_sub(scroll as usize) }
     }
 
     /// Returns the row of a step. One that is not shown gets the nearest row.
-    pub(crate) fn row(self, index: usize) -> Rect {
+    pub fn row(self, index: usize) -> Rect {
         let row = self.rect.row(index.saturating_sub(self.first).min(self.capacity - 1), self.capacity, 0.0);
         row.inset(0.0, if row.height >= 30.0 { 1.5 } else { 0.5 })
     }
 
     /// Returns the index and the row of each step that is shown.
-    pub(crate) fn rows(self) -> impl Iterator<Item = (usize, Rect)> + Clone {
+    pub fn rows(self) -> impl Iterator<Item = (usize, Rect)> + Clone {
         (self.first..self.count).take(self.capacity).map(move |index| (index, self.row(index)))
     }
 
     /// Draws a step's number in a margin that starts at `x` and is 24 px wide.
-    pub(crate) fn draw_number(self, diagram: &mut Diagram<'_>, x: f64, index: usize) {
+    pub fn draw_number(self, diagram: &mut Diagram<'_>, x: f64, index: usize) {
         let (rect, number) = (Rect { x, width: 22.0, ..self.row(index) }, index + 1);
         let (fill, ink) = if number == self.count {
             (ColorToken::Accent, ColorToken::OnAccent)
@@ -121,7 +118,7 @@ impl StepList {
     }
 
     /// Draws the buttons that scroll, above and below that margin. `select` returns the selection for a scroll position.
-    pub(crate) fn draw_paging(self, diagram: &mut Diagram<'_>, x: f64, select: &dyn Fn(u32) -> Vec<u32>) {
+    pub fn draw_paging(self, diagram: &mut Diagram<'_>, x: f64, select: &dyn Fn(u32) -> Vec<u32>) {
         let hidden = self.count.saturating_sub(self.capacity);
         let pages = [
             ("↑", strings::EARLIER, self.rect.y - 24.0, self.first.saturating_sub(self.capacity)),

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_scene::Point;
 
-use crate::lab::i18n::Lang;
+use crate::i18n::Lang;
 
 /// The outline of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -203,7 +203,7 @@ pub struct RenderOptions {
     pub exercise_verbs: Option<Vec<String>>,
     /// Nodes whose labels are hidden because they would reveal the answer.
     pub masked_nodes: Vec<NodeId>,
-    /// The [parts](crate::lab::diagram::parts) that are not painted because they would reveal the answer.
+    /// The [parts](crate::diagram::parts) that are not painted because they would reveal the answer.
     pub masked_parts: Vec<String>,
     /// Whether to show only what an operator can observe, for an on-call exercise. The lab then draws no nodes,
     /// and the renderer adds nothing.

@@ -5,7 +5,7 @@
 
 use std::io::{self, Write};
 
-use crate::lab::i18n::{LocalizedText, closest_match, excerpt};
+use crate::i18n::{LocalizedText, closest_match, excerpt};
 
 /// The I/O that the command line does for a tool. Each error is a [`ToolError::Input`] that says what is wrong.
 pub trait Host {

@@ -8,10 +8,10 @@ use std::borrow::Cow;
 use faultscope_core::NodeId;
 use faultscope_sim::{Property, PropertyId, Run, Step, World};
 
-use crate::lab::failure_trace::FailureTrace;
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::schema::{Preset, SettingValue, Settings};
-use crate::lab::{Lab, Variant, code_setting};
+use crate::failure_trace::FailureTrace;
+use crate::i18n::{Lang, LocalizedText};
+use crate::schema::{Preset, SettingValue, Settings};
+use crate::{Lab, Variant, code_setting};
 
 /// The time within which a finite workload's final reads follow the last fault, in microseconds. It covers Maelstrom's
 /// timeouts and its 10 s of quiet.
@@ -80,13 +80,13 @@ pub struct MaelstromTest {
 }
 
 /// Returns the variant's test under Maelstrom's conventions, if `settings` select them.
-pub(crate) fn maelstrom_test(variant: &dyn Variant, settings: &Settings) -> Option<&'static MaelstromTest> {
+pub fn maelstrom_test(variant: &dyn Variant, settings: &Settings) -> Option<&'static MaelstromTest> {
     Some(&variant.coding_task()?.maelstrom).filter(|test| (test.is_selected)(settings))
 }
 
 impl dyn Variant + '_ {
     /// Returns the defaults that `settings` select in place of the variant's own.
-    pub(crate) fn selected_presets(&self, settings: &Settings) -> &'static [Preset] {
+    pub fn selected_presets(&self, settings: &Settings) -> &'static [Preset] {
         maelstrom_test(self, settings).map_or(&[], |test| test.presets)
     }
 
@@ -96,7 +96,7 @@ impl dyn Variant + '_ {
     }
 
     /// Returns the digest of the [file that a run needs](Settings::needs_file), unless it is loaded.
-    pub(crate) fn missing_file(&self, settings: &Settings) -> Option<&'static str> {
+    pub fn missing_file(&self, settings: &Settings) -> Option<&'static str> {
         let task = self.coding_task()?;
         settings.binary_digest().filter(|digest| !(task.has_binary)(digest))
     }

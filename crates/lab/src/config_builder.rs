@@ -4,14 +4,70 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, ActionTime, DiskConfig, FaultKind, Latency, Nemesis, NetworkConfig, NodeSpec, Run,
+    Action, ActionTime, DiskConfig, FaultKind, Latency, Nemesis, NetworkConfig, NodeSpec, Run, RunSpec,
     ScheduledAction, SimConfig,
 };
 
-use crate::lab::i18n::Lang;
-use crate::lab::open_error::OpenError;
-use crate::lab::schema::{Preset, Setting, SettingValue, Settings, engine};
-use crate::lab::{Lab, Variant, properties};
+use crate::i18n::Lang;
+use crate::open_error::OpenError;
+use crate::schema::{Preset, Setting, SettingValue, Settings, engine, with_presets};
+use crate::{Lab, Variant, properties};
+
+/// A run spec that has been checked against its lab.
+pub struct ResolvedSpec {
+    /// The variant that the spec names.
+    pub variant: &'static dyn Variant,
+    /// The variant's settings, with the defaults that the spec selects.
+    pub schema: Vec<Setting>,
+    /// The value of every setting.
+    pub settings: Settings,
+    /// The keys of the variant's settings that the spec gives.
+    pub given_keys: Vec<String>,
+    /// The keys that the spec gives, but that only other variants have. They are ignored.
+    pub inapplicable_keys: Vec<String>,
+    /// The simulator's config.
+    pub config: SimConfig,
+}
+
+/// Looks up a run spec's variant, parses its settings and validates its actions.
+///
+/// # Errors
+/// Returns [`OpenError`] if the spec is invalid for `lab`, or if the variant's code is not loaded.
+pub fn resolve(lab: &Lab, spec: &RunSpec) -> Result<ResolvedSpec, OpenError> {
+    if spec.lab != lab.id {
+        return Err(OpenError::UnknownLab(spec.lab.clone(), vec![lab.id]));
+    }
+    let variant = lab.variant(&spec.variant).ok_or_else(|| {
+        let known = lab.variants.iter().map(|variant| variant.info().id).collect();
+        OpenError::UnknownVariant(spec.variant.clone(), known)
+    })?;
+    if variant.pending_code().is_some() {
+        return Err(OpenError::MissingCode(variant.info().id));
+    }
+    let mut schema = variant.settings();
+    let (given, inapplicable): (Vec<_>, Vec<_>) =
+        spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));
+    let pairs = || given.iter().map(|(key, value)| (&**key, &**value));
+    let mut settings = parse_settings(&schema, pairs())?;
+    if let presets @ [_, ..] = variant.selected_presets(&settings) {
+        schema = with_presets(schema, presets);
+        settings = parse_settings(&schema, pairs())?;
+    }
+    let config = build_config(variant, &settings, spec.seed, spec.manual);
+    validate_actions(&config, &spec.actions)?;
+    let [given_keys, inapplicable_keys] =
+        [given, inapplicable].map(|pairs| pairs.into_iter().map(|(key, _)| key).collect());
+    Ok(ResolvedSpec { variant, schema, settings, given_keys, inapplicable_keys, config })
+}
+
+/// Returns the key and value of each setting that differs from its default, as a run spec lists them.
+pub fn changed_settings(schema: &[Setting], settings: &Settings) -> Vec<(String, String)> {
+    let changed = schema.iter().filter_map(|setting| {
+        let value = settings.get(setting.key)?;
+        (value != setting.default_value()).then(|| (setting.key.to_owned(), value.to_string()))
+    });
+    changed.collect()
+}
 
 /// Returns whether `key` belongs only to other variants of the lab. A run spec that sets it still opens, and
 /// the key is reported.
@@ -151,7 +207,11 @@ pub fn validate_actions(config: &SimConfig, actions: &[ScheduledAction]) -> Resu
     Ok(())
 }
 
-pub(crate) fn validate_action(
+/// Checks that one action is valid, given which nodes exist.
+///
+/// # Errors
+/// Returns an [`OpenError`] that names the action.
+pub fn validate_action(
     config: &SimConfig,
     action: &Action,
     exists: impl Fn(NodeId) -> bool,

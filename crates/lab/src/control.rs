@@ -4,8 +4,8 @@
 use faultscope_core::NodeId;
 use faultscope_sim::{Action, Status, World};
 
-use crate::lab::i18n::LocalizedText;
-use crate::lab::interaction::Interaction;
+use crate::i18n::LocalizedText;
+use crate::interaction::Interaction;
 use crate::strings;
 
 /// A button, slider, switch or text field beside a lab's diagram.
@@ -47,6 +47,9 @@ pub struct SwitchOption {
 }
 
 impl Control {
+    /// The label of the *Heal* button.
+    pub const HEAL_LABEL: LocalizedText = strings::CONTROL_HEAL;
+
     /// Creates a button, which is disabled if there are no actions.
     pub fn button(label: LocalizedText, actions: impl IntoIterator<Item = Action>) -> Self {
         Self { label, kind: ControlKind::Button(actions.into_iter().collect()) }
@@ -106,7 +109,7 @@ impl Control {
             Status::Up | Status::Absent => None,
         });
         let network = (!world.partitions().is_empty()).then_some(Action::Heal);
-        Self::button(strings::CONTROL_HEAL, network.into_iter().chain(nodes))
+        Self::button(Self::HEAL_LABEL, network.into_iter().chain(nodes))
     }
 
     /// Returns the key of the setting that a slider, switch or text field changes.
@@ -123,6 +126,6 @@ impl Control {
 
     /// Returns whether this is the *Heal* button.
     pub fn is_heal(&self) -> bool {
-        self.label == strings::CONTROL_HEAL
+        self.label == Self::HEAL_LABEL
     }
 }

@@ -45,16 +45,16 @@ pub use self::chip::{Chip, ChipState, StripWindow};
 pub use self::gauge::{HashRingArc, Vote, VoteState};
 pub use self::lanes::Lanes;
 pub use self::node::{NodeShape, NodeStyle};
-pub(crate) use self::node::{draw_badge, draw_disc, draw_timer_arc};
+pub use self::node::{draw_badge, draw_disc, draw_timer_arc};
 pub use self::seats::Seats;
-pub(crate) use self::server_disc::solid;
+pub use self::server_disc::solid;
 pub use self::stream::RecentOutcomes;
 pub use self::text::{elide, font};
 pub use self::tint::Tint;
-use crate::lab::appearance::{NodeAppearance, RenderOptions};
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::interaction::PlacedHotspot;
-use crate::lab::schema::Settings;
+use crate::appearance::{NodeAppearance, RenderOptions};
+use crate::i18n::{Lang, LocalizedText};
+use crate::interaction::PlacedHotspot;
+use crate::schema::Settings;
 
 /// The smallest width and height that a lab must lay out.
 pub const MIN_SIZE: (f64, f64) = (344.0, 320.0);
@@ -63,7 +63,7 @@ pub const MIN_DASHBOARD_SIZE: (f64, f64) = (344.0, 220.0);
 /// The size beyond which the picture is enlarged. Only one of the two dimensions can exceed it.
 pub const MAX_SIZE: (f64, f64) = (1_000.0, 600.0);
 /// The width from which there is space for side panels.
-pub(crate) const MIN_WIDE_WIDTH: f64 = 620.0;
+pub const MIN_WIDE_WIDTH: f64 = 620.0;
 /// The margin around [`Diagram::area`], which leaves space for badges and selection marks.
 const MARGIN: f64 = 12.0;
 
@@ -121,52 +121,66 @@ pub struct NodePlacement {
 
 /// The run that a diagram shows.
 #[derive(Clone, Copy)]
-pub(crate) struct DiagramInputs<'a> {
-    pub(crate) world: &'a World,
-    pub(crate) properties: &'a [Property],
-    pub(crate) settings: &'a Settings,
-    pub(crate) name: &'a dyn Fn(&Node) -> String,
-    pub(crate) custom_names: &'a [(NodeId, &'a str)],
-    pub(crate) appearance: &'a dyn Fn(&Node) -> NodeAppearance,
+pub struct DiagramInputs<'a> {
+    /// The world at the cursor.
+    pub world: &'a World,
+    /// The properties at the cursor.
+    pub properties: &'a [Property],
+    /// The settings of the run.
+    pub settings: &'a Settings,
+    /// Returns the lab's name for a node, which may be empty.
+    pub name: &'a dyn Fn(&Node) -> String,
+    /// The names that a lesson's author gave to nodes.
+    pub custom_names: &'a [(NodeId, &'a str)],
+    /// Returns how a node is shown.
+    pub appearance: &'a dyn Fn(&Node) -> NodeAppearance,
     /// The names of all parts. The index of each is its bit in the groups of a mark.
-    pub(crate) parts: &'a [&'static str],
+    pub parts: &'a [&'static str],
     /// Whether a beat lights anything, so that the rest is dimmed.
-    pub(crate) has_focus: bool,
-    pub(crate) lit_nodes: &'a [NodeId],
-    pub(crate) lit_parts: &'a [String],
-    pub(crate) hidden_parts: &'a [String],
+    pub has_focus: bool,
+    /// The nodes in the focus.
+    pub lit_nodes: &'a [NodeId],
+    /// The names of the parts in the focus.
+    pub lit_parts: &'a [String],
+    /// The names of the parts that are not drawn.
+    pub hidden_parts: &'a [String],
 }
 
 /// A diagram being drawn.
 pub struct Diagram<'a> {
     /// The options for this frame. The size is the one to lay out, before any scaling.
     pub options: &'a RenderOptions,
-    pub(crate) source: DiagramInputs<'a>,
-    pub(crate) scene: Scene,
+    /// The run that is shown.
+    pub source: DiagramInputs<'a>,
+    /// The marks drawn so far.
+    pub scene: Scene,
     /// The nodes drawn so far. The renderer sorts them by id when the lab has finished.
-    pub(crate) placements: Vec<NodePlacement>,
+    pub placements: Vec<NodePlacement>,
     /// The links that the lab has chosen, each with the bits of its parts.
-    pub(crate) links: Vec<(NodeId, NodeId, Style, u32)>,
+    pub links: Vec<(NodeId, NodeId, Style, u32)>,
     /// The paths that the lab has chosen, by sender and receiver. The points run from the lower id to the higher.
-    pub(crate) routes: Vec<((NodeId, NodeId), [Point; 4])>,
+    pub routes: Vec<((NodeId, NodeId), [Point; 4])>,
     /// The straight paths that the lab has chosen for single messages, by message id.
-    pub(crate) message_paths: Vec<(u64, [Point; 2])>,
-    pub(crate) hotspots: Vec<PlacedHotspot>,
-    pub(crate) holds_messages_on_tap: bool,
+    pub message_paths: Vec<(u64, [Point; 2])>,
+    /// The areas that the user can tap or drag.
+    pub hotspots: Vec<PlacedHotspot>,
+    /// Whether tapping a message holds or releases it.
+    pub holds_messages_on_tap: bool,
     /// The senders and receivers of requests that get no response.
-    pub(crate) unanswered: Vec<(NodeId, NodeId)>,
+    pub unanswered: Vec<(NodeId, NodeId)>,
     /// The areas covered by text and chips, which labels and messages avoid, with the node that owns each.
-    pub(crate) occupied: Vec<(Rect, Option<NodeId>)>,
+    pub occupied: Vec<(Rect, Option<NodeId>)>,
     /// The areas set aside for nodes' captions and data, whether or not they are in use.
-    pub(crate) panels: Vec<(Rect, NodeId)>,
+    pub panels: Vec<(Rect, NodeId)>,
     /// The bounds of the ellipse on which the servers stand, if the lab has drawn one.
-    pub(crate) backdrop: Option<Rect>,
+    pub backdrop: Option<Rect>,
     /// The lab's name for each node that has one, computed on first use.
     names: OnceCell<Vec<(NodeId, String)>>,
 }
 
 impl<'a> Diagram<'a> {
-    pub(crate) fn new(scene: Scene, source: DiagramInputs<'a>, options: &'a RenderOptions) -> Self {
+    /// Creates a diagram that draws into `scene`. Only the renderer calls this.
+    pub fn new(scene: Scene, source: DiagramInputs<'a>, options: &'a RenderOptions) -> Self {
         Self {
             options,
             source,
@@ -253,7 +267,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Returns the mean of the centres of the nodes drawn so far.
-    pub(crate) fn middle_of_nodes(&self) -> Point {
+    pub fn middle_of_nodes(&self) -> Point {
         let sum =
             self.placements.iter().fold(Point::default(), |sum, placement| sum + placement.bounds.center());
         sum * (1.0 / self.placements.len().max(1) as f64)
@@ -302,7 +316,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Returns whether `rect` is in view and covers no text or chip.
-    pub(crate) fn is_uncovered(&self, rect: Rect) -> bool {
+    pub fn is_uncovered(&self, rect: Rect) -> bool {
         self.scene.viewport().inset(1.0, 1.0).contains_rect(rect)
             && !self.occupied.iter().any(|(other, _)| other.intersects(rect))
     }
@@ -324,7 +338,8 @@ pub struct WidgetPainter<'a> {
 }
 
 impl<'a> WidgetPainter<'a> {
-    pub(crate) fn new(
+    /// Creates a painter whose marks belong to `owner`, and that adds the areas it covers to `occupied`.
+    pub fn new(
         scene: &'a mut Scene,
         occupied: &'a mut Vec<(Rect, Option<NodeId>)>,
         owner: Option<NodeId>,

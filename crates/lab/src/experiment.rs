@@ -1,7 +1,7 @@
 //! Experiment definitions: settings, data series, and trials as functions of a seed.
 
-use crate::lab::i18n::LocalizedText;
-use crate::lab::schema::{Preset, PresetValue, Setting, Settings};
+use crate::i18n::LocalizedText;
+use crate::schema::{Preset, PresetValue, Setting, Settings};
 use crate::strings;
 
 /// A repeatable measurement that a lab offers.

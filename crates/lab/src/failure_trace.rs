@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::lab::units::format_seconds;
+use crate::units::format_seconds;
 
 /// What led to the failure of a property.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

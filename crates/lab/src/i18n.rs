@@ -8,8 +8,15 @@ use faultscope_sim::{
 };
 
 pub use crate::fill;
-use crate::lab::units::{format_duration, format_signed};
 use crate::strings;
+use crate::units::{format_duration, format_signed};
+
+/// The separator of a list's items.
+pub const LIST_SEPARATOR: LocalizedText = strings::LIST_SEPARATOR;
+/// The message that `{word}` is given twice.
+pub const SYNTAX_DUPLICATE: LocalizedText = strings::SYNTAX_DUPLICATE;
+/// The message that input should have the syntax `{form}`.
+pub const SYNTAX_EXPECTED: LocalizedText = strings::SYNTAX_EXPECTED;
 
 /// A user interface language.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -78,7 +85,7 @@ impl LocalizedText {
 /// the variable of that name. Values implement [`Display`] and are borrowed.
 ///
 /// ```
-/// # use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+/// # use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 /// const VOTES: LocalizedText = LocalizedText::new("{votes} of {all}", "{all} 票中的 {votes} 票");
 /// let votes = 3;
 /// assert_eq!(fill!(VOTES, Lang::En, votes, all = 2 * votes - 1), "3 of 5");
@@ -95,8 +102,10 @@ macro_rules! fill {
 /// An owned string in every supported language.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LocalizedString {
-    pub(crate) en: String,
-    pub(crate) zh: String,
+    /// The English text.
+    pub en: String,
+    /// The Chinese text.
+    pub zh: String,
 }
 
 impl LocalizedString {
@@ -378,7 +387,7 @@ fn links_label(links: LinkSelector, lang: Lang) -> String {
 }
 
 /// Formats parts per million as an exact percentage.
-pub(crate) fn format_percent(parts_ppm: u32) -> String {
+pub fn format_percent(parts_ppm: u32) -> String {
     let decimals = format!("{:04}", parts_ppm % 10_000);
     let decimals = decimals.trim_end_matches('0');
     let dot = if decimals.is_empty() { "" } else { "." };

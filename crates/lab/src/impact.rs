@@ -6,7 +6,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
 use faultscope_sim::{Payload, Step, World};
 
-use crate::lab::i18n::LocalizedText;
+use crate::i18n::LocalizedText;
 use crate::strings;
 
 /// One count in the summary of a run.

@@ -22,7 +22,7 @@ pub enum Interaction {
     Set(&'static str, String),
     /// Changes to the variant with this id, and replays the same actions up to the cursor's time.
     Variant(&'static str),
-    /// Replaces [`Diagram::selection`](crate::lab::diagram::Diagram::selection). The run does not change.
+    /// Replaces [`Diagram::selection`](crate::diagram::Diagram::selection). The run does not change.
     Select(Vec<u32>),
 }
 

@@ -1,4 +1,10 @@
 //! The interface that labs implement: the traits in [`model`] and [`view`], and the metadata in [`Lab`].
+//!
+//! It also has what labs are built from: settings, shared monitors, and the widgets of [`diagram`]. Sessions, analyses and
+//! exports are in `faultscope_framework`, so that a change to them recompiles no lab.
+
+// Generated code names this crate by the same path here as in its dependents.
+extern crate self as faultscope_lab;
 
 pub mod appearance;
 pub mod cli_tool;
@@ -6,6 +12,7 @@ pub mod code_setting;
 pub mod coding_task;
 pub mod config_builder;
 pub mod control;
+pub mod cursor;
 pub mod diagram;
 pub mod experiment;
 pub mod failure_trace;
@@ -16,15 +23,17 @@ pub mod linearizability;
 pub mod metric;
 pub mod model;
 pub mod names;
-pub(crate) mod obligation;
+pub mod obligation;
 pub mod on_call_console;
 pub mod open_error;
 pub mod operation_cost;
 pub mod prelude;
+pub mod random_stream;
 pub mod request_liveness;
 pub mod schema;
 pub mod search_scenario;
 mod settling;
+mod strings;
 pub mod text_setting;
 mod type_erasure;
 pub mod units;
@@ -39,27 +48,26 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value};
 
+use self::appearance::{LegendSymbol, NodeAppearance};
+use self::cli_tool::Tool;
 use self::coding_task::CodingTask;
+use self::control::Control;
+use self::diagram::{Diagram, MessageStyle};
 use self::experiment::{Experiment, ProductPreset};
+use self::i18n::{Lang, LocalizedText};
+use self::metric::{MetricSpec, ModelScope, SourcedClaim};
 #[cfg(doc)]
 use self::model::{LabAssumptions, LabModel};
 use self::on_call_console::OnCallConsole;
 use self::request_liveness::StallReason;
+use self::schema::{CommandSchema, Setting, Settings};
 use self::search_scenario::SearchScenario;
 pub use self::settling::{MIN_SETTLE_TIME_US, liveness_timeout_us};
 #[cfg(doc)]
 use self::view::LabView;
-use crate::lab::appearance::{LegendSymbol, NodeAppearance};
-use crate::lab::cli_tool::Tool;
-use crate::lab::control::Control;
-use crate::lab::diagram::{Diagram, MessageStyle};
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::metric::{MetricSpec, ModelScope, SourcedClaim};
-use crate::lab::schema::{CommandSchema, Setting, Settings};
-use crate::strings;
 
 /// The [cost](Variant::step_cost) from which steps are slow: frames and shrinking then simulate fewer of them.
-pub(crate) const SLOW_STEP_COST: u32 = 200;
+pub const SLOW_STEP_COST: u32 = 200;
 
 /// A group of related labs. Families are declared in home page order, and each fills one row of cards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -151,7 +159,7 @@ pub struct Lab {
     /// The subjects for which a search finds this lab, separated by commas.
     pub keywords: &'static str,
     /// The shortest known counterexample for each rule that can be disabled. See
-    /// [`crate::analysis::ablation`].
+    /// `faultscope_framework::analysis::ablation`.
     pub rule_counterexamples: &'static str,
     /// The run spec of the home page preview, such as `raft:basic;r1;s4`.
     pub preview_spec: &'static str,
@@ -160,13 +168,24 @@ pub struct Lab {
     /// change without affecting defaults or links that name a run.
     pub opening: &'static str,
     /// The id of each variant that the opening's settings would spoil, with the keys of those settings. For example, its
-    /// timeouts may be shorter than the opening's latency. See [`crate::run::opening::with_variant`].
+    /// timeouts may be shorter than the opening's latency. See `faultscope_framework::run::opening`.
     pub opening_exceptions: &'static [(&'static str, &'static [&'static str])],
 }
 
 /// Creates the properties checked in a run: the variant's own, plus request liveness.
 pub fn properties(variant: &dyn Variant, settings: &Settings) -> Vec<Property> {
     variant.properties(settings).into_iter().chain(request_liveness::property(variant, settings)).collect()
+}
+
+/// Returns the name that a lab gives a node: "Bank A" if that is unique, "Client c1" if other nodes share it, and the id
+/// if the node has none.
+pub fn node_name(variant: &dyn Variant, world: &World, id: NodeId, lang: Lang) -> String {
+    let name_of = |node| variant.node_name(world, node, lang);
+    let Some(name) = world.node(id).map(name_of).filter(|name| !name.is_empty()) else {
+        return id.to_string();
+    };
+    let is_shared = world.nodes().any(|other| other.id != id && name_of(other) == name);
+    if is_shared { format!("{name} {id}") } else { name }
 }
 
 impl Lab {

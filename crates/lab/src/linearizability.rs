@@ -15,7 +15,7 @@ use faultscope_sim::{
 };
 use serde_json::{Value, json};
 
-use crate::lab::PropertyStrings;
+use crate::PropertyStrings;
 use crate::strings;
 
 /// The property's id. A lab imports it with the catalogue block `property linearizability::LINEARIZABLE`.

@@ -1,7 +1,7 @@
 //! Metadata that relates a lab to real systems: operational metrics, the scope of the model, and sourced
 //! claims.
 
-use crate::lab::i18n::LocalizedText;
+use crate::i18n::LocalizedText;
 
 /// A metric that operators monitor in the real system.
 #[derive(Clone, Copy, Debug)]
@@ -10,7 +10,7 @@ pub struct MetricSpec {
     pub name: &'static str,
     /// The product that uses this name. Empty if the metric has no established name.
     pub product: &'static str,
-    /// The expression that computes the metric from node states. See [`crate::render::metrics`].
+    /// The expression that computes the metric from node states. See `faultscope_framework::render::metrics`.
     pub expression: &'static str,
     /// A description of the quantity measured.
     pub description: LocalizedText,

@@ -5,13 +5,13 @@ use std::pin::Pin;
 use faultscope_core::Protocol;
 use faultscope_sim::{FaultKind, InterchangeableNodes, Property, TypedFactory, TypedNode, TypedWorld};
 
-use crate::lab::coding_task::CodingTask;
-use crate::lab::i18n::LocalizedText;
-use crate::lab::impact::ImpactMeter;
-use crate::lab::request_liveness::StallReason;
-use crate::lab::schema::{CommandSchema, Preset, Setting, Settings};
-use crate::lab::search_scenario::SearchScenario;
-use crate::lab::{
+use crate::coding_task::CodingTask;
+use crate::i18n::LocalizedText;
+use crate::impact::ImpactMeter;
+use crate::request_liveness::StallReason;
+use crate::schema::{CommandSchema, Preset, Setting, Settings};
+use crate::search_scenario::SearchScenario;
+use crate::{
     ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, LabFault, MIN_SETTLE_TIME_US,
     SettingConstraint, VariantInfo,
 };
@@ -25,7 +25,7 @@ pub type CodeLoader = fn() -> Pin<Box<dyn Future<Output = bool>>>;
 /// The simulation shared by the variants that run one protocol: settings, cluster, commands and properties.
 ///
 /// The same type also implements [`LabAssumptions`] and [`LabView`](super::view::LabView), and a [`VariantRow`]
-/// turns it into a variant. See [`crate::examples::ball`] for a complete lab.
+/// turns it into a variant. See `faultscope_framework::examples::ball` for a complete lab.
 pub trait LabModel: Sync {
     /// The state machine that every node runs.
     type Machine: Protocol;
@@ -33,7 +33,7 @@ pub trait LabModel: Sync {
     /// The commands of every variant, usually `command::ALL`. Override [`LabModel::commands`] instead if they differ by variant.
     const COMMANDS: &'static [CommandSchema] = &[];
 
-    /// Returns the variant's own settings, followed by the engine's. See [`crate::lab::schema::SettingList`].
+    /// Returns the variant's own settings, followed by the engine's. See [`crate::schema::SettingList`].
     fn settings(&self) -> Vec<Setting>;
 
     /// Returns the commands that clients or the user can issue.

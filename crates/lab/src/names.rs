@@ -10,14 +10,14 @@
 //!
 //! ```
 //! faultscope_core::rules! { switchable { Retry = "retry", } descriptive {} }
-//! include!(concat!(env!("OUT_DIR"), "/lab/names.rs"));
+//! include!(concat!(env!("OUT_DIR"), "/names.rs"));
 //! # use faultscope_sim::{Observation, PropertyId};
 //! # fn main() {
 //! let claims: &[PropertyId] = &[property::MONEY_CONSERVED];
 //! Observation::violated(evidence::MoneyConserved { sum: &90, initial: &100 });
 //! assert_eq!(evidence::money_conserved::SUM.property(), claims[0]);
 //! let reason = stall::NodeDown { node: &"n1" }.reason();
-//! assert_eq!(reason.describe(faultscope_framework::lab::i18n::Lang::En), "n1 is down");
+//! assert_eq!(reason.describe(faultscope_lab::i18n::Lang::En), "n1 is down");
 //! # }
 //! ```
 //!
@@ -25,7 +25,7 @@
 //!
 //! ```compile_fail,E0425
 //! # faultscope_core::rules! { switchable { Retry = "retry", } descriptive {} }
-//! # include!(concat!(env!("OUT_DIR"), "/lab/names.rs"));
+//! # include!(concat!(env!("OUT_DIR"), "/names.rs"));
 //! # use faultscope_sim::{Observation, PropertyId};
 //! # fn main() {
 //! let claims: &[PropertyId] = &[property::MONEY_CONSERVD];
@@ -34,7 +34,7 @@
 //!
 //! ```compile_fail,E0308
 //! # faultscope_core::rules! { switchable { Retry = "retry", } descriptive {} }
-//! # include!(concat!(env!("OUT_DIR"), "/lab/names.rs"));
+//! # include!(concat!(env!("OUT_DIR"), "/names.rs"));
 //! # use faultscope_sim::{Observation, PropertyId};
 //! # fn main() {
 //! let claims: &[PropertyId] = &["money-conserved"];
@@ -45,7 +45,7 @@
 //!
 //! ```compile_fail,E0560
 //! # faultscope_core::rules! { switchable { Retry = "retry", } descriptive {} }
-//! # include!(concat!(env!("OUT_DIR"), "/lab/names.rs"));
+//! # include!(concat!(env!("OUT_DIR"), "/names.rs"));
 //! # use faultscope_sim::{Observation, PropertyId};
 //! # fn main() {
 //! Observation::violated(evidence::MoneyConserved { sum: &90, intial: &100 });
@@ -54,7 +54,7 @@
 //!
 //! ```compile_fail,E0063
 //! # faultscope_core::rules! { switchable { Retry = "retry", } descriptive {} }
-//! # include!(concat!(env!("OUT_DIR"), "/lab/names.rs"));
+//! # include!(concat!(env!("OUT_DIR"), "/names.rs"));
 //! # use faultscope_sim::{Observation, PropertyId};
 //! # fn main() {
 //! Observation::violated(evidence::MoneyConserved { sum: &90 });
@@ -63,7 +63,7 @@
 //!
 //! ```compile_fail,E0308
 //! # faultscope_core::rules! { switchable { Retry = "retry", } descriptive {} }
-//! # include!(concat!(env!("OUT_DIR"), "/lab/names.rs"));
+//! # include!(concat!(env!("OUT_DIR"), "/names.rs"));
 //! # use faultscope_sim::{Observation, PropertyId};
 //! # fn main() {
 //! Observation::Violated(vec![("sum", 90.to_string()), ("initial", 100.to_string())]);
@@ -74,13 +74,13 @@
 //!
 //! ```compile_fail,E0080
 //! faultscope_core::rules! { switchable { Retry = "retry", Fence = "fence", } descriptive {} }
-//! include!(concat!(env!("OUT_DIR"), "/lab/names.rs"));
+//! include!(concat!(env!("OUT_DIR"), "/names.rs"));
 //! # fn main() {}
 //! ```
 //!
 //! ```compile_fail,E0080
 //! faultscope_core::rules! { switchable {  } descriptive {} }
-//! include!(concat!(env!("OUT_DIR"), "/lab/names.rs"));
+//! include!(concat!(env!("OUT_DIR"), "/names.rs"));
 //! # fn main() {}
 //! ```
 

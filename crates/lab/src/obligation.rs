@@ -2,7 +2,7 @@
 
 use faultscope_sim::{ActiveFault, Property, World};
 
-use crate::lab::request_liveness;
+use crate::request_liveness;
 
 /// The liveness timeout divided by the time that work routinely takes, which is 200 ms by default.
 const ROUTINE_DIVISOR: u64 = 20;
@@ -12,12 +12,7 @@ const ROUTINE_DIVISOR: u64 = 20;
 ///
 /// A steady workload always has unfinished work, which alone casts no doubt. It does if no event remains that could
 /// finish it, or if an intervention may affect it and either nothing has finished since or it is taking unusually long.
-pub(crate) fn stalled_since_us(
-    property: &Property,
-    world: &World,
-    end_us: u64,
-    timeout_us: u64,
-) -> Option<u64> {
+pub fn stalled_since_us(property: &Property, world: &World, end_us: u64, timeout_us: u64) -> Option<u64> {
     let since_us = if property.id == request_liveness::STRINGS.id {
         request_liveness::oldest_request(world)?.1
     } else {
@@ -39,7 +34,7 @@ pub(crate) fn stalled_since_us(
 ///
 /// Monitors report an obligation only once it is overdue, so it may be up to half of `timeout_us` older. It must
 /// still last for the other half, so that a run which ends during a brief delay does not fail.
-pub(crate) fn waiting_since_us(property: &Property, world: &World, timeout_us: u64) -> Option<u64> {
+pub fn waiting_since_us(property: &Property, world: &World, timeout_us: u64) -> Option<u64> {
     if property.had_obligation && property.id != request_liveness::STRINGS.id {
         let arose_us = property.due_us.saturating_sub(timeout_us / 2).max(property.held_us);
         return Some(arose_us.max(property.progress_us));
@@ -48,7 +43,7 @@ pub(crate) fn waiting_since_us(property: &Property, world: &World, timeout_us: u
 }
 
 /// Returns whether a pending liveness property would be unmet if the run ended in this state.
-pub(crate) fn is_unmet(property: &Property, world: &World, timeout_us: u64) -> bool {
+pub fn is_unmet(property: &Property, world: &World, timeout_us: u64) -> bool {
     let Some(since_us) = waiting_since_us(property, world, timeout_us).filter(|_| property.is_due()) else {
         return false;
     };

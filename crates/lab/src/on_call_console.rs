@@ -5,7 +5,7 @@
 
 use faultscope_core::NodeId;
 
-use crate::lab::appearance::Severity;
+use crate::appearance::Severity;
 
 /// The operator's view, built from the data that one node has received.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

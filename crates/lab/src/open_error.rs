@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_sim::{ParseCommandError, ParseError};
 
-use crate::lab::i18n::{self, Lang, excerpt, fill, unknown_name_message};
+use crate::i18n::{self, Lang, excerpt, fill, unknown_name_message};
 use crate::strings;
 
 /// An error from opening a run or applying an action.
@@ -32,7 +32,7 @@ pub enum OpenError {
     CursorTooFar(u64),
     /// The run needs the binary with this digest, which is not loaded.
     MissingBinary(String),
-    /// The [code](crate::lab::Variant::pending_code) of the variant with this id has not been downloaded.
+    /// The [code](crate::Variant::pending_code) of the variant with this id has not been downloaded.
     MissingCode(&'static str),
 }
 

@@ -3,9 +3,9 @@
 use faultscope_core::Outcome;
 use faultscope_sim::{Payload, Step, StepKind};
 
-use crate::lab::i18n::{Lang, fill};
-use crate::lab::units::format_time;
+use crate::i18n::{Lang, fill};
 use crate::strings;
+use crate::units::format_time;
 
 /// The messages and time that client operations took.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -24,7 +24,7 @@ impl RandomStream {
     }
 
     /// Returns a value in `range` such that each power of two is about equally likely.
-    pub(super) fn log_uniform(&mut self, range: Range<u64>) -> u64 {
+    pub fn log_uniform(&mut self, range: Range<u64>) -> u64 {
         let start = range.start.max(1);
         let doublings = (range.end.saturating_sub(1) / start).max(1).ilog2();
         let low = start << self.in_range(0..u64::from(doublings) + 1);

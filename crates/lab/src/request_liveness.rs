@@ -13,11 +13,11 @@ use faultscope_sim::{
     Evidence, FnMonitor, Observation, Property, PropertyId, PropertyKind, Status, Step, StepKind, World,
 };
 
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::schema::Settings;
-use crate::lab::units::format_duration;
-use crate::lab::{Lab, PropertyStrings, Variant, liveness_timeout_us};
+use crate::i18n::{Lang, LocalizedText};
+use crate::schema::Settings;
 use crate::strings;
+use crate::units::format_duration;
+use crate::{Lab, PropertyStrings, Variant, liveness_timeout_us};
 
 /// The property's id.
 pub const ANSWERED: PropertyId = PropertyId::unchecked("answered");
@@ -47,7 +47,7 @@ impl StallReason {
     }
 
     /// Describes what a liveness property is still waiting for, given the values of its text's placeholders.
-    pub(crate) fn missing(lab: &Lab, property: &Property, values: Evidence) -> Option<Self> {
+    pub fn missing(lab: &Lab, property: &Property, values: Evidence) -> Option<Self> {
         Some(Self { template: lab.property(property.id)?.finding?, values })
     }
 

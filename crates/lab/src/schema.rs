@@ -17,11 +17,11 @@ pub use self::key::{Lookup, SettingKey, SettingStrings};
 pub use self::list::SettingList;
 pub(crate) use self::preset::PresetValue;
 pub use self::preset::{Preset, with_presets};
-use crate::lab::code_setting;
-use crate::lab::i18n::{Lang, LocalizedText, fill};
-use crate::lab::text_setting;
-use crate::lab::units::parse_duration_us;
+use crate::code_setting;
+use crate::i18n::{Lang, LocalizedText, fill};
 use crate::strings;
+use crate::text_setting;
+use crate::units::parse_duration_us;
 
 /// The unit of a numeric setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

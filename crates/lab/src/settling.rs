@@ -1,7 +1,7 @@
 //! The time that a healed system is given to satisfy its liveness properties.
 
-use crate::lab::Variant;
-use crate::lab::schema::{Setting, SettingValue, Settings, Unit, engine};
+use crate::Variant;
+use crate::schema::{Setting, SettingValue, Settings, Unit, engine};
 
 /// The minimum fault-free time before a liveness property counts as unmet, in microseconds.
 pub const MIN_SETTLE_TIME_US: u64 = 3_000_000;

@@ -6,19 +6,19 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value};
 
-use crate::lab::appearance::NodeAppearance;
-use crate::lab::coding_task::CodingTask;
-use crate::lab::control::Control;
-use crate::lab::diagram::{Diagram, MessageStyle, parts};
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::impact::ImpactMeter;
-use crate::lab::model::{LabAssumptions, VariantRow};
-use crate::lab::on_call_console::OnCallConsole;
-use crate::lab::request_liveness::StallReason;
-use crate::lab::schema::{CommandSchema, Setting, Settings, with_presets};
-use crate::lab::search_scenario::SearchScenario;
-use crate::lab::view::LabView;
-use crate::lab::{
+use crate::appearance::NodeAppearance;
+use crate::coding_task::CodingTask;
+use crate::control::Control;
+use crate::diagram::{Diagram, MessageStyle, parts};
+use crate::i18n::{Lang, LocalizedText};
+use crate::impact::ImpactMeter;
+use crate::model::{LabAssumptions, VariantRow};
+use crate::on_call_console::OnCallConsole;
+use crate::request_liveness::StallReason;
+use crate::schema::{CommandSchema, Setting, Settings, with_presets};
+use crate::search_scenario::SearchScenario;
+use crate::view::LabView;
+use crate::{
     ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, LabFault, SettingConstraint, Variant,
     VariantInfo,
 };

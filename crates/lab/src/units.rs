@@ -78,7 +78,7 @@ pub fn format_scaled(number: u64, decimals: u32) -> String {
 }
 
 /// Returns the smallest of 1, 2, 5, 10, 20, … that is at least `value`.
-pub(crate) fn round_up(value: u64) -> u64 {
+pub fn round_up(value: u64) -> u64 {
     let mut steps = (0..19).flat_map(|exponent| [1, 2, 5].map(|digit| digit * 10_u64.pow(exponent)));
     steps.find(|&step| step >= value).unwrap_or(u64::MAX)
 }

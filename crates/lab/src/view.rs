@@ -4,13 +4,13 @@ use faultscope_core::{Protocol, Uninhabited};
 use faultscope_sim::{History, InFlight, TypedNode, TypedWorld};
 use serde_json::{Map, Value};
 
-use crate::lab::appearance::NodeAppearance;
-use crate::lab::control::Control;
-use crate::lab::diagram::{Diagram, MessageStyle};
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::model::LabModel;
-use crate::lab::on_call_console::OnCallConsole;
-use crate::lab::schema::Settings;
+use crate::appearance::NodeAppearance;
+use crate::control::Control;
+use crate::diagram::{Diagram, MessageStyle};
+use crate::i18n::{Lang, LocalizedText};
+use crate::model::LabModel;
+use crate::on_call_console::OnCallConsole;
+use crate::schema::Settings;
 
 /// A function that returns a node's state as JSON fields. See [`LabView::STATE`].
 pub type StateFn<P> = fn(TypedNode<'_, P>) -> Map<String, Value>;
@@ -64,7 +64,7 @@ pub trait LabView: LabModel {
     /// The function that labels an epoch of [`LabView::timeline_epoch`], such as `T3`.
     const EPOCH_LABEL: fn(u64) -> String = |_| String::new();
     /// The names that [`LabView::draw`] gives to [`Diagram::part`], in lower case. Lessons can also name the
-    /// [standard parts](crate::lab::diagram::parts::STANDARD).
+    /// [standard parts](crate::diagram::parts::STANDARD).
     const PARTS: &'static [&'static str] = &[];
     /// Further parts, which are likely to give away the answer to a question. A lesson masks them all as `answers`.
     const ANSWER_PARTS: &'static [&'static str] = &[];
@@ -130,7 +130,7 @@ pub trait LabView: LabModel {
         false
     }
 
-    /// Draws every node and the lab's data with the [toolkit](crate::lab::diagram). The default is a circle of
+    /// Draws every node and the lab's data with the [toolkit](crate::diagram). The default is a circle of
     /// discs.
     fn draw(&self, world: TypedWorld<'_, Self::Machine>, history: &Self::History, diagram: &mut Diagram<'_>) {
         let _ = (world, history);

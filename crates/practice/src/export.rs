@@ -5,8 +5,8 @@ mod worksheet;
 
 use std::ops::Range;
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::push_escaped;
 
 pub use self::moodle::TooManyCorrectChoices;

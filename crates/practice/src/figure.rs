@@ -5,8 +5,8 @@
 //! [`Picture`](crate::Picture), read out by [`Figure::describe`], and is all that the tests' oracles see.
 
 use faultscope_core::collections::sort_by_key;
-pub use faultscope_framework::lab::diagram::Tint;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+pub use faultscope_lab::diagram::Tint;
+use faultscope_lab::i18n::{Lang, LocalizedText};
 
 use crate::text::Localize;
 use crate::{Text, strings, text};

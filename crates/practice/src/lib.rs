@@ -4,7 +4,7 @@
 //! student needs to know into a [`Figure`], and continues the run to find the [`Answer`]. A question is plain data in
 //! every language, so the page, the exports and the tests all read the same facts.
 //!
-//! This crate knows no protocol. The skills themselves are in `faultscope_skills`.
+//! This crate knows no protocol. The skills themselves are in each lab's module `skills`.
 //!
 //! A figure is a set of tables, a ring or a timeline. It is not the lab's diagram, which often shows the answer. The
 //! page draws it as SVG with a button over each choice, and *Watch it happen* plays the question's `Replay` in the

@@ -158,7 +158,7 @@ fn partial_headline(states: &[ChoiceState]) -> Text {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_framework::lab::i18n::Lang;
+    use faultscope_lab::i18n::Lang;
 
     use super::*;
 

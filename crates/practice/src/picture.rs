@@ -4,7 +4,7 @@ mod ring;
 mod table;
 mod timeline;
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Scene, Style, TextStyle};
 
 use crate::figure::{Item, ItemShape, Part};

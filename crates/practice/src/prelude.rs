@@ -2,7 +2,7 @@
 
 pub use faultscope_core::NodeId;
 pub use faultscope_core::collections::{VecMap, VecSet, sort, sort_by_key};
-pub use faultscope_framework::lab::i18n::LocalizedText;
+pub use faultscope_lab::i18n::LocalizedText;
 pub use faultscope_scene::HitTarget;
 pub use faultscope_sim::{Action, TypedNode};
 

@@ -1,6 +1,6 @@
 //! A generated question and its answer key.
 
-use faultscope_framework::run::session::CursorPosition;
+use faultscope_lab::cursor::CursorPosition;
 use faultscope_scene::HitTarget;
 use faultscope_sim::RunSpec;
 

@@ -5,10 +5,9 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 
 use faultscope_core::{NodeId, Protocol};
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::config_builder::validate_actions;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::session::{CursorPosition, Session, node_name};
+use faultscope_lab::config_builder::{changed_settings, resolve, validate_actions};
+use faultscope_lab::cursor::CursorPosition;
+use faultscope_lab::{Lab, Variant, node_name};
 use faultscope_sim::{Action, Run, RunSpec, SimConfig, Step, TypedStep, TypedWorld, World};
 
 use crate::{Rejection, Replay, Text, require};
@@ -26,8 +25,9 @@ pub struct Simulation<P> {
 /// The part of a [`Simulation`] that is compiled once for all protocols.
 #[derive(Clone)]
 struct ErasedSimulation {
-    /// The run before its first step, which provides the spec and the variant.
-    session: Arc<Session>,
+    variant: &'static dyn Variant,
+    /// The run spec as a link writes it, but without actions.
+    spec: Arc<RunSpec>,
     run: Run,
     now_us: u64,
 }
@@ -121,18 +121,24 @@ impl<P: Protocol> Simulation<P> {
 impl ErasedSimulation {
     fn boot(lab: &'static Lab, text: &str) -> Result<Self, Rejection> {
         let spec: RunSpec = text.parse().map_err(|error| invalid(text, &error))?;
-        let mut session = Session::at_start(lab, &spec).map_err(|error| invalid(text, &error))?;
-        if let Some(event) = session.drain_events().first() {
-            return Err(invalid(text, &event.message(Lang::En)));
+        let resolved = resolve(lab, &spec).map_err(|error| invalid(text, &error))?;
+        if let Some(key) = resolved.inapplicable_keys.first() {
+            return Err(invalid(text, &format!("the variant has no setting `{key}`")));
         }
-        let config = SimConfig { properties: Vec::new(), ..SimConfig::clone(session.run().config()) };
-        let mut run = Run::new(Arc::new(config), Vec::new());
-        run.play_until(0, session.boot_steps());
-        Ok(Self { session: Arc::new(session), run, now_us: 0 })
+        let spec = RunSpec {
+            seed: spec.seed,
+            settings: changed_settings(&resolved.schema, &resolved.settings),
+            manual: spec.manual,
+            ..RunSpec::new(lab.id, &spec.variant)
+        };
+        let boot_steps = resolved.config.nodes.len() as u64;
+        let mut run = Run::new(Arc::new(SimConfig { properties: Vec::new(), ..resolved.config }), Vec::new());
+        run.play_until(0, boot_steps);
+        Ok(Self { variant: resolved.variant, spec: Arc::new(spec), run, now_us: 0 })
     }
 
     fn name(&self, id: NodeId) -> Text {
-        Text::from_fn(&|lang| node_name(self.session.variant(), &self.run.head().world, id, lang))
+        Text::from_fn(&|lang| node_name(self.variant, &self.run.head().world, id, lang))
     }
 
     fn act(&mut self, text: &str) -> Result<(), Rejection> {
@@ -167,7 +173,7 @@ impl ErasedSimulation {
 
     fn replay(&self, start: CursorPosition, end: CursorPosition) -> Replay {
         let (actions, cursor) = (self.run.actions().to_vec(), Some(start.step));
-        let spec = RunSpec { actions, cursor, ..self.session.spec_without_cursor() };
+        let spec = RunSpec { actions, cursor, ..RunSpec::clone(&self.spec) };
         Replay { spec, start, end, fingerprint: self.run.head().world.fingerprint() }
     }
 }

@@ -3,9 +3,9 @@
 use std::ops::Range;
 
 use faultscope_core::Protocol;
-use faultscope_framework::analysis::random_stream::RandomStream;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::LocalizedText;
+use faultscope_lab::random_stream::RandomStream;
 
 use crate::{OrReject, Question, Rejection, Simulation};
 

@@ -1,8 +1,8 @@
 //! Text in every language, composed from templates and values.
 
 use faultscope_core::NodeId;
-pub use faultscope_framework::lab::i18n::LocalizedString as Text;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, format_list};
+pub use faultscope_lab::i18n::LocalizedString as Text;
+use faultscope_lab::i18n::{Lang, LocalizedText, format_list};
 
 /// A value that can be written in any language.
 pub trait Localize {

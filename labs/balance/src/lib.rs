@@ -9,14 +9,16 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Algorithm, Balance, HealthChecking, LimiterKind, Rule};
 
 use self::assumptions::{ASSUMPTIONS, RATE_LIMIT_ASSUMPTIONS};
 use self::model::BalanceModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Balance>;

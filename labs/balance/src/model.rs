@@ -1,7 +1,7 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::impact::FailedRequests;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::impact::FailedRequests;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{
     self, BALANCER, Balance, Command, HealthChecking, Note, Params, REGISTRY, Rule, SERVER,
 };

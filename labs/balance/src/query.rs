@@ -1,6 +1,6 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{
     Backend, Balance, Balancer, HealthChecking, Job, Limiter, Params, PendingRequest,
 };

@@ -5,4 +5,4 @@ use faultscope_protocol::balance::{
     Params, Reply, Status,
 };
 
-include!(concat!(env!("OUT_DIR"), "/balance/balance.rs"));
+include!(concat!(env!("OUT_DIR"), "/balance.rs"));

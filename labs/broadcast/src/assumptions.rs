@@ -1,6 +1,6 @@
 //! The faults that broadcast tolerates, and how long it takes to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::{BroadcastModel, max_ack_delay_us};
 use super::strings::{self, setting};

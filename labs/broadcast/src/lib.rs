@@ -7,14 +7,16 @@ mod assumptions;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::{Order, Process, Reliability, Rule};
 
 use self::assumptions::{ASSUMPTIONS, MAJORITY_ASSUMPTIONS};
 use self::model::BroadcastModel;
+pub use self::skills::SKILLS;
 use self::strings::property::{
     AGREEMENT, CAUSAL_ORDER, FIFO_ORDER, INTEGRITY, TOTAL_ORDER, UNIFORM_AGREEMENT, VALIDITY,
 };

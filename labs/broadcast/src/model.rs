@@ -1,6 +1,6 @@
 //! The model of broadcast: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::{Order, Params, Process, Reliability, Rule, WINDOW};
 
 use super::properties;

@@ -3,7 +3,7 @@
 //! Agreement concerns runs in which a process stays crashed, where liveness is never decided. It is therefore checked
 //! as an invariant: a delivered message must be able to reach every running process without the help of a crashed one.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Message, Note};
 
 use super::query::{Causality, Counts, Delivery, MAX_LAG, durable_state, is_within, process_index};

@@ -1,6 +1,6 @@
 //! Typed reads of the processes' state, and the causal order of a run's messages.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Note, Process, WINDOW};
 
 use super::{MAX_PROCESSES, Node, Step, World};

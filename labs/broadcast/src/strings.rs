@@ -8,7 +8,7 @@ use faultscope_protocol::broadcast::{
 use super::MAX_PROCESSES;
 use super::query::process_index;
 
-include!(concat!(env!("OUT_DIR"), "/broadcast/broadcast.rs"));
+include!(concat!(env!("OUT_DIR"), "/broadcast.rs"));
 
 /// Returns the name of a process in every language.
 pub(super) fn process_name(process: NodeId) -> &'static str {

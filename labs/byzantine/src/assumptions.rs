@@ -1,6 +1,6 @@
 //! What the generals assume: a synchronous system with few enough traitors.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::GeneralsModel;
 use super::strings::{self, command_name, setting};

@@ -7,15 +7,17 @@ mod assumptions;
 mod model;
 mod pbft;
 mod properties;
+mod skills;
 mod strings;
 mod two_generals;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::General;
 
 use self::assumptions::{ORAL_ASSUMPTIONS, SIGNED_ASSUMPTIONS};
 use self::model::GeneralsModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, General>;

@@ -1,6 +1,6 @@
 //! The model of the generals: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, Command, General, Order, Params, Rule, Tactic};
 
 use super::properties;

@@ -1,6 +1,6 @@
 //! The monitors of the interactive consistency conditions, IC1 and IC2.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, InstanceId, Note, Order};
 
 use super::strings::{evidence, property};

@@ -2,7 +2,7 @@
 
 use faultscope_protocol::byzantine::{Command, Message, Note, Order, Params, Reply, Report, Tactic};
 
-include!(concat!(env!("OUT_DIR"), "/byzantine/byzantine.rs"));
+include!(concat!(env!("OUT_DIR"), "/byzantine.rs"));
 
 /// Formats a report in the paper's notation, as `attack:n1:n3`.
 pub(super) fn chain(report: &Report) -> String {

@@ -1,6 +1,6 @@
 //! What each correct variant needs in order to keep the cache fresh.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{CACHE, Strategy};
 
 use super::model::CacheModel;

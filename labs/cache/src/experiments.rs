@@ -2,9 +2,9 @@
 
 use std::io::Write;
 
-use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
-use faultscope_framework::lab::i18n::excerpt;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
+use faultscope_lab::i18n::excerpt;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::orders::{Counts, Faults, Move, Orders};
 use faultscope_protocol::cache::{Operation, Params, Role, Strategy};
 

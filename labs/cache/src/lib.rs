@@ -7,14 +7,16 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{CacheAside, Strategy};
 
 use self::assumptions::{ANY_FAULT, BOUNDED_DELAYS, SURVIVING_CACHE, SURVIVING_WRITER};
 use self::model::CacheModel;
+pub use self::skills::SKILLS;
 use self::strings::property::{EVENTUALLY_FRESH, READ_YOUR_WRITES};
 use self::strings::variant;
 

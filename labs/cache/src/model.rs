@@ -1,6 +1,6 @@
 //! The model of a cache, its databases and the application servers: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{CacheAside, Params, Rule, Strategy};
 
 use super::properties;

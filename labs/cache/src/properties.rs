@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{CACHE, Command, Note, PRIMARY, Params, Store, Strategy, Version, Workload};
 
 use super::strings::{evidence, price, property};

@@ -1,6 +1,6 @@
 //! Typed reads of the nodes' state.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{App, CACHE, CacheAside, Database, Note, State, Store, Version};
 
 use super::{Node, Step, World};

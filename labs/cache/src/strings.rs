@@ -8,11 +8,11 @@ use faultscope_protocol::cache::{
 /// The most readers, and the most writers, that the diagram has room for.
 pub(super) const MAX_APPS: u16 = 3;
 
-include!(concat!(env!("OUT_DIR"), "/cache/cache.rs"));
+include!(concat!(env!("OUT_DIR"), "/cache.rs"));
 
 /// The texts of the diagram.
 pub(super) mod view {
-    include!(concat!(env!("OUT_DIR"), "/cache/view.rs"));
+    include!(concat!(env!("OUT_DIR"), "/view.rs"));
 }
 
 /// Formats a row that may not exist.

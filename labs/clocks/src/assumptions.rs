@@ -1,6 +1,6 @@
 //! The faults that logical clocks tolerate.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::LogicalModel;
 use super::strings;

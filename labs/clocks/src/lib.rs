@@ -9,15 +9,17 @@ mod model;
 mod ntp;
 mod properties;
 mod query;
+mod skills;
 mod snowflake;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{ClockKind, Process, Rule};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::LogicalModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, variant};
 
 type World<'a> = TypedWorld<'a, Process>;

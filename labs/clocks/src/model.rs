@@ -1,6 +1,6 @@
 //! The model of logical clocks: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{ClockKind, Params, Process, Rule};
 
 use super::properties::{self, impact};

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{
     EventKind, MAX_PROCESSES, Message, Note, Timestamp, Vector, process_index,
 };

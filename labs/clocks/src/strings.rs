@@ -6,7 +6,7 @@ use faultscope_protocol::clocks::logical::{
     process_index,
 };
 
-include!(concat!(env!("OUT_DIR"), "/clocks/clocks.rs"));
+include!(concat!(env!("OUT_DIR"), "/clocks.rs"));
 
 /// Returns the letter that names a process in every language.
 pub(super) fn process_name(process: NodeId) -> &'static str {

@@ -10,15 +10,17 @@ mod model;
 mod properties;
 mod query;
 mod search;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Rule, Variant as Protocol};
 
 use self::assumptions::{ASSUMPTIONS, SYNCHRONOUS_ASSUMPTIONS};
 use self::experiments::costs;
 use self::model::CommitModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Commit>;

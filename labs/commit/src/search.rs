@@ -1,6 +1,6 @@
 //! The default scenarios of the state-space search: one transfer between two participants.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_sim::DiskModel;
 
 /// One timeout.

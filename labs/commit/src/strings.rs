@@ -2,8 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_framework::fill;
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_lab::fill;
+use faultscope_lab::units::format_thousands;
 use faultscope_protocol::commit::{
     self as protocol, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State,
     TransferPart, TransferRejectReason, Vote,
@@ -11,23 +11,20 @@ use faultscope_protocol::commit::{
 
 use super::query::TransactionStatus;
 
-include!(concat!(env!("OUT_DIR"), "/commit/commit.rs"));
+include!(concat!(env!("OUT_DIR"), "/commit.rs"));
 
 fn has_no(values: &VecMap<NodeId, Vote>) -> bool {
     values.values().any(|&vote| vote == Vote::No)
 }
 
-pub(super) fn list<T: ToString>(
-    items: impl Iterator<Item = T>,
-    lang: faultscope_framework::lab::i18n::Lang,
-) -> String {
+pub(super) fn list<T: ToString>(items: impl Iterator<Item = T>, lang: faultscope_lab::i18n::Lang) -> String {
     let items = items.map(|item| item.to_string());
     let join = |prefix: String, next: String| fill!(ENUMERATION, lang, some = prefix, next);
     items.reduce(join).unwrap_or_default()
 }
 
 /// Formats a transfer, for example `transfer $20 from n2 to n3, n4`.
-fn transfer(parts: &[TransferPart], lang: faultscope_framework::lab::i18n::Lang) -> String {
+fn transfer(parts: &[TransferPart], lang: faultscope_lab::i18n::Lang) -> String {
     let nodes_where = |predicate: fn(i64) -> bool| -> String {
         let nodes = parts.iter().filter(|part| predicate(part.amount)).map(|part| part.participant);
         list::<NodeId>(nodes, lang)

@@ -1,6 +1,6 @@
 //! The faults that replicated data types tolerate, and how long they take to converge.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::CrdtModel;
 use super::properties::round_us;

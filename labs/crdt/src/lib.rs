@@ -8,14 +8,16 @@ mod model;
 mod properties;
 mod query;
 mod sessions;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{DataType, Replica, Rule};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::CrdtModel;
+pub use self::skills::SKILLS;
 use self::strings::property::{
     ADD_WINS, COUNTS_EVERY_UPDATE, EVENTUAL_DELIVERY, KEEPS_CONCURRENT_WRITES, LAST_WRITER_WINS,
     NO_INTERLEAVING, STRONG_CONVERGENCE,

@@ -1,6 +1,6 @@
 //! The model of replicated data types: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{Command, DataType, Item, Kind, Params, REPLICAS, Replica, Rule};
 
 use super::properties;

@@ -9,11 +9,11 @@ use faultscope_protocol::crdt::{
 
 use super::query::replica_index;
 
-include!(concat!(env!("OUT_DIR"), "/crdt/crdt.rs"));
+include!(concat!(env!("OUT_DIR"), "/crdt.rs"));
 
 /// The texts of the diagram.
 pub(super) mod view {
-    include!(concat!(env!("OUT_DIR"), "/crdt/view.rs"));
+    include!(concat!(env!("OUT_DIR"), "/view.rs"));
 }
 
 /// Returns the name of a replica's user in every language.
@@ -22,7 +22,7 @@ pub(super) fn replica_name(replica: NodeId) -> &'static str {
 }
 
 /// Formats a value, such as `[milk, eggs]`, `3` or `"cat"`. A register is a list unless it has exactly one value.
-pub(super) fn value_text(value: &Value, lang: faultscope_framework::lab::i18n::Lang) -> String {
+pub(super) fn value_text(value: &Value, lang: faultscope_lab::i18n::Lang) -> String {
     let members: Vec<String> = match value {
         Value::Counter(count) => return count.to_string(),
         Value::Text(text) => return format!("\"{text}\""),

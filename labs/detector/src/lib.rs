@@ -10,14 +10,16 @@ mod model;
 mod monitor;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Rule};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::DetectorModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Member>;

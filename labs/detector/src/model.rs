@@ -1,6 +1,6 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Rule};
 
 use super::properties;

@@ -1,6 +1,6 @@
 //! Failure detector properties, checked against the global state after every step.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{
     DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
 };

@@ -4,7 +4,7 @@ use faultscope_protocol::detector::{
     Command, DetectionMethod, MembershipUpdate, Message, Note, Params, PeerStatus, Reply,
 };
 
-include!(concat!(env!("OUT_DIR"), "/detector/detector.rs"));
+include!(concat!(env!("OUT_DIR"), "/detector.rs"));
 
 /// Formats membership updates, such as `suspect n3`.
 fn format_updates(updates: &[MembershipUpdate]) -> String {

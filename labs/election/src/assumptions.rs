@@ -1,13 +1,13 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::renews_in_time;
+use faultscope_lab_shared::coordination::strings::FREQUENT_PINGS as FREQUENT_PINGS_TEXT;
 use faultscope_protocol::election::Variant as Algorithm;
 
 use super::GUARANTEES;
 use super::model::ElectionModel;
 use super::strings::{self, property, setting};
-use crate::coordination::renews_in_time;
-use crate::coordination::strings::FREQUENT_PINGS as FREQUENT_PINGS_TEXT;
 
 /// The tutorials state no assumptions.
 pub(super) const TUTORIAL_ASSUMPTIONS: Assumptions = Assumptions {

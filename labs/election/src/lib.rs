@@ -8,15 +8,17 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination::Rule as ServiceRule;
 use faultscope_protocol::election::{Election, Rule, Variant as Algorithm};
 
 use self::assumptions::{BULLY_ASSUMPTIONS, RING_ASSUMPTIONS, SERVICE_ASSUMPTIONS, TUTORIAL_ASSUMPTIONS};
 use self::model::ElectionModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Election>;

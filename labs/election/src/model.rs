@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::{
     Election, PARENT_PATH, PARTICIPANT, Params, Rule, SWITCHABLE_WITH_SERVICE, StartMode,

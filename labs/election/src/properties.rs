@@ -1,6 +1,7 @@
 //! Election properties, checked against the global state after every step.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::strings::timer_name::SESSION_TIMEOUT;
 use faultscope_protocol::coordination::{
     Message as ServiceMessage, Note as ServiceNote, SessionId, WatchedChange,
 };
@@ -9,7 +10,6 @@ use faultscope_protocol::election::{Message, Note};
 use super::query::{leader_view, leaders, participants};
 use super::strings::{evidence, property};
 use super::{Step, World};
-use crate::coordination::strings::timer_name::SESSION_TIMEOUT;
 
 /// Returns the lab's properties, including those of the service if `uses_service` is set. If the nodes start idle,
 /// no leader is required until an election begins.

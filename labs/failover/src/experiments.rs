@@ -1,7 +1,7 @@
 //! Failover experiments: recovery time (RTO), data at risk (RPO) and the latency of synchronous replication.
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::SettingKey;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::SettingKey;
 use faultscope_protocol::failover::{Note, SITES};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::NodeAction;
@@ -15,7 +15,7 @@ use super::{ASYNC, Step, WITH_WITNESS, World};
 mod strings {
     use faultscope_protocol::failover::Params;
 
-    include!(concat!(env!("OUT_DIR"), "/failover/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 const SECOND_US: u64 = 1_000_000;

@@ -8,14 +8,16 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{Failover, FailoverTrigger, Rule};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::FailoverModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Failover>;

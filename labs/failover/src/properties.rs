@@ -1,6 +1,6 @@
 //! Failover properties and outage timing, checked against the global state after every step.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{Note, Site, View};
 use faultscope_protocol::replication::Write;
 

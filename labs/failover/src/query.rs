@@ -1,7 +1,7 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
 use faultscope_core::elapsed_us;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{Failover, FailoverMilestones, Reply, Rule, SITES, Site, View, peer_of};
 use faultscope_protocol::replication::{Log, Write};
 

@@ -5,7 +5,7 @@ use faultscope_protocol::failover::{
 };
 use faultscope_protocol::replication::Record;
 
-include!(concat!(env!("OUT_DIR"), "/failover/failover.rs"));
+include!(concat!(env!("OUT_DIR"), "/failover.rs"));
 
 /// Formats a batch of records as `a3` or `a3…b2`, or as a dash for a heartbeat.
 pub(super) fn format_records(records: &[Record]) -> String {

@@ -1,6 +1,6 @@
 //! Incident experiments: availability by number of replicas, and the duration of each incident stage.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{Note, Params, Reply, Rule, Service};
 use faultscope_sim::NodeAction;
 use strings::{experiment, setting};
@@ -11,7 +11,7 @@ use super::{COMPLETE, Step};
 mod strings {
     use faultscope_protocol::incident::Params;
 
-    include!(concat!(env!("OUT_DIR"), "/incident/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 const SECOND_US: u64 = 1_000_000;

@@ -1,7 +1,7 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::impact::FailedRequests;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::impact::FailedRequests;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER, BALANCER_ID, CONSOLE, Command, HOST, HostFault, IncidentNode, MACHINE_COUNT, MONITOR,
     MONITOR_ID, Note, OperatorAction, Params, Rule, hosts, machine_of,

@@ -1,6 +1,6 @@
 //! Redundancy and self-healing properties, checked against the global state after every step.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{Command, HOST, MONITOR_ID, Note, OperatorAction, Service, machine_of};
 
 use super::query::{host, responsive_replicas, running_hosts};

@@ -1,7 +1,7 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
 use faultscope_core::elapsed_us;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, Balancer, Host, HostFault, IncidentMilestones, IncidentNode, MONITOR_ID, Monitor, Service,
     hosts,

@@ -1,6 +1,6 @@
 //! The faults that the database tolerates, and how long it takes to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::IsolationModel;
 use super::query;

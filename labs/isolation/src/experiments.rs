@@ -3,12 +3,12 @@
 
 use std::io::{self, Write};
 
-use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
-use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::i18n::excerpt;
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::SettingValue;
-use faultscope_framework::lab::text_setting;
+use faultscope_lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
+use faultscope_lab::config_builder::build_config;
+use faultscope_lab::i18n::excerpt;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::SettingValue;
+use faultscope_lab::text_setting;
 use faultscope_protocol::isolation::{
     AbortReason, Key, Note, Operation, Response, Schedule, ScheduleError, Session, Statement, TxnId,
 };
@@ -22,7 +22,7 @@ use super::{Step, VARIANTS, World};
 mod strings {
     use faultscope_protocol::isolation::{Expected, Key, Schedule};
 
-    include!(concat!(env!("OUT_DIR"), "/isolation/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 pub(super) const TOOL: Tool = Tool {

@@ -9,19 +9,21 @@ mod model;
 mod percolator;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+pub use faultscope_history::isolation as checker;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{Isolation, Level, Rule, Scenario};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::IsolationModel;
+pub use self::skills::SKILLS;
 use self::strings::property::{
     DURABLE, NO_DIRTY_READS, SERIALIZABLE, SNAPSHOT_ISOLATION, TRANSACTIONS_FINISH,
 };
 use self::strings::{setting, variant};
-pub use faultscope_history::isolation as checker;
 
 type World<'a> = TypedWorld<'a, Isolation>;
 type Node<'a> = TypedNode<'a, Isolation>;

@@ -1,6 +1,6 @@
 //! The model of a database and its sessions: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{Isolation, Level, Params, Rule, Scenario, Schedule};
 
 use super::strings::{command, setting};

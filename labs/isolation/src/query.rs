@@ -1,6 +1,6 @@
 //! Typed reads of the nodes' state, and the ids under which the checker knows transactions.
 
-use faultscope_framework::lab::schema::Settings;
+use faultscope_lab::schema::Settings;
 use faultscope_protocol::isolation::{
     DATABASE, Engine, Isolation, Scenario, Schedule, ScheduleError, Session, TxnId, Version,
 };

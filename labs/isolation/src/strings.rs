@@ -6,11 +6,11 @@ use faultscope_protocol::isolation::{
 
 use super::checker::Anomaly;
 
-include!(concat!(env!("OUT_DIR"), "/isolation/isolation.rs"));
+include!(concat!(env!("OUT_DIR"), "/isolation.rs"));
 
 /// The texts of the diagram.
 pub(super) mod view {
-    include!(concat!(env!("OUT_DIR"), "/isolation/view.rs"));
+    include!(concat!(env!("OUT_DIR"), "/view.rs"));
 }
 
 /// Formats versions as `x=10, y=20`.

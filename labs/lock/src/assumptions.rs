@@ -1,14 +1,14 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::renews_in_time;
+use faultscope_lab_shared::coordination::strings::FREQUENT_PINGS as FREQUENT_PINGS_TEXT;
 use faultscope_protocol::coordination;
 use faultscope_protocol::lock::{Fsync, Variant as LockKind};
 
 use super::model::LockModel;
 use super::properties;
 use super::strings::{self, command_name, property, setting};
-use crate::coordination::renews_in_time;
-use crate::coordination::strings::FREQUENT_PINGS as FREQUENT_PINGS_TEXT;
 
 /// The properties that fail if the store forgets a grant and its token.
 const SAFETY: &[PropertyId] = &[

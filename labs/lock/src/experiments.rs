@@ -1,13 +1,13 @@
 //! Experiments on lock handover after a crash and on clock skew, compared with measurements of real products.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::lock::{Lock, Note};
 use strings::experiment;
 
 use super::{Node, Step, TTL, World, ZNODE};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/lock/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 /// ZooKeeper defaults with a 2 s tick: sessions last at least two ticks and expire on a tick. Clients ping

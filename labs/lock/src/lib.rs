@@ -7,14 +7,16 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::lock::{Fsync, Lock, Rule, Variant as LockKind};
 
 use self::assumptions::{ASSUMPTIONS, FENCED_ASSUMPTIONS, REDLOCK_ASSUMPTIONS, SERVICE_ASSUMPTIONS};
 use self::model::LockModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Lock>;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::lock::{
     Command, LOCK_ROOT, Lock, MUTEX, Params, RESOURCE, Rule, SERVICE, STORE, SWITCHABLE_WITH_SERVICE,

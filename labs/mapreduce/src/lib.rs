@@ -8,15 +8,17 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{MapReduce, OutputDestination, Rule};
 
 use self::assumptions::ASSUMPTIONS;
 use self::experiments::cli_tool;
 use self::model::MapReduceModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, MapReduce>;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::with_presets;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::with_presets;
 use faultscope_protocol::mapreduce::{Lines, MASTER, MapReduce, Params, Rule, WORKER};
 
 use super::properties;

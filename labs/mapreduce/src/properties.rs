@@ -1,7 +1,7 @@
 //! Safety, liveness and reachability properties of `MapReduce`, checked against global state after every
 //! step.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Message, Note, Params, Stable, Task};
 
 use super::query::{self, MASTER, master, parse_counts};

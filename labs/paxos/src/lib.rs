@@ -10,15 +10,17 @@ mod multi;
 mod properties;
 mod query;
 mod search;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{Paxos, Rule};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::PaxosModel;
 use self::multi::MULTI_PAXOS;
+pub use self::skills::SKILLS;
 use self::strings::{property, variant};
 
 type World<'a> = TypedWorld<'a, Paxos>;

@@ -1,6 +1,6 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
 
 use super::strings::command::Parsed;

@@ -1,6 +1,6 @@
 //! The default scenarios of the state-space search.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 /// Two proposers with different values and one ballot each.
 pub(super) const TWO_PROPOSALS: SearchScenario =

@@ -2,4 +2,4 @@
 
 use faultscope_protocol::paxos::{self as protocol, Backoff, Command, Message, Note, Params, Reply};
 
-include!(concat!(env!("OUT_DIR"), "/paxos/paxos.rs"));
+include!(concat!(env!("OUT_DIR"), "/paxos.rs"));

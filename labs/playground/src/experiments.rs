@@ -4,9 +4,9 @@
 
 use std::io::Write;
 
-use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool};
-use faultscope_framework::lab::coding_task::Builder;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::cli_tool::{Arguments, Host, Tool};
+use faultscope_lab::coding_task::Builder;
+use faultscope_lab::prelude::*;
 
 use super::protocol::Challenge;
 use super::strings;

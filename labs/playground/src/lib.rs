@@ -20,9 +20,9 @@ mod search;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::coding_task::CodingTask;
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::{VariantInfo, VariantTraits};
+use faultscope_lab::coding_task::CodingTask;
+use faultscope_lab::prelude::*;
+use faultscope_lab::{VariantInfo, VariantTraits};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::code::{self, ChallengeCode, code_source};

@@ -4,9 +4,9 @@ pub(super) mod code;
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
-use faultscope_framework::lab::model::CodeLoader;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::coding_task::{CodingTask, HandlerCall};
+use faultscope_lab::model::CodeLoader;
+use faultscope_lab::prelude::*;
 use faultscope_sandbox::Program;
 use faultscope_sim::{ClientWorkload, SERVICE_ROLE};
 

@@ -1,7 +1,7 @@
 //! What a check varies in each challenge, and the requests that it adds to the workload.
 
-use faultscope_framework::lab::coding_task::{Probe, ProbeKind, RoleChange, SearchSpace, Workload};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::coding_task::{Probe, ProbeKind, RoleChange, SearchSpace, Workload};
+use faultscope_lab::prelude::*;
 
 use super::Step;
 use super::protocol::client::{MAX_DELTA, MAX_VALUE};

@@ -4,4 +4,4 @@ use faultscope_history::workload::transactions::Model;
 
 use super::protocol::{self, Note, Operation, RaftPart};
 
-include!(concat!(env!("OUT_DIR"), "/playground/playground.rs"));
+include!(concat!(env!("OUT_DIR"), "/playground.rs"));

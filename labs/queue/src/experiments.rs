@@ -1,7 +1,7 @@
 //! Experiments that reproduce measurements of real queues: redelivery after a worker crash, durability across
 //! a broker restart, and reordering after a rejected record.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{Message, Note, Stable};
 use faultscope_protocol::queue::{RecordId, TopicPartition};
 use strings::{experiment, setting};
@@ -12,7 +12,7 @@ use super::work_queue::{Node, Step, World};
 use super::{VARIANTS, query};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/queue/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 /// A classic queue whose worker crashes after three acknowledgements.

@@ -8,17 +8,19 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 mod work_queue;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Acks, Queue, Rule};
 
 use self::assumptions::{
     ANY_CRASHES, FLUSHED_CONSTRAINTS, ONE_CRASH_AT_A_TIME, REPLICATED_CONSTRAINTS, TRANSACTIONAL_CONSTRAINTS,
 };
 use self::model::QueueModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Queue>;

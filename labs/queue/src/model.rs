@@ -1,7 +1,7 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::with_presets;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::with_presets;
 use faultscope_protocol::queue::{
     BROKER, CONSUMER, CONTROLLER, Command, MAX_POLL_RECORDS, PRODUCER, Params, Queue, Rule,
 };

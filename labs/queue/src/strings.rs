@@ -6,7 +6,7 @@ use faultscope_protocol::queue::{
     Record, RecordKind, Reply, TOPICS, TopicPartition,
 };
 
-include!(concat!(env!("OUT_DIR"), "/queue/queue.rs"));
+include!(concat!(env!("OUT_DIR"), "/queue.rs"));
 
 /// Labels a record by producer letter and value, such as `a7` for value 7 from `c1`.
 pub(super) fn value_label(client: NodeId, value: u32) -> String {
@@ -48,7 +48,7 @@ fn format_assignment(partitions: &[(TopicPartition, Option<u64>)]) -> String {
     format_list(&partitions.iter().map(|(partition, _)| *partition).collect::<Vec<_>>())
 }
 
-const fn describe_election_reason(reason: ElectionReason) -> faultscope_framework::lab::i18n::LocalizedText {
+const fn describe_election_reason(reason: ElectionReason) -> faultscope_lab::i18n::LocalizedText {
     match reason {
         ElectionReason::InSync => IN_SYNC,
         ElectionReason::Eligible => ELIGIBLE,

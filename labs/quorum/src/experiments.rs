@@ -1,8 +1,8 @@
 //! Reproduces "Probabilistically Bounded Staleness": how long after a write a read may still miss it.
 
 use faultscope_core::Reply as _;
-use faultscope_framework::lab::config_builder::after_boots;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::config_builder::after_boots;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{Reply, Rule};
 use faultscope_sim::{LatencyDistribution, LinkSelector};
 use strings::{experiment, setting};
@@ -11,7 +11,7 @@ use super::strings::setting as lab_setting;
 use super::{STRICT, Step};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/quorum/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 /// The paper's results for N = 3, R = W = 1 and a 1 ms mean latency for messages other than writes, as (mean

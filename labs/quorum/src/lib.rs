@@ -7,15 +7,17 @@ mod experiments;
 mod model;
 mod properties;
 mod query;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{Quorum, Rule, Versioning};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::QuorumModel;
 use self::properties::ConsistencyGuarantee;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Quorum>;

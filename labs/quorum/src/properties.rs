@@ -1,8 +1,8 @@
 //! Consistency properties, checked after every step against client histories and stored data.
 
 use faultscope_core::Reply as _;
-use faultscope_framework::lab::linearizability::HistoryAdapter;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::linearizability::HistoryAdapter;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{
     Command, Note, Quorum, Records, Reply, Versioning, dominates, items, merge,
 };

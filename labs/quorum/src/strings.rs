@@ -2,7 +2,7 @@
 
 use faultscope_protocol::quorum::{Command, MAX_KEYS, Message, Note, Params, Records, Reply, Versioning};
 
-include!(concat!(env!("OUT_DIR"), "/quorum/quorum.rs"));
+include!(concat!(env!("OUT_DIR"), "/quorum.rs"));
 
 /// Formats the first four hexadecimal digits of a hash.
 fn short_hash(hash: &u32) -> String {

@@ -6,14 +6,16 @@ mod model;
 mod properties;
 pub mod query;
 mod search;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{MembershipMode, Params, Raft, ReadMode, Rule};
 
 use self::assumptions::{ASSUMPTIONS, LEASE_ASSUMPTIONS};
 use self::model::RaftModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Raft>;

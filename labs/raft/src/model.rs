@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{Command, MembershipMode, Params, Raft, ReadMode, Rule};
 use faultscope_sim::InterchangeableNodes;
 

@@ -1,6 +1,6 @@
 //! Typed reads of the servers' state: the leader, its election and pending writes.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{Message, Note, Role};
 
 use super::{Node, Step, World};

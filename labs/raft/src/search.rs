@@ -3,7 +3,7 @@
 //! Three flaws need 14 or more choices from boot, which is too deep for a breadth-first search. Their scenarios start
 //! after a leader has been elected.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 /// Two elections, or one and a retry, with one command.
 pub(super) const CORRECT: SearchScenario =

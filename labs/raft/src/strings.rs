@@ -5,7 +5,7 @@ use faultscope_protocol::raft::{
     key_name,
 };
 
-include!(concat!(env!("OUT_DIR"), "/raft/raft.rs"));
+include!(concat!(env!("OUT_DIR"), "/raft.rs"));
 
 /// Formats a set of servers, such as `n1,n2,n3`.
 pub(super) fn format_members(members: MemberSet) -> String {

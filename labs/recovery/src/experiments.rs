@@ -1,6 +1,6 @@
 //! Checkpointing experiments: the latency added by output commit, and the optimal checkpoint interval.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Note};
 use strings::{experiment, setting};
 
@@ -8,7 +8,7 @@ use super::strings::setting as lab_setting;
 use super::{COORDINATED, Step};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/recovery/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 /// The checkpoint intervals compared.

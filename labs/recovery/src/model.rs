@@ -1,7 +1,7 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::ConservedQuantity;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::ConservedQuantity;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{Order, Params, RecoveryNode, Rule};
 
 use super::query::{branch, recoverable_account, storage};

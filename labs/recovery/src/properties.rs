@@ -1,7 +1,7 @@
 //! Rollback recovery properties, checked after every step against durable state, live state and client
 //! responses.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{
     Account, BranchStorage, CheckpointMethod, Message, OPENING_BALANCE, Reply,
 };

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Note, Order, Params, Reply};
 
-include!(concat!(env!("OUT_DIR"), "/recovery/recovery.rs"));
+include!(concat!(env!("OUT_DIR"), "/recovery.rs"));
 
 /// Returns the letter of a branch: `A` for the first.
 pub(super) fn branch_letter(branch: NodeId) -> String {

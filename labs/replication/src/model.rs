@@ -1,7 +1,7 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::impact::LostWrites;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::impact::LostWrites;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::{
     Command, MANAGER, Params, Replication, ReplicationMode, Reply, Rule, SERVER,
 };

@@ -3,8 +3,8 @@
 use std::any::Any;
 use std::hash::Hash;
 
-use faultscope_framework::lab::linearizability::{CallOutcome, HistoryEvent, KeyHistories};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::linearizability::{CallOutcome, HistoryEvent, KeyHistories};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Server, Write};
 use faultscope_sim::{HistorySource, Monitor, StableHasher};
 

@@ -4,7 +4,7 @@ use faultscope_protocol::replication::{
     self as protocol, Command, ConfirmLevel, Message, Note, Params, Record, ReplicationMode, Reply,
 };
 
-include!(concat!(env!("OUT_DIR"), "/replication/replication.rs"));
+include!(concat!(env!("OUT_DIR"), "/replication.rs"));
 
 /// Formats a batch of records as `a3` or `a3…b2`.
 pub(super) fn format_batch(records: &[Record]) -> String {

@@ -1,6 +1,6 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::RingModel;
 use super::strings::{self, command_name, property, setting};

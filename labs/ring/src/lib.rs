@@ -6,16 +6,18 @@ mod model;
 mod properties;
 mod query;
 mod range;
+mod skills;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Ring, Rule};
 
 use self::assumptions::ASSUMPTIONS;
 use self::experiments::cli_tool;
 use self::model::RingModel;
+pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Ring>;

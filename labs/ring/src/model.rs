@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::config_builder::parse_settings;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::config_builder::parse_settings;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme};
 use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, MakeCommand};

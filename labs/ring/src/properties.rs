@@ -6,7 +6,7 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Command, Items, Reply, Version, View, key_name};
 use faultscope_sim::{NodeDigestFn, TypedMonitor};

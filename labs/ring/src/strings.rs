@@ -7,7 +7,7 @@ use faultscope_protocol::ring::{
 
 use super::query::MemberStatus;
 
-include!(concat!(env!("OUT_DIR"), "/ring/ring.rs"));
+include!(concat!(env!("OUT_DIR"), "/ring.rs"));
 
 /// Returns the name of the command that causes a change.
 pub(super) const fn change_name(kind: ChangeKind) -> &'static str {

@@ -1,7 +1,7 @@
 //! An experiment comparing the client latency of the coordination styles.
 
-use faultscope_framework::lab::config_builder::after_boots;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::config_builder::after_boots;
+use faultscope_lab::prelude::*;
 use strings::{experiment, setting};
 
 use super::VARIANTS;
@@ -10,7 +10,7 @@ use super::strings::setting as lab_setting;
 mod strings {
     use faultscope_protocol::saga::Params;
 
-    include!(concat!(env!("OUT_DIR"), "/saga/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 const DELAY_US: u64 = 10_000;

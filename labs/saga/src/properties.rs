@@ -1,6 +1,6 @@
 //! Safety and liveness monitors for sagas, evaluated after every step.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::saga::{CoordinationStyle, Message, Note, Order, Params, Reply, State};
 
 use super::query::{self, MoneyBreakdown};

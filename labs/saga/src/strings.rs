@@ -1,9 +1,9 @@
 //! Localised strings generated from `saga.i18n`, and their formatting helpers.
 
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_lab::units::format_thousands;
 use faultscope_protocol::saga::{self as protocol, Command, Message, Note, Order, Params, Reply, StepAction};
 
-include!(concat!(env!("OUT_DIR"), "/saga/saga.rs"));
+include!(concat!(env!("OUT_DIR"), "/saga.rs"));
 
 const fn is_return(order: &Order) -> bool {
     order.is_return

@@ -4,11 +4,11 @@
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_core::collections::sort_by;
 use faultscope_framework::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::render::diagram::Frame;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::CursorPosition;
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::schema::Settings;
 use faultscope_sim::Run;
 use gloo::render::{AnimationFrame, request_animation_frame};
 use wasm_bindgen::prelude::wasm_bindgen;

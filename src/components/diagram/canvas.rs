@@ -8,10 +8,10 @@ use faultscope_controller::view::diagram::geometry::{
 };
 use faultscope_controller::view::diagram::gesture::{Gesture, GestureEvent};
 use faultscope_controller::view::diagram::hotspots::HotspotGesture;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::interaction::Hotspot;
 use faultscope_framework::render::diagram::{Frame, Motion, render_with_hotspots};
 use faultscope_framework::run::session::CursorPosition;
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::interaction::Hotspot;
 use faultscope_scene::{HitTarget, Point, Scene, SvgOptions, svg};
 use faultscope_sim::NodePosition;
 use serde_json::json;

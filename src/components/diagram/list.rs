@@ -2,8 +2,8 @@
 //! message and hotspot.
 
 use faultscope_controller::view::diagram::hotspots::activate;
-use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::interaction::Hotspot;
+use faultscope_lab::i18n;
+use faultscope_lab::interaction::Hotspot;
 use faultscope_sim::{InFlightMessage, Node};
 
 use crate::components::panels::{PanelProps, name_and_id};

@@ -3,9 +3,9 @@
 use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::lab::experiment::{Experiment, ProductPreset};
-use faultscope_framework::lab::i18n::fault_kind_label;
-use faultscope_framework::lab::{CodeLine, Correctness};
+use faultscope_lab::experiment::{Experiment, ProductPreset};
+use faultscope_lab::i18n::fault_kind_label;
+use faultscope_lab::{CodeLine, Correctness};
 
 use super::PanelProps;
 use super::command::Commands;

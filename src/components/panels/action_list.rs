@@ -1,8 +1,8 @@
 //! An editor for the run's past and scheduled actions, which can be added, removed or moved in time. The
 //! opened run is kept as a separate branch.
 
-use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::units::{format_scaled, parse_scaled};
+use faultscope_lab::i18n;
+use faultscope_lab::units::{format_scaled, parse_scaled};
 use faultscope_sim::{Action, ActionTime, ScheduledAction};
 use web_sys::HtmlInputElement;
 

@@ -3,8 +3,8 @@
 //! The work is done a frame at a time, so the page stays responsive. No frame waits for a timer or a repaint, which
 //! browsers delay in a hidden tab.
 
+use faultscope_catalogue::ChunkLoadError;
 use faultscope_framework::render::export::{AnimationError, GifEncoder, Timeline};
-use faultscope_labs::catalogue::ChunkLoadError;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::Clamped;
 use wasm_bindgen::prelude::*;

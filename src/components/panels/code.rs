@@ -7,20 +7,20 @@ mod draft;
 mod failure_steps;
 mod task;
 
-use self::check::{Check, Progress};
-use self::draft::Draft;
-pub(crate) use self::draft::set_draft_owner;
 use faultscope_controller::program::bug_search::BugSearch;
 use faultscope_controller::program::efficiency::EfficiencyCheck;
 use faultscope_framework::analysis::program::CheckPlan;
-use faultscope_framework::lab::code_setting;
-use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
-use faultscope_framework::lab::i18n::describe_action_with_node;
-use faultscope_framework::lab::schema::SettingValue;
-use faultscope_framework::lab::units::format_duration;
+use faultscope_lab::code_setting;
+use faultscope_lab::coding_task::{CodingTask, HandlerCall};
+use faultscope_lab::i18n::describe_action_with_node;
+use faultscope_lab::schema::SettingValue;
+use faultscope_lab::units::format_duration;
 use faultscope_sim::RunSpec;
 use wasm_bindgen::prelude::*;
 
+use self::check::{Check, Progress};
+use self::draft::Draft;
+pub(crate) use self::draft::set_draft_owner;
 use super::PanelProps;
 use crate::components::icons::icon;
 use crate::prelude::*;

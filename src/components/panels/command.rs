@@ -1,8 +1,8 @@
 //! Forms for sending commands to nodes, generated from the variant's command schemas.
 
 use faultscope_controller::view::panels::command::resolve_recipient;
-use faultscope_framework::lab::i18n::status_label;
-use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
+use faultscope_lab::i18n::status_label;
+use faultscope_lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
 use faultscope_sim::{Action, Node, Status};
 
 use super::PanelProps;

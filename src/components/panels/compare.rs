@@ -146,7 +146,7 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
             <ul class="choices">
                 { for others.map(|variant| {
                     let info = variant.info();
-                    let is_correct = info.correctness == faultscope_framework::lab::Correctness::Correct;
+                    let is_correct = info.correctness == faultscope_lab::Correctness::Correct;
                     html! {
                         <li><button type="button" class="choice" data-comparison={info.id} onclick={versus(ComparisonSpec::Variant(info.id.to_owned()))}>
                             { correctness_icon(is_correct) }<b>{ info.title.get(lang) }</b><span>{ info.sentence.get(lang) }</span>

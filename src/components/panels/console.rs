@@ -1,9 +1,9 @@
 //! The on-call console, which shows only the metrics, alerts and log lines that have reached the operator.
 
 use faultscope_core::elapsed_us;
-use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::on_call_console::{MetricReading, OnCallLogEntry};
-use faultscope_framework::lab::units::format_signed;
+use faultscope_lab::appearance::Severity;
+use faultscope_lab::on_call_console::{MetricReading, OnCallLogEntry};
+use faultscope_lab::units::format_signed;
 
 use super::PanelProps;
 use crate::components::icons::icon;

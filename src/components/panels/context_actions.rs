@@ -2,7 +2,7 @@
 
 use faultscope_controller::view::panels::context_actions::ContextAction;
 use faultscope_controller::view::panels::fault_forms;
-use faultscope_framework::lab::i18n;
+use faultscope_lab::i18n;
 
 use crate::components::icons::icon;
 use crate::prelude::*;

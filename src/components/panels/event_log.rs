@@ -8,8 +8,8 @@ use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::event_log::{
     DEFAULT_ROW_HEIGHT_PX, FilterCache, Viewport, visible_range,
 };
-use faultscope_framework::lab::units::format_log_time;
 use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lines, search};
+use faultscope_lab::units::format_log_time;
 use faultscope_scene::ColorToken;
 use faultscope_sim::{IndexEntry, StepKind};
 use web_sys::HtmlElement;

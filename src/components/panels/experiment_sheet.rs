@@ -2,7 +2,7 @@
 
 use faultscope_controller::view::panels::experiment_form::ExperimentForm;
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::lab::experiment::Experiment;
+use faultscope_lab::experiment::Experiment;
 use serde_json::Value;
 
 use super::PanelProps;
@@ -187,7 +187,7 @@ fn fields(experiment: &'static Experiment, form: &UseStateHandle<ExperimentForm>
             form.set(changed);
         }
     });
-    let field = |setting: faultscope_framework::lab::schema::Setting| {
+    let field = |setting: faultscope_lab::schema::Setting| {
         let value = form.settings.get(setting.key).unwrap_or_else(|| setting.default_value());
         html! { <Field key={format!("{}-{}", experiment.id, setting.key)} {setting} {value} {lang} on_change={set.clone()} /> }
     };

@@ -4,7 +4,7 @@ use faultscope_controller::view::panels::fault_forms::{
     FaultMagnitude, FaultTarget, LinkFault, NodeFault, PartitionSide, fault_outside_model, links_between,
     parse_random_faults, partition, validate,
 };
-use faultscope_framework::lab::i18n;
+use faultscope_lab::i18n;
 use faultscope_sim::{Action, ActiveFault};
 
 use super::PanelProps;

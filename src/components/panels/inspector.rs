@@ -3,9 +3,9 @@
 use faultscope_controller::actions::inspected_node;
 use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
-use faultscope_framework::lab::i18n::status_label;
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::session::{Breakpoint, NodeInspection};
+use faultscope_lab::i18n::status_label;
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
 use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status};

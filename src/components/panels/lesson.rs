@@ -7,12 +7,12 @@ use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::lab::LessonSource;
-use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::LocalizedString;
 use faultscope_framework::run::lesson::Question;
 use faultscope_framework::run::lesson::sentence::Sentence;
 use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_lab::LessonSource;
+use faultscope_lab::experiment::Experiment;
+use faultscope_lab::i18n::LocalizedString;
 
 use super::about::About;
 use super::course_links::chapter_link;

@@ -2,8 +2,8 @@
 
 use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
-use faultscope_framework::lab::LessonSource;
 use faultscope_framework::run::lesson_progress::{LessonProgress, Prediction};
+use faultscope_lab::LessonSource;
 
 use super::PanelProps;
 use super::copy_field::CopyField;

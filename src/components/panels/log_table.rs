@@ -1,8 +1,8 @@
 //! A table of all servers' replicated logs at the cursor, showing missing entries and each commit index.
 
 use faultscope_controller::panes::Pane;
-use faultscope_framework::lab::appearance::LogCell;
 use faultscope_framework::render::log_table::{LogRow, LogTable, log_table};
+use faultscope_lab::appearance::LogCell;
 
 use super::PanelProps;
 use crate::components::split_panes;

@@ -5,9 +5,9 @@
 
 use faultscope_controller::panes::Pane;
 use faultscope_framework::analysis::ablation;
-use faultscope_framework::lab::Rule;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Setting};
 use faultscope_framework::run::session::Breakpoint;
+use faultscope_lab::Rule;
+use faultscope_lab::schema::{DISABLED_RULES_KEY, Setting};
 use faultscope_sim::Payload;
 use web_sys::HtmlElement;
 

@@ -6,7 +6,7 @@ use faultscope_controller::view::panels::search_form::{
 };
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::lab::Correctness;
+use faultscope_lab::Correctness;
 use faultscope_sim::DiskModel;
 use serde_json::Value;
 

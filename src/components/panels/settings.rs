@@ -4,8 +4,8 @@
 use faultscope_controller::view::panels::settings::{
     RawInput, describe_valid_values, format_value, next_seed, unit_symbol,
 };
-use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue, Unit, engine_settings};
-use faultscope_framework::lab::units::parse_scaled;
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit, engine_settings};
+use faultscope_lab::units::parse_scaled;
 
 use super::PanelProps;
 use super::sheet::Sheet;

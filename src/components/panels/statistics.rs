@@ -3,7 +3,7 @@
 use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::statistics::{bin_latencies, format_percent};
 use faultscope_framework::analysis::statistics::{MessageCounts, Statistics};
-use faultscope_framework::lab::units::format_duration;
+use faultscope_lab::units::format_duration;
 use faultscope_sim::LatencyHistogram;
 
 use super::PanelProps;

@@ -1,6 +1,6 @@
 //! The picker for a lab's correct and flawed variants.
 
-use faultscope_framework::lab::{Correctness, Variant};
+use faultscope_lab::{Correctness, Variant};
 
 use super::PanelProps;
 use super::sheet::Sheet;

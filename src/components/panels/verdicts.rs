@@ -5,8 +5,8 @@ use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::verdicts::{deciding_step, groups, verdict_label};
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{assumptions, verdict};
-use faultscope_framework::lab::PropertyStrings;
-use faultscope_framework::lab::i18n::mode_label;
+use faultscope_lab::PropertyStrings;
+use faultscope_lab::i18n::mode_label;
 use faultscope_sim::Property;
 
 use super::PanelProps;

@@ -5,7 +5,7 @@
 //! the result.
 
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::lab::failure_trace::TracedStep;
+use faultscope_lab::failure_trace::TracedStep;
 use serde_json::Value;
 
 use crate::components::notice;

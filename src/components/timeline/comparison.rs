@@ -3,7 +3,7 @@
 use faultscope_controller::view::timeline::marks;
 use faultscope_controller::view::timeline::marks::COLUMN_WIDTH_PX;
 use faultscope_controller::view::timeline::scale::Scale;
-use faultscope_framework::lab::appearance::ScreenClass;
+use faultscope_lab::appearance::ScreenClass;
 
 use super::margins;
 use crate::prelude::*;

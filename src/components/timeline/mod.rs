@@ -12,8 +12,8 @@ use faultscope_controller::view::timeline::marks::{
     BranchLine, COLUMN_WIDTH_PX, EpochSpan, MarkKind, TimelineMark,
 };
 use faultscope_controller::view::timeline::scale::{Scale, format_tick};
-use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::run::session::BranchId;
+use faultscope_lab::appearance::ScreenClass;
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
 use web_sys::PointerEvent;

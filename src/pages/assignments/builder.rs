@@ -1,8 +1,8 @@
 //! The form in which a teacher picks an assignment's items.
 
 use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskList, assignable_items};
+use faultscope_catalogue::{self as catalogue, LAB_SUMMARIES};
 use faultscope_framework::analysis::program::FaultLevel;
-use faultscope_labs::{LAB_SUMMARIES, catalogue};
 
 use super::content::{lesson_text, use_labs, use_task_list};
 use super::widgets::{alert, button, filter_map};

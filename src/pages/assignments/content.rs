@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_assignment::{Assignment, TaskList};
+use faultscope_catalogue as catalogue;
 use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::LessonSource;
-use faultscope_labs::catalogue;
+use faultscope_lab::LessonSource;
 use serde_json::Value;
 
 use super::widgets::{alert, button};

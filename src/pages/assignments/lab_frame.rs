@@ -1,6 +1,6 @@
 //! The lab page inside an assignment's page.
 
-use faultscope_labs::catalogue;
+use faultscope_catalogue as catalogue;
 use faultscope_sim::RunSpec;
 
 use super::widgets::{HEADING_ID, alert, back_link, document};

@@ -1,10 +1,10 @@
 //! The lab catalogue: a card for each lab, ordered by family.
 
+use faultscope_catalogue::LabSummary;
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::view::home::cards::group_by_family;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::LabFamily;
-use faultscope_labs::LabSummary;
+use faultscope_lab::LabFamily;
 
 use super::lazy_previews::LazyPreview;
 use super::preview::{PreviewProps, PreviewRun};

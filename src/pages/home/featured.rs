@@ -3,7 +3,6 @@
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::site_content::{FEATURED_RUNS, FeaturedRun};
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_labs::catalogue::OMITTED_LABS;
 
 use super::lazy_previews::LazyPreview;
 use super::preview::{PreviewProps, PreviewRun};
@@ -24,15 +23,11 @@ pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
         };
         lab_link(featured.lab, Destination::FirstLesson, "featured-run", content)
     };
-    html! { <div class="featured">{ for available_runs().enumerate().map(link) }</div> }
+    html! { <div class="featured">{ for FEATURED_RUNS.iter().enumerate().map(link) }</div> }
 }
 
 /// Renders the page's main button, which starts the lesson of the first featured run.
 pub(super) fn start_link(lang: Lang) -> Option<Html> {
     let label = strings::START_FIRST_LESSON.get(lang);
-    Some(lab_link(available_runs().next()?.lab, Destination::FirstLesson, "btn primary", label.into()))
-}
-
-fn available_runs() -> impl Iterator<Item = &'static FeaturedRun> {
-    FEATURED_RUNS.iter().filter(|run| !OMITTED_LABS.contains(&run.lab))
+    Some(lab_link(FEATURED_RUNS.iter().next()?.lab, Destination::FirstLesson, "btn primary", label.into()))
 }

@@ -1,7 +1,7 @@
 //! Lazy loading of the home page's previews. Their code loads when the page is idle or a card is hovered;
 //! until then placeholders are shown.
 
-use faultscope_labs::catalogue::{self, ChunkLoadError};
+use faultscope_catalogue::{self as catalogue, ChunkLoadError};
 use gloo::events::EventListener;
 use wasm_split_helpers::wasm_split;
 

@@ -4,11 +4,11 @@
 //! on hover. They do not animate off screen, in a hidden tab or under reduced motion. Without a mouse, only
 //! the one in the middle of the screen animates.
 
+use faultscope_catalogue as catalogue;
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::speed::FrameClock;
 use faultscope_controller::view::home::preview::{PreviewLoop, is_centered};
-use faultscope_labs::catalogue;
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
@@ -183,7 +183,7 @@ impl PreviewPlayer {
             return;
         }
         // Tests open every preview. If one fails anyway, it stays blank.
-        let Ok(session) = faultscope_labs::open(self.run.spec) else { return };
+        let Ok(session) = faultscope_catalogue::open(self.run.spec) else { return };
         *self.preview.borrow_mut() = Some(PreviewLoop::new(session, self.run.window_us));
     }
 

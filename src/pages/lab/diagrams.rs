@@ -7,8 +7,8 @@ use faultscope_controller::view::diagram::geometry::selection_of;
 use faultscope_controller::view::diagram::gesture::GestureEvent;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Controller, Input, actions};
-use faultscope_framework::lab::interaction::Hotspot;
 use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_lab::interaction::Hotspot;
 use faultscope_scene::HitTarget;
 use yew::Context;
 

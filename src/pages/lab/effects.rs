@@ -1,7 +1,7 @@
 //! Performs the controller's effects in the browser.
 
+use faultscope_catalogue as catalogue;
 use faultscope_controller::{Effect, Input};
-use faultscope_labs::catalogue;
 use gloo::render::request_animation_frame;
 use gloo::timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;

@@ -1,8 +1,8 @@
 //! The embedded lab page: its layout, and its connection to the embedding page.
 
+use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::{Controller, Effect, Input, script_api, url};
-use faultscope_labs::catalogue::ChunkLoadError;
 use gloo::events::EventListener;
 use wasm_split_helpers::wasm_split;
 

@@ -1,10 +1,10 @@
 //! The lab page's panels and sheets, whose code loads when they are first shown.
 
+use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::intent::Tab;
 use faultscope_controller::panes::Pane;
 use faultscope_framework::run::lesson::sentence::Sentence;
-use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_split_helpers::wasm_split;
 
 use crate::components::binary_card::{BinaryCard, BinaryProps};

@@ -1,7 +1,7 @@
 //! Holds back a message that opens another variant until that variant's code has been downloaded.
 
+use faultscope_catalogue as catalogue;
 use faultscope_controller::Input;
-use faultscope_labs::catalogue;
 
 use super::{LabPage, Msg};
 use crate::prelude::*;

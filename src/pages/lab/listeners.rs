@@ -1,7 +1,7 @@
 //! The lab page's listeners for resizing, keys and visibility, and its media queries.
 
 use faultscope_controller::Input;
-use faultscope_framework::lab::appearance::ScreenClass;
+use faultscope_lab::appearance::ScreenClass;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::prelude::*;
 use web_sys::{KeyboardEvent, Window};

@@ -1,11 +1,11 @@
 //! Implements the root component's interface for opening and displaying runs. Loaded with the first run.
 
+use faultscope_catalogue as catalogue;
 use faultscope_controller::url::HistoryEntry;
 use faultscope_controller::view::import::missing_binary;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::run::import::ImportError;
 use faultscope_framework::run::{import, lesson, link};
-use faultscope_labs::catalogue;
 use gloo::timers::future::TimeoutFuture;
 
 use crate::components::binary_card::BinaryProps;

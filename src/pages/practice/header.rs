@@ -1,8 +1,8 @@
 //! The *Practice* page's top bar, and the button that copies a question's link.
 
+use faultscope_catalogue::LabSummary;
 use faultscope_controller::url;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_labs::LabSummary;
 
 use crate::components::header_controls::{home_link, lab_toolbar};
 use crate::components::panels::copy_field::{CopyField, copy_to_clipboard};

@@ -1,9 +1,9 @@
 //! The current streak, and the tools of the *Practice* page: the lab's skills and the links below them.
 
+use faultscope_catalogue::LabSummary;
 use faultscope_controller::practice::{Round, Streak, Streaks};
 use faultscope_controller::url;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_labs::LabSummary;
 use faultscope_practice::{ChoiceState, STREAK_TO_COMPLETE, Skill, text};
 
 use super::header::QuestionLink;
@@ -35,7 +35,7 @@ pub(super) fn footer(
                     <span class="muted">{ text!(strings::PRACTICE_GOAL, total = STREAK_TO_COMPLETE).get(lang) }</span>
                 </div>
                 <ul>
-                    for skill in faultscope_skills::skills(lab.id) {
+                    for skill in faultscope_catalogue::skills(lab.id) {
                         { skill_row(skill, streaks.get(lab.id, skill.id), skill.id == round.skill.id, lang, open(skill)) }
                     }
                 </ul>

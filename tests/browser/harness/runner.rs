@@ -7,9 +7,8 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 use std::{env, thread};
 
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
-use faultscope_labs::catalogue::OMITTED_LABS;
+use faultscope_catalogue::LABS;
+use faultscope_lab::Lab;
 use faultscope_testing::SAMPLE_LABS;
 use libtest_mimic::{Arguments, Trial};
 
@@ -109,8 +108,7 @@ fn trials(check: &Check) -> Vec<Trial> {
     let (function, labs) = match check.scope {
         Scope::Once(function) => return vec![timed_trial(name.to_owned(), function)],
         Scope::SampleLabs(function) if !is_exhaustive() => {
-            let ids = SAMPLE_LABS.into_iter().filter(|id| !OMITTED_LABS.contains(id));
-            (function, ids.map(|id| faultscope_labs::lab(id).unwrap()).collect())
+            (function, SAMPLE_LABS.map(|id| faultscope_catalogue::lab(id).unwrap()).to_vec())
         }
         Scope::SampleLabs(function) | Scope::EveryLab(function) => (function, LABS.to_vec()),
     };

@@ -35,8 +35,8 @@ pub(super) fn test(runner: &Runner, mut browser_tests: Command) -> Result<()> {
             .arg(programs.join("rust-unique-ids"))
             .arg(workspace::root().join("examples/rust/unique_ids.rs")),
     )?;
-    // The benchmark is of the CLI that `cargo install` builds.
-    let release = ["build", "--release", "--package", "faultscope-cli"];
+    // The benchmark is of the CLI that the playground's guides install.
+    let release = ["build", "--release", "--package", "faultscope-cli", "--features", "wasmtime"];
     let cli = workspace::build_executable(workspace::cargo().args(release), "faultscope", &[])?;
     // With one thread, no test competes with the benchmarks.
     browser_tests.args(["--", "--test-threads=1", "go::"]);
@@ -59,7 +59,7 @@ fn build_go(runner: &Runner, go: &Path, output: &Path) -> Result<String> {
     };
     fs::create_dir_all(output)?;
     runner.run(command().args(["vet", "./..."]))?;
-    let adapter = workspace::root().join("crates/labs/src/playground/adapter");
+    let adapter = workspace::root().join("labs/playground/src/adapter");
     for packages in ["./...", "build.go"] {
         runner.run(command().current_dir(&adapter).args(["vet", packages]))?;
     }

@@ -12,7 +12,6 @@ use fs_err as fs;
 
 use super::report::Tally;
 use crate::console::{self, Stopwatch};
-use crate::lab_selection::LabSelection;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 /// The interval at which a running step's log is searched for failures.
@@ -21,7 +20,6 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A set of steps. The exhaustive tier also makes the tests more thorough, through `FAULTSCOPE_TIER`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tier {
-    Default,
     Full,
     Exhaustive,
 }
@@ -30,23 +28,18 @@ pub(super) enum Tier {
 pub(super) struct Runner {
     log: PathBuf,
     tier: Tier,
-    labs: LabSelection,
 }
 
 impl Runner {
     /// Creates or truncates the log.
-    pub(super) fn new(log: PathBuf, tier: Tier, labs: LabSelection) -> Result<Self> {
+    pub(super) fn new(log: PathBuf, tier: Tier) -> Result<Self> {
         fs::write(&log, "")?;
-        Ok(Self { log, tier, labs })
-    }
-
-    pub(super) fn labs(&self) -> &LabSelection {
-        &self.labs
+        Ok(Self { log, tier })
     }
 
     /// Returns a runner that appends to the same log, for another tier.
     pub(super) fn with_tier(&self, tier: Tier) -> Self {
-        Self { log: self.log.clone(), tier, labs: self.labs.clone() }
+        Self { log: self.log.clone(), tier }
     }
 
     /// Returns everything logged so far.
@@ -54,20 +47,15 @@ impl Runner {
         Ok(String::from_utf8_lossy(&fs::read(&self.log)?).into_owned())
     }
 
-    /// Sets a command's tier and labs, and redirects its output.
+    /// Sets a command's tier, and redirects its output.
     pub(super) fn configure(&self, command: &mut Command) -> Result<()> {
         let mut log = fs::OpenOptions::new().append(true).open(&self.log)?.into_file();
         writeln!(log, "$ {}", console::format_command(command))?;
         let tier = match self.tier {
-            Tier::Default | Tier::Full => "full",
+            Tier::Full => "full",
             Tier::Exhaustive => "exhaustive",
         };
-        self.labs
-            .apply(command)
-            .env("FAULTSCOPE_TIER", tier)
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log);
+        command.env("FAULTSCOPE_TIER", tier).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
         Ok(())
     }
 
@@ -140,7 +128,7 @@ mod tests {
     #[test]
     fn logs_output_and_reports_failures() {
         let log = std::env::temp_dir().join(format!("faultscope-runner-{}.log", std::process::id()));
-        let runner = Runner::new(log.clone(), Tier::Default, LabSelection::default()).unwrap();
+        let runner = Runner::new(log.clone(), Tier::Full).unwrap();
         runner.run(Command::new("rustc").arg("--version")).unwrap();
         assert!(runner.run(Command::new("rustc").arg("--no-such-flag")).is_err());
         let error = runner.run_tests(Command::new("rustc").arg("--version")).unwrap_err();

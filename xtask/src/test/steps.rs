@@ -13,15 +13,12 @@ use super::runner::{Runner, Tier};
 use super::{go, integration};
 use crate::chromium;
 use crate::console::{self, Stopwatch};
-use crate::tools::{self, WASM_TARGET, ensure_target};
+use crate::tools::{WASM_TARGET, ensure_target};
 use crate::workspace::{self, PAGE_PACKAGE, cargo, cargo_test};
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
-/// Selects every package except the page, with default features. The CLI then has Wasmtime, as when it is installed.
-const FOR_HOST: [&str; 3] = ["--workspace", "--exclude", PAGE_PACKAGE];
-/// The test targets that have a module or a check for each lab. The others use labs of their own choice.
-const PER_LAB_TESTS: [&str; 5] =
-    ["--test=protocol", "--test=labs", "--test=conformance", "--test=memory", "--test=skills"];
+/// Selects every package, with Wasmtime, as in the published binaries.
+const FOR_HOST: [&str; 2] = ["--workspace", "--features=faultscope-cli/wasmtime"];
 /// Selects the page, in the profile that has already compiled its macros and build scripts for the development site.
 const FOR_WASM: [&str; 5] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET, "--profile=serve"];
 /// Maximum start-up time of `trunk serve` once the page is compiled.
@@ -30,29 +27,29 @@ const TRUNK_TIMEOUT: Duration = Duration::from_secs(900);
 /// A check or test suite. Steps run in declaration order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Step {
-    /// Check formatting (full)
+    /// Check formatting
     Format,
-    /// Check project-specific source rules (full)
+    /// Check project-specific source rules
     Tidy,
-    /// Run Clippy for the host, with the CLI's default features (full)
+    /// Run Clippy for the host, with Wasmtime
     Lint,
-    /// Run unit, conformance and CLI tests
+    /// Run `cargo test`
     Native,
-    /// Run the unit tests of the build tools
-    Tools,
-    /// Run Clippy for WebAssembly (full)
+    /// Run the tests that `cargo test` ignores because they are slow
+    Slow,
+    /// Run Clippy for WebAssembly
     LintWasm,
-    /// Build the API documentation and test its examples (full)
+    /// Build the API documentation
     Docs,
     /// Build the development site
     Site,
     /// Drive the main paths of every lab of the development site in Chromium
     MainPaths,
-    /// Build the release site (full)
+    /// Build the release site
     Dist,
-    /// Check the transfer budgets of dist/ (full)
+    /// Check the transfer budgets of dist/
     Sizes,
-    /// Run every end-to-end test of dist/ in Chromium (full)
+    /// Run every end-to-end test of dist/ in Chromium
     Browser,
     /// Install the packages of dist/ into five site generators and play their embeds (exhaustive)
     Hosts,
@@ -78,27 +75,9 @@ impl Step {
         self.to_possible_value().unwrap_or_default().get_name().to_owned()
     }
 
-    /// Returns whether a tier runs this step. The default and full tiers have none in common.
+    /// Returns whether a tier runs this step.
     pub(super) fn is_in(self, tier: Tier) -> bool {
-        match self {
-            _ if tier == Tier::Exhaustive => true,
-            Self::Native | Self::Tools | Self::Site | Self::MainPaths => tier == Tier::Default,
-            Self::Format | Self::Tidy | Self::Lint | Self::LintWasm | Self::Docs => tier == Tier::Full,
-            Self::Dist | Self::Browser | Self::Sizes => tier == Tier::Full,
-            Self::Hosts
-            | Self::Engines
-            | Self::Go
-            | Self::Wasmtime
-            | Self::Trunk
-            | Self::Deny
-            | Self::Advisories
-            | Self::Actionlint => false,
-        }
-    }
-
-    /// Returns whether this step can be limited to some labs.
-    pub(super) fn accepts_labs(self) -> bool {
-        matches!(self, Self::Native | Self::Site | Self::MainPaths)
+        tier == Tier::Exhaustive || (self != Self::Wasmtime && self.external_tools().is_empty())
     }
 
     /// Returns the step that builds the site that this step writes or reads.
@@ -138,41 +117,30 @@ impl Step {
         match self {
             Self::Format => runner.run(cargo().args(["fmt", "--all", "--check"])),
             Self::Tidy | Self::Sizes => runner.run(&mut self.subcommand()?),
-            Self::Site | Self::Dist => {
-                let labs = runner.labs().argument().map(|ids| format!("--labs={ids}"));
-                runner.run(self.subcommand()?.arg("--cli=test").args(labs))
-            }
+            Self::Site | Self::Dist => runner.run(self.subcommand()?.arg("--generator=test")),
             Self::Lint => {
                 // `--all-targets` omits tests that do not run by default, even if `--test` names them.
                 ["--all-targets", "--test=browser"].into_iter().try_for_each(|targets| {
                     runner.run(cargo().arg("clippy").args(FOR_HOST).arg(targets).args(DENY_WARNINGS))
                 })
             }
-            Self::Native => {
-                let targets = if runner.labs().is_all() { &["--tests"][..] } else { &PER_LAB_TESTS };
-                runner.run_tests(cargo_test().args(targets).arg("--no-fail-fast"))
+            Self::Native => runner.run_tests(cargo_test().arg("--no-fail-fast")),
+            Self::Slow => {
+                runner.run_tests(cargo_test().args(["--tests", "--no-fail-fast", "--", "--ignored"]))
             }
-            Self::Tools => runner.run_tests(&mut tools::test_command()),
             Self::LintWasm => runner.run(cargo().arg("clippy").args(FOR_WASM).args(DENY_WARNINGS)),
             Self::Docs => {
-                let examples = runner.run_tests(cargo_test().args(["--doc", "--no-fail-fast"]));
                 for selection in [&FOR_HOST[..], &FOR_WASM[..]] {
                     let mut rustdoc = cargo();
                     rustdoc.args(["doc", "--no-deps", "--document-private-items"]).args(selection);
                     runner.run(reuse_clippy_output(&mut rustdoc)?.env("RUSTDOCFLAGS", "-D warnings"))?;
                 }
-                examples
+                Ok(())
             }
             Self::MainPaths => {
                 let mut tests = browser_test_command()?;
                 tests.env("FAULTSCOPE_DIST", workspace::development_site()).env("FAULTSCOPE_MAIN_PATHS", "1");
-                if !runner.labs().is_all() {
-                    tests.args(["--", "main_paths::"]);
-                }
-                if !runner.labs().contains("playground") {
-                    tests.arg("--skip=playground");
-                }
-                runner.with_tier(Tier::Default).run_tests(&mut tests)
+                runner.with_tier(Tier::Full).run_tests(&mut tests)
             }
             Self::Browser => runner.run_tests(
                 browser_test_command()?
@@ -238,6 +206,7 @@ fn test_wasmtime(runner: &Runner) -> Result<()> {
         "faultscope-cli",
         "-p",
         "faultscope-wasi",
+        "--features=faultscope-cli/wasmtime",
         "--lib",
         "--test",
         "wasmtime",

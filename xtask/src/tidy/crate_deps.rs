@@ -6,11 +6,15 @@ use super::tree::SourceTree;
 
 /// The workspace dependencies allowed for one crate.
 struct CrateRule {
-    /// The crate's directory, or `""` for the root package.
+    /// The crate's directory, or `""` for the root package. `*` stands for any lab.
     folder: &'static str,
     /// Allowed dependencies, without the `faultscope-` prefix.
     allowed: &'static [&'static str],
 }
+
+const LAB_FOLDER: &str = "labs/*/";
+/// The only crate that may depend on labs.
+const CATALOGUE_DIR: &str = "crates/catalogue/";
 
 const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/testing/", allowed: &[] },
@@ -24,77 +28,94 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/wasi/", allowed: &[] },
     CrateRule { folder: "crates/sandbox/", allowed: &["quickjs", "wasi"] },
     CrateRule { folder: "crates/history/", allowed: &["core"] },
-    CrateRule { folder: "crates/protocol/", allowed: &["core", "i18n"] },
+    CrateRule { folder: "crates/protocol/", allowed: &["core"] },
     CrateRule { folder: "crates/search/", allowed: &["core"] },
     CrateRule { folder: "crates/sim/", allowed: &["core"] },
-    CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "scene", "sim"] },
-    CrateRule { folder: "crates/history-view/", allowed: &["framework", "history", "i18n", "scene"] },
+    CrateRule { folder: "crates/lab/", allowed: &["core", "i18n", "scene", "sim"] },
+    CrateRule { folder: "crates/lab-shared/", allowed: &["core", "i18n", "lab", "protocol", "scene", "sim"] },
+    CrateRule { folder: "crates/practice/", allowed: &["core", "i18n", "lab", "scene", "sim"] },
     CrateRule {
-        folder: "crates/labs/",
-        allowed: &["core", "framework", "history", "i18n", "protocol", "sandbox", "scene", "sim"],
+        folder: LAB_FOLDER,
+        allowed: &[
+            "core",
+            "history",
+            "i18n",
+            "lab",
+            "lab-shared",
+            "practice",
+            "protocol",
+            "sandbox",
+            "scene",
+            "sim",
+        ],
     },
-    CrateRule { folder: "crates/practice/", allowed: &["core", "framework", "i18n", "scene", "sim"] },
+    CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "lab", "scene", "sim"] },
+    CrateRule { folder: "crates/history-view/", allowed: &["framework", "history", "i18n", "lab", "scene"] },
     CrateRule {
-        folder: "crates/skills/",
-        allowed: &["core", "framework", "i18n", "labs", "practice", "protocol", "scene", "sim"],
+        folder: "crates/conformance/",
+        allowed: &["core", "framework", "lab", "practice", "protocol", "scene", "sim"],
+    },
+    CrateRule {
+        folder: "crates/catalogue/",
+        allowed: &["core", "framework", "i18n", "lab", "practice", "protocol", "sandbox", "scene", "sim"],
     },
     CrateRule {
         folder: "crates/assignment/",
-        allowed: &["framework", "i18n", "labs", "practice", "scene", "sim", "skills"],
+        allowed: &["catalogue", "framework", "i18n", "lab", "practice", "scene", "sim"],
     },
     CrateRule {
         folder: "crates/cli/",
         allowed: &[
             "assignment",
+            "catalogue",
             "core",
             "framework",
             "history",
             "history-view",
             "i18n",
-            "labs",
+            "lab",
             "practice",
             "quickjs",
             "scene",
             "search",
             "sim",
-            "skills",
             "wasi",
         ],
     },
     CrateRule {
         folder: "crates/controller/",
-        allowed: &["core", "framework", "i18n", "labs", "practice", "scene", "search", "sim", "skills"],
+        allowed: &["catalogue", "core", "framework", "i18n", "lab", "practice", "scene", "search", "sim"],
     },
     CrateRule {
         folder: "",
         allowed: &[
             "assignment",
+            "catalogue",
             "controller",
             "core",
             "framework",
             "history",
             "history-view",
             "i18n",
-            "labs",
+            "lab",
             "practice",
             "scene",
             "search",
             "sim",
-            "skills",
         ],
     },
     CrateRule {
         folder: "tests/browser/",
         allowed: &[
             "assignment",
+            "catalogue",
             "core",
             "devserver",
             "framework",
-            "labs",
+            "lab",
             "practice",
             "scene",
             "sim",
-            "skills",
         ],
     },
     CrateRule { folder: "xtask/bindgen/", allowed: &[] },
@@ -111,37 +132,60 @@ const BROWSER_PACKAGES: [&str; 5] = ["yew", "web-sys", "js-sys", "gloo", "wasm-b
 
 /// Returns the paths that this check is configured with.
 pub(super) fn configured_paths() -> Vec<String> {
-    RULES.iter().map(CrateRule::manifest).collect()
+    RULES
+        .iter()
+        .filter(|rule| rule.folder != LAB_FOLDER)
+        .map(|rule| format!("{}Cargo.toml", rule.folder))
+        .collect()
 }
 
 /// Finds forbidden dependencies in manifests and source paths, and crates that have no rule.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let manifests = tree.files().map(|(path, _)| path).filter(|path| path.ends_with("Cargo.toml"));
-    manifests
-        .filter(|path| RULES.iter().all(|rule| rule.manifest() != *path))
-        .map(|path| Finding::new(path, 1, "unknown crate: add it to tidy's dependency rules"))
-        .chain(RULES.iter().flat_map(|rule| check_manifest(tree, rule)))
-        .chain(check_sources(tree))
-        .collect()
+    let mut findings = check_sources(tree);
+    for path in manifests {
+        match rule_for(path).filter(|(_, relative)| *relative == "Cargo.toml") {
+            Some((rule, _)) => findings.extend(check_manifest(tree, path, rule)),
+            None => findings.push(Finding::new(path, 1, "unknown crate: add it to tidy's dependency rules")),
+        }
+    }
+    findings
 }
 
-fn check_manifest(tree: &SourceTree, rule: &CrateRule) -> Vec<Finding> {
-    let path = rule.manifest();
+/// Returns the rule of the innermost crate that contains a file, and the file's path within that crate.
+fn rule_for(path: &str) -> Option<(&'static CrateRule, &str)> {
+    let enclosing = RULES.iter().filter_map(|rule| match rule.folder.split_once('*') {
+        Some((prefix, _)) => Some((rule, path.strip_prefix(prefix)?.split_once('/')?.1)),
+        None => Some((rule, path.strip_prefix(rule.folder)?)),
+    });
+    enclosing.max_by_key(|(rule, _)| rule.folder.len())
+}
+
+fn check_manifest(tree: &SourceTree, path: &str, rule: &CrateRule) -> Vec<Finding> {
     let mut findings = Vec::new();
-    let mut in_dependencies = false;
-    for (index, line) in tree.text(&path).unwrap_or_default().lines().enumerate() {
+    let (mut in_dependencies, mut is_for_tests) = (false, false);
+    for (index, line) in tree.text(path).unwrap_or_default().lines().enumerate() {
         let line = line.split('#').next().unwrap_or_default().trim();
         if line.starts_with('[') {
-            in_dependencies = is_dependency_section(line);
+            (in_dependencies, is_for_tests) =
+                (is_dependency_section(line), line.contains("dev-dependencies"));
         }
         let line = line.replace('_', "-");
-        for name in workspace_packages(&line).filter(|name| in_dependencies && !rule.allows(name)) {
-            findings.push(Finding::new(&path, index + 1, rule.violation_message(name)));
+        for name in
+            workspace_packages(&line).filter(|name| in_dependencies && !rule.allows(name, is_for_tests))
+        {
+            findings.push(Finding::new(path, index + 1, rule.violation_message(name)));
+        }
+        if in_dependencies
+            && rule.folder != CATALOGUE_DIR
+            && words(&line).any(|word| word.starts_with("lab-"))
+        {
+            findings.push(Finding::new(path, index + 1, "only the catalogue may depend on a lab"));
         }
         if in_dependencies && rule.folder == CONTROLLER_DIR && words(&line).any(needs_browser) {
             let message =
                 "the controller may not depend on the browser: return an effect for the page to perform";
-            findings.push(Finding::new(&path, index + 1, message));
+            findings.push(Finding::new(path, index + 1, message));
         }
     }
     findings
@@ -150,12 +194,11 @@ fn check_manifest(tree: &SourceTree, rule: &CrateRule) -> Vec<Finding> {
 fn check_sources(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
     for file in tree.rust_files_in("") {
-        let enclosing = RULES.iter().filter(|rule| file.path.starts_with(rule.folder));
-        let Some(rule) = enclosing.max_by_key(|rule| rule.folder.len()) else { continue };
+        let Some((rule, relative)) = rule_for(file.path) else { continue };
         for pair in file.tokens().windows(2) {
             if let Some(name) = pair[0].as_ident().and_then(|name| name.strip_prefix("faultscope_"))
                 && pair[1].is(":")
-                && !rule.allows(&name.replace('_', "-"))
+                && !rule.allows(&name.replace('_', "-"), relative.starts_with("tests/"))
             {
                 findings.push(Finding::new(file.path, pair[0].line, rule.violation_message(name)));
             }
@@ -165,14 +208,14 @@ fn check_sources(tree: &SourceTree) -> Vec<Finding> {
 }
 
 impl CrateRule {
-    fn manifest(&self) -> String {
-        format!("{}Cargo.toml", self.folder)
-    }
-
     /// Returns whether a dependency is allowed. A crate may name itself, as its tests and examples do,
-    /// and any crate may use the test utilities.
-    fn allows(&self, name: &str) -> bool {
-        self.allowed.contains(&name) || name == "testing" || self.folder == format!("crates/{name}/")
+    /// and any crate may use the test utilities. Only the tests of a lab may use the framework.
+    fn allows(&self, name: &str, is_for_tests: bool) -> bool {
+        let runs_labs = self.folder == LAB_FOLDER || self.allowed.contains(&"framework");
+        (is_for_tests && runs_labs && matches!(name, "conformance" | "framework"))
+            || self.allowed.contains(&name)
+            || name == "testing"
+            || self.folder == format!("crates/{name}/")
     }
 
     fn violation_message(&self, name: &str) -> String {
@@ -216,9 +259,9 @@ mod tests {
     fn detects_forbidden_manifest_dependency() {
         let sim = |text| locations(&[("crates/sim/Cargo.toml", text)]);
         let found = [("crates/sim/Cargo.toml".to_owned(), 2)];
-        assert_eq!(sim("[dependencies]\nfaultscope-labs.workspace = true\n"), found);
+        assert_eq!(sim("[dependencies]\nfaultscope-catalogue.workspace = true\n"), found);
         assert_eq!(
-            sim("[dev-dependencies]\nl = { package = \"faultscope-labs\", path = \"../labs\" }"),
+            sim("[dev-dependencies]\nl = { package = \"faultscope-catalogue\", path = \"../catalogue\" }"),
             found
         );
         assert_eq!(
@@ -226,8 +269,17 @@ mod tests {
             found
         );
         assert_eq!(sim("[dependencies.faultscope-cli]\n")[0].1, 1);
-        assert_eq!(sim("[dependencies]\nfaultscope-core.workspace = true # not faultscope-labs\n"), []);
-        assert_eq!(sim("[package]\nname = \"faultscope-labs\"\n"), []);
+        assert_eq!(sim("[dependencies]\nfaultscope-core.workspace = true # not faultscope-catalogue\n"), []);
+        assert_eq!(sim("[package]\nname = \"faultscope-catalogue\"\n"), []);
+    }
+
+    #[test]
+    fn lab_may_depend_on_neither_the_framework_nor_another_lab() {
+        let count = |text| locations(&[("labs/ring/Cargo.toml", text)]).len();
+        assert_eq!(count("[dependencies]\nfaultscope-lab-shared.workspace = true"), 0);
+        assert_eq!(count("[dev-dependencies]\nfaultscope-framework.workspace = true"), 0);
+        assert_eq!(count("[dependencies]\nfaultscope-framework.workspace = true"), 1);
+        assert_eq!(count("[dev-dependencies]\nlab-raft.path = \"../raft\""), 1);
     }
 
     #[test]
@@ -235,7 +287,7 @@ mod tests {
         let root = |name| {
             locations(&[("Cargo.toml", &format!("[dependencies]\nfaultscope-{name}.workspace = true"))])
         };
-        assert_eq!(root("labs"), []);
+        assert_eq!(root("catalogue"), []);
         assert_eq!(root("protocol"), [("Cargo.toml".to_owned(), 2)]);
         let workspace = "[workspace.dependencies]\nfaultscope-protocol = { path = \"crates/protocol\" }\n";
         assert_eq!(locations(&[("Cargo.toml", workspace)]), []);
@@ -245,7 +297,7 @@ mod tests {
     fn detects_forbidden_crate_in_source() {
         let text = "//! x\nuse faultscope_protocol::raft;\n// faultscope_sim\nuse faultscope_scene::Mark;\n";
         assert_eq!(locations(&[("crates/scene/src/a.rs", text)]), [("crates/scene/src/a.rs".to_owned(), 2)]);
-        assert_eq!(locations(&[("crates/labs/src/a.rs", text)]), []);
+        assert_eq!(locations(&[("labs/a/src/a.rs", text)]), []);
         assert_eq!(locations(&[("src/a.rs", text)]), [("src/a.rs".to_owned(), 2)]);
         assert_eq!(locations(&[("tests/browser/a.rs", "faultscope_protocol::x")]).len(), 1);
     }

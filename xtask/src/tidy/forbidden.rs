@@ -1,15 +1,17 @@
 //! Forbids stubs, ignored tests, sleeps, machine-specific paths, target-specific code and unchecked names.
 
 use super::Finding;
-use super::tokens::starts_with_pattern;
+use super::tokens::{Token, starts_with_pattern};
 use super::tree::SourceTree;
+
+const IGNORED_TEST: &str = "ignored test: fix or delete it, or mark it `#[ignore = \"slow\"]`, which CI runs";
 
 /// Token sequences that are forbidden everywhere, including tests, with their messages.
 const FORBIDDEN_CODE: [(&str, &str); 5] = [
     (concat!("to", "do !"), "unfinished code"),
     (concat!("unimple", "mented !"), "unfinished code"),
-    ("# [ ignore ]", "ignored test: fix or delete it"),
-    ("# [ ignore =", "ignored test: fix or delete it"),
+    ("# [ ignore ]", IGNORED_TEST),
+    ("# [ ignore =", IGNORED_TEST),
     ("thread : : sleep", "wait for a condition instead of sleeping"),
 ];
 
@@ -32,11 +34,19 @@ const TARGET_CFGS: [&str; 4] = [
 ];
 
 /// The directories that may use target-specific attributes. The web build omits the list of all labs, which would
-/// load every lab, and runs the sandbox on the browser's WebAssembly engine.
-const TARGET_SPECIFIC_DIRS: [&str; 3] = ["crates/labs/src/", "crates/sandbox/src/", "crates/wasi/src/"];
+/// load every lab, and the labs' command-line tools. It runs the sandbox on the browser's WebAssembly engine.
+const TARGET_SPECIFIC_DIRS: [&str; 6] = [
+    "crates/catalogue/src/",
+    "crates/lab/src/",
+    "crates/sandbox/src/",
+    "crates/wasi/src/",
+    "labs/",
+    "src/main.rs",
+];
 
 /// The directories whose property ids, evidence, stall reasons and cited rules must all be checked by the compiler.
-const CHECKED_NAME_DIRS: [&str; 2] = ["crates/labs/src/", "crates/protocol/src/"];
+const CHECKED_NAME_DIRS: [&str; 4] =
+    ["crates/catalogue/src/", "crates/lab-shared/src/", "crates/protocol/src/", "labs/"];
 
 /// Finds forbidden code and text.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
@@ -44,12 +54,13 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     for file in tree.rust_files_in("") {
         let tokens = file.tokens();
         for (index, token) in tokens.iter().enumerate() {
-            for (_, reason) in
-                FORBIDDEN_CODE.iter().filter(|(pattern, _)| starts_with_pattern(&tokens[index..], pattern))
-            {
+            for (_, reason) in FORBIDDEN_CODE.iter().filter(|(pattern, _)| {
+                starts_with_pattern(&tokens[index..], pattern) && !is_slow_marker(&tokens[index..])
+            }) {
                 findings.push(Finding::new(file.path, token.line, *reason));
             }
             if CHECKED_NAME_DIRS.iter().any(|dir| file.path.starts_with(dir))
+                && file.path.contains("/src/")
                 && starts_with_pattern(&tokens[index..], ": : unchecked")
             {
                 let message = "unchecked name: use what the catalogue generates, or `cite!` for rules";
@@ -71,6 +82,15 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
         }
     }
     findings
+}
+
+/// Returns whether the tokens start with `#[ignore = "slow"]`.
+fn is_slow_marker(tokens: &[Token]) -> bool {
+    starts_with_pattern(tokens, "# [ ignore =")
+        && tokens
+            .get(4)
+            .and_then(Token::as_string_literal)
+            .is_some_and(|reason| reason.trim_matches('"') == "slow")
 }
 
 /// Returns whether `needle` occurs other than in the middle of a word or relative path.
@@ -98,6 +118,11 @@ mod tests {
     }
 
     #[test]
+    fn only_slow_tests_may_be_ignored() {
+        assert_eq!(flagged_lines("a.rs", "#[ignore = \"slow\"]\n#[ignore = \"flaky\"]"), [2]);
+    }
+
+    #[test]
     fn detects_target_specific_code() {
         for pattern in TARGET_CFGS {
             let code = format!(
@@ -106,7 +131,7 @@ mod tests {
                 ")".repeat(pattern.matches('(').count())
             );
             assert_eq!(flagged_lines("src/a.rs", &code), [1], "{code}");
-            assert_eq!(flagged_lines("crates/labs/src/a.rs", &code), [0; 0], "{code}");
+            assert_eq!(flagged_lines("labs/a/src/a.rs", &code), [0; 0], "{code}");
         }
         assert_eq!(flagged_lines("a.rs", "if cfg!(target_family = \"wasm\") {}"), [0; 0]);
     }
@@ -114,8 +139,8 @@ mod tests {
     #[test]
     fn detects_unchecked_names_in_labs() {
         let code = "PropertyId::unchecked(\"fair\")";
-        assert_eq!(flagged_lines("crates/labs/src/a.rs", code), [1]);
-        assert_eq!(flagged_lines("crates/labs/tests/a.rs", code), [0; 0]);
+        assert_eq!(flagged_lines("labs/a/src/a.rs", code), [1]);
+        assert_eq!(flagged_lines("labs/a/tests/a.rs", code), [0; 0]);
     }
 
     #[test]

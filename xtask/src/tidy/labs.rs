@@ -1,37 +1,39 @@
-//! Checks that every lab is in the catalogue and has the standard layout, and that every protocol is used by a lab.
+//! Checks that every lab is in the catalogue, has the standard layout and runs every conformance check, and that every
+//! protocol is used by a lab.
 
 use std::collections::BTreeSet;
-use std::path::Path;
-
-use faultscope_i18n::codegen::CHAPTER_FILE;
 
 use super::Finding;
 use super::imports::{self, Import};
 use super::tokens::{Token, starts_with_pattern};
 use super::tree::SourceTree;
-use crate::lab_selection::{self, LABS_DIR};
 
-const CATALOGUE: &str = "crates/labs/src/catalogue.rs";
+/// The folder that has one package for each lab.
+pub(super) const LABS_DIR: &str = "labs/";
+const SHARED_DIR: &str = "crates/lab-shared/";
+const CHECKS_DIR: &str = "crates/conformance/src/";
+const CHECK_LIST: &str = "crates/conformance/src/list.rs";
+const CATALOGUE: &str = "crates/catalogue/src/lib.rs";
 /// The lab that new labs are copied from.
 const EXAMPLE_DIR: &str = "crates/framework/src/examples/ball/";
 const PROTOCOLS_DIR: &str = "crates/protocol/src/";
 
-/// The modules that every lab has besides its `mod.rs`. Each is a file or a folder.
+/// The modules that every lab has besides its root. Each is a file or a folder.
 const REQUIRED_MODULES: [&str; 5] = ["assumptions", "model", "properties", "strings", "view"];
 /// The other modules that a lab may have. Only the playground and the example contain their `protocol`.
-const OPTIONAL_MODULES: [&str; 4] = ["experiments", "protocol", "query", "search"];
+const OPTIONAL_MODULES: [&str; 6] = ["experiments", "protocol", "query", "search", "skills", "tool"];
 /// The file that implements each of a lab's traits.
 const TRAIT_FILES: [(&str, &str); 3] =
     [("LabModel", "model.rs"), ("LabAssumptions", "assumptions.rs"), ("LabView", "view/mod.rs")];
 
 /// Returns the names of the lab directories.
 pub(crate) fn lab_names(tree: &SourceTree) -> Vec<&str> {
-    lab_selection::ids_among(tree.files().filter_map(|(path, _)| path.strip_prefix(LABS_DIR)).map(Path::new))
+    tree.folders_in(LABS_DIR)
 }
 
 /// Returns the paths that this check is configured with.
 pub(super) fn configured_paths() -> Vec<String> {
-    vec![CATALOGUE.to_owned(), EXAMPLE_DIR.to_owned(), PROTOCOLS_DIR.to_owned()]
+    [CATALOGUE, CHECK_LIST, EXAMPLE_DIR, PROTOCOLS_DIR, SHARED_DIR].map(str::to_owned).into()
 }
 
 /// Finds unregistered labs and unused protocols.
@@ -44,8 +46,9 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
 /// Finds labs that depart from the layout in `docs/adding-a-lab.md`, or that use a view outside it.
 pub(crate) fn check_layout(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = view_imports(tree, LABS_DIR);
+    findings.extend(view_imports(tree, SHARED_DIR));
     for lab in lab_names(tree) {
-        check_folder(tree, &format!("{LABS_DIR}{lab}/"), &mut findings);
+        check_folder(tree, &format!("{LABS_DIR}{lab}/src/"), &mut findings);
     }
     if tree.rust_files_in(EXAMPLE_DIR).next().is_some() {
         findings.extend(view_imports(tree, EXAMPLE_DIR));
@@ -59,10 +62,43 @@ pub(crate) fn check_chapters(tree: &SourceTree) -> Vec<Finding> {
     let message =
         "the lab's chapter needs this file, with a `problem` and a `description`: see docs/adding-a-lab.md";
     let labs = lab_names(tree).into_iter().filter(|lab| *lab != "playground");
-    labs.map(|lab| format!("{LABS_DIR}{lab}/{CHAPTER_FILE}"))
+    labs.map(|lab| format!("{LABS_DIR}{lab}/lessons/chapter.i18n"))
         .filter(|path| tree.text(path).is_none())
         .map(|path| Finding::new(&path, 1, message))
         .collect()
+}
+
+/// Finds labs that do not declare the conformance tests, and checks that are missing from their list.
+pub(crate) fn check_conformance(tree: &SourceTree) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for lab in lab_names(tree) {
+        let path = format!("{LABS_DIR}{lab}/tests/lab/main.rs");
+        let call = format!("faultscope_conformance : : tests ! ( lab_{lab} : : LAB");
+        let has_call =
+            |tokens: &[Token]| (0..tokens.len()).any(|at| starts_with_pattern(&tokens[at..], &call));
+        if !tree.rust_files_in(&path).any(|file| has_call(file.tokens())) {
+            findings.push(Finding::new(
+                &path,
+                1,
+                format!("add `faultscope_conformance::tests!(lab_{lab}::LAB);`"),
+            ));
+        }
+    }
+    let listed = identifiers(tree.rust_files_in(CHECK_LIST).flat_map(|file| file.tokens()));
+    for file in tree.rust_files_in(CHECKS_DIR) {
+        for (index, line) in file.text().lines().enumerate() {
+            let name =
+                line.strip_prefix("pub fn ").and_then(|rest| rest.strip_suffix("(lab: &'static Lab) {"));
+            if name.is_some_and(|name| !listed.contains(name)) {
+                findings.push(Finding::new(
+                    file.path,
+                    index + 1,
+                    format!("no lab runs this check: add it to {CHECK_LIST}"),
+                ));
+            }
+        }
+    }
+    findings
 }
 
 /// Checks the folder of a lab. A subfolder with a `model.rs` holds the variants that run another protocol, and has
@@ -78,7 +114,10 @@ fn check_folder(tree: &SourceTree, folder: &str, findings: &mut Vec<Finding>) {
             continue;
         }
         missing.remove(module);
-        if module != "mod" && !REQUIRED_MODULES.contains(&module) && !OPTIONAL_MODULES.contains(&module) {
+        if !matches!(module, "lib" | "mod")
+            && !REQUIRED_MODULES.contains(&module)
+            && !OPTIONAL_MODULES.contains(&module)
+        {
             let known = [REQUIRED_MODULES.join(", "), OPTIONAL_MODULES.join(", ")].join(", ");
             let message = format!("a lab has no module `{module}`: move this code into one of {known}");
             findings.push(Finding::new(file.path, 1, message));
@@ -97,14 +136,14 @@ fn check_folder(tree: &SourceTree, folder: &str, findings: &mut Vec<Finding>) {
     }
     if !missing.is_empty() {
         let message = format!("the lab lacks these modules: {}", Vec::from_iter(missing).join(", "));
-        findings.push(Finding::new(&format!("{folder}mod.rs"), 1, message));
+        findings.push(Finding::new(folder.trim_end_matches('/'), 1, message));
     }
     for name in nested {
         check_folder(tree, &format!("{folder}{name}/"), findings);
     }
 }
 
-/// Finds uses of a view by anything but a view or the `mod.rs` that declares it.
+/// Finds uses of a view by anything but a view or the module that declares it.
 fn view_imports(tree: &SourceTree, folder: &str) -> Vec<Finding> {
     let is_view = |path: &str| path.contains("/view/") || path.ends_with("/view.rs");
     let report = |Import { file, line, target_file, .. }| {
@@ -123,16 +162,16 @@ fn unregistered_labs(tree: &SourceTree) -> Vec<Finding> {
     let unregistered = lab_names(tree).into_iter().filter(|lab| !listed.contains(*lab));
     unregistered
         .map(|lab| {
-            let message =
-                format!("the lab `{lab}` is not in {CATALOGUE} (a shared module needs a sibling .rs file)");
-            Finding::new(&format!("{LABS_DIR}{lab}/mod.rs"), 1, message)
+            let message = format!("the lab `{lab}` is not in {CATALOGUE}");
+            Finding::new(&format!("{LABS_DIR}{lab}/src/lib.rs"), 1, message)
         })
         .collect()
 }
 
 fn unused_protocols(tree: &SourceTree) -> Vec<Finding> {
     let protocols = protocol_modules(tree);
-    let mut used = identifiers(tree.rust_files_in(LABS_DIR).flat_map(|file| file.non_test_tokens()));
+    let users = tree.rust_files_in(LABS_DIR).chain(tree.rust_files_in(SHARED_DIR));
+    let mut used = identifiers(users.flat_map(|file| file.non_test_tokens()));
     // A protocol embedded in a used protocol also counts as used.
     while let Some(inner) = protocols.iter().find(|protocol| {
         !used.contains(&protocol.name)
@@ -195,10 +234,8 @@ mod tests {
         ("crates/protocol/src/raft.rs", "//! x\nimpl<R: Rule> Protocol for Raft<R> {}");
     const LOCK: (&str, &str) =
         ("crates/protocol/src/lock/mod.rs", "impl Protocol for Lock { fn f() { raft::g() } }");
-    const RAFT_LAB: (&str, &str) = ("crates/labs/src/raft/mod.rs", "use faultscope_protocol::raft;");
-    const LOCK_LAB: (&str, &str) = ("crates/labs/src/lock/view.rs", "use faultscope_protocol::{lock::Lock};");
-    const SHARED_MODULE: [(&str, &str); 2] =
-        [("crates/labs/src/diagram.rs", ""), ("crates/labs/src/diagram/nodes.rs", "")];
+    const RAFT_LAB: (&str, &str) = ("labs/raft/src/lib.rs", "use faultscope_protocol::raft;");
+    const LOCK_LAB: (&str, &str) = ("labs/lock/src/view.rs", "use faultscope_protocol::{lock::Lock};");
 
     fn messages(catalogue: &str, files: &[(&str, &str)]) -> Vec<String> {
         let mut files = files.to_vec();
@@ -209,7 +246,7 @@ mod tests {
     /// Returns the layout findings for a complete lab `raft` with `extra` files added or replaced.
     fn layout_messages(extra: &[(&str, &str)]) -> Vec<String> {
         let complete = [
-            ("mod.rs", "mod view; use self::view::Shown;"),
+            ("lib.rs", "mod view; use self::view::Shown;"),
             ("model.rs", "impl LabModel for Raft {}"),
             ("assumptions.rs", "impl LabAssumptions for Raft {}"),
             ("properties/mod.rs", ""),
@@ -218,16 +255,16 @@ mod tests {
             ("view/history.rs", "pub struct Seen;"),
         ];
         let files =
-            complete.iter().chain(extra).map(|(path, text)| (format!("{LABS_DIR}raft/{path}"), *text));
+            complete.iter().chain(extra).map(|(path, text)| (format!("{LABS_DIR}raft/src/{path}"), *text));
         let files: Vec<(String, &str)> = files.collect();
         let files: Vec<(&str, &str)> = files.iter().map(|(path, text)| (path.as_str(), *text)).collect();
         let findings = check_layout(&SourceTree::from_files(&files));
-        findings.iter().map(|finding| finding.to_string().replace(LABS_DIR, "")).collect()
+        findings.iter().map(|finding| finding.to_string().replace(LABS_DIR, "").replace("src/", "")).collect()
     }
 
     #[test]
     fn accepts_standard_layout() {
-        let test = "#[cfg(test)] mod tests { use crate::raft::view::history::Seen; }";
+        let test = "#[cfg(test)] mod tests { use crate::view::history::Seen; }";
         assert_eq!(layout_messages(&[("query.rs", test), ("experiments/etcd.rs", "")]), [""; 0]);
     }
 
@@ -235,7 +272,7 @@ mod tests {
     fn detects_model_that_uses_view() {
         let expected =
             "raft/model.rs:1: only a view may use raft/view/history.rs: move what both need to query.rs";
-        for code in ["use super::view::{history::Seen};", "type A = crate::raft::view::history::Seen;"] {
+        for code in ["use super::view::{history::Seen};", "type A = crate::view::history::Seen;"] {
             assert_eq!(layout_messages(&[("model.rs", code)]), [expected]);
         }
     }
@@ -256,31 +293,39 @@ mod tests {
     #[test]
     fn checks_the_folder_of_a_second_protocol() {
         let found = layout_messages(&[("multi/model.rs", ""), ("multi/strings.rs", "")]);
-        assert_eq!(
-            found,
-            ["raft/multi/mod.rs:1: the lab lacks these modules: assumptions, properties, view"]
-        );
+        assert_eq!(found, ["raft/multi:1: the lab lacks these modules: assumptions, properties, view"]);
     }
 
     #[test]
     fn detects_chapter_without_opening() {
         let files = [
             RAFT_LAB,
-            ("crates/labs/src/playground/mod.rs", ""),
-            ("crates/labs/src/ring/mod.rs", ""),
-            ("crates/labs/src/ring/chapter.i18n", ""),
+            ("labs/playground/src/lib.rs", ""),
+            ("labs/ring/src/lib.rs", ""),
+            ("labs/ring/lessons/chapter.i18n", ""),
         ];
         let found = check_chapters(&SourceTree::from_files(&files));
         let paths: Vec<&str> = found.iter().map(|finding| finding.path.as_str()).collect();
-        assert_eq!(paths, ["crates/labs/src/raft/chapter.i18n"]);
+        assert_eq!(paths, ["labs/raft/lessons/chapter.i18n"]);
+    }
+
+    #[test]
+    fn detects_conformance_checks_that_do_not_run() {
+        let count = |main, list| {
+            let check = ("crates/conformance/src/a.rs", "pub fn holds(lab: &'static Lab) {\n}");
+            let files = [("labs/raft/tests/lab/main.rs", main), (CHECK_LIST, list), check];
+            check_conformance(&SourceTree::from_files(&files)).len()
+        };
+        let call = "faultscope_conformance::tests!(lab_raft::LAB);";
+        assert_eq!([count(call, "holds"), count("// No call.", "holds"), count(call, "other")], [0, 1, 1]);
     }
 
     #[test]
     fn detects_unregistered_lab() {
-        assert_eq!(messages("&[raft::LAB]", &[RAFT_LAB, SHARED_MODULE[0], SHARED_MODULE[1]]), [""; 0]);
-        let found = messages("&[/* raft */]", &[RAFT_LAB, SHARED_MODULE[0], SHARED_MODULE[1]]);
+        assert_eq!(messages("&[raft::LAB]", &[RAFT_LAB]), [""; 0]);
+        let found = messages("&[/* raft */]", &[RAFT_LAB]);
         assert_eq!(found.len(), 1);
-        assert!(found[0].starts_with("crates/labs/src/raft/mod.rs:1: the lab `raft` is not in"), "{found:?}");
+        assert!(found[0].starts_with("labs/raft/src/lib.rs:1: the lab `raft` is not in"), "{found:?}");
     }
 
     #[test]
@@ -292,7 +337,7 @@ mod tests {
     fn detects_protocol_without_lab() {
         assert_eq!(messages("raft", &[RAFT, RAFT_LAB]), [""; 0]);
         let found = messages("", &[RAFT]);
-        let expected = "crates/protocol/src/raft.rs:1: no lab in crates/labs/src/ uses the protocol `raft`";
+        let expected = "crates/protocol/src/raft.rs:1: no lab in labs/ uses the protocol `raft`";
         assert_eq!(found, [expected]);
     }
 

@@ -12,7 +12,7 @@ use super::tree::SourceTree;
 
 /// The crates that have layers, and their layers, lowest first. Each layer may use those before it.
 const LAYERS: [(&str, &[&str]); 2] = [
-    ("crates/framework/", &["lab", "run", "analysis", "render", "examples"]),
+    ("crates/framework/", &["run", "analysis", "render", "examples"]),
     ("", &["platform", "state", "components", "pages", "lazy", "app"]),
 ];
 

@@ -12,16 +12,16 @@ const ALLOWED_PATHS: [&str; 14] = [
     "crates/cli/src/program",
     "crates/controller/src/program",
     "crates/framework/src/analysis/program",
-    "crates/framework/src/lab/code_setting.rs",
-    "crates/framework/src/lab/coding_task.rs",
-    "crates/labs/src/catalogue/binary.rs",
-    "crates/labs/src/playground/",
+    "crates/lab/src/code_setting.rs",
+    "crates/lab/src/coding_task.rs",
+    "crates/catalogue/src/binary.rs",
+    "labs/playground/src/",
     "src/components/panels/code",
     // These only declare the hook, the kind of setting and the role.
-    "crates/framework/src/lab/mod.rs",
-    "crates/framework/src/lab/model.rs",
-    "crates/framework/src/lab/schema",
-    "crates/framework/src/lab/type_erasure.rs",
+    "crates/lab/src/lib.rs",
+    "crates/lab/src/model.rs",
+    "crates/lab/src/schema",
+    "crates/lab/src/type_erasure.rs",
     "crates/sim/src/lib.rs",
 ];
 
@@ -50,7 +50,7 @@ mod tests {
     #[test]
     fn detects_names_outside_the_allowed_modules() {
         let count = |path, text| check(&SourceTree::from_files(&[(path, text)])).len();
-        for text in ["variant.coding_task().is_some()", "use crate::lab::{Lab, code_setting};"] {
+        for text in ["variant.coding_task().is_some()", "use faultscope_lab::{Lab, code_setting};"] {
             assert_eq!(count("crates/framework/src/render/export.rs", text), 1, "{text}");
             assert_eq!(count("crates/cli/src/program/file.rs", text), 0, "{text}");
             assert_eq!(count("crates/cli/tests/grade.rs", text), 0, "{text}");

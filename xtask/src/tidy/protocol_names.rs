@@ -1,16 +1,15 @@
 //! Checks that the simulator, the web app and the CLI do not refer to any specific protocol.
 
 use super::Finding;
-use super::labs::lab_names;
+use super::labs::{LABS_DIR, lab_names};
 use super::tokens::{Token, split_words, starts_with_pattern};
 use super::tree::SourceTree;
-use crate::lab_selection::LABS_DIR;
 
 /// Directories whose code must work with any lab.
 const GENERIC_DIRS: [&str; 4] = ["crates/sim/src/", "crates/controller/src/", "src/", "crates/cli/src/"];
 
 /// Lab names that are also common programming terms. They are flagged only in module paths (`ring::`,
-/// `use labs::ring;`), whereas other lab names are flagged in any identifier, such as `RaftView` or
+/// `use a::ring;`), whereas other lab names are flagged in any identifier, such as `RaftView` or
 /// `is_paxos`.
 const AMBIGUOUS_NAMES: [&str; 15] = [
     "balance",
@@ -45,7 +44,7 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
         for (index, token) in tokens.iter().enumerate() {
             if let Some(lab) = labs.iter().find(|lab| refers_to_lab(tokens, index, lab)) {
                 let message =
-                    format!("reference to the lab `{lab}`; lab-specific code belongs in crates/labs");
+                    format!("reference to the lab `{lab}`; lab-specific code belongs in {LABS_DIR}{lab}");
                 findings.push(Finding::new(file.path, token.line, message));
             }
         }
@@ -82,11 +81,8 @@ fn is_inside_use(before: &[Token]) -> bool {
 mod tests {
     use super::*;
 
-    const LABS: [(&str, &str); 3] = [
-        ("crates/labs/src/raft/mod.rs", ""),
-        ("crates/labs/src/ring/mod.rs", ""),
-        ("crates/labs/src/lock/mod.rs", ""),
-    ];
+    const LABS: [(&str, &str); 3] =
+        [("labs/raft/src/lib.rs", ""), ("labs/ring/src/lib.rs", ""), ("labs/lock/src/lib.rs", "")];
 
     fn flagged_lines(path: &str, text: &str) -> Vec<usize> {
         let mut files = LABS.to_vec();
@@ -96,7 +92,7 @@ mod tests {
 
     #[test]
     fn detects_protocol_name_in_any_identifier() {
-        for name in ["raft", "RaftView", "is_raft", "RAFT", "RAFT_PAGE", "faultscope_labs::raft::LAB"] {
+        for name in ["raft", "RaftView", "is_raft", "RAFT", "RAFT_PAGE", "lab_raft::LAB"] {
             assert_eq!(flagged_lines("src/page.rs", &format!("\nfn f() {{ {name} }}")), [2], "{name}");
         }
         for name in ["draft", "aircraft", "rafters"] {
@@ -106,9 +102,7 @@ mod tests {
 
     #[test]
     fn detects_ambiguous_name_only_in_paths() {
-        for text in
-            ["use faultscope_labs::ring;", "use faultscope_labs::{a, ring};", "ring::LAB", "mod ring;"]
-        {
+        for text in ["use a::ring;", "use a::{b, ring};", "ring::LAB", "mod ring;"] {
             assert_eq!(flagged_lines("crates/cli/src/main.rs", text), [1], "{text}");
         }
         for text in [
@@ -129,7 +123,7 @@ mod tests {
             flagged_lines("crates/sim/src/a.rs", "// raft\n\"raft\" #[cfg(test)] mod tests { use raft::A; }"),
             [0; 0]
         );
-        assert_eq!(flagged_lines("crates/labs/src/catalogue.rs", "raft::LAB"), [0; 0]);
+        assert_eq!(flagged_lines("crates/catalogue/src/lib.rs", "raft::LAB"), [0; 0]);
         assert_eq!(flagged_lines("crates/sim/src/a.rs", "raft::A"), [1]);
     }
 }

@@ -9,9 +9,9 @@ use super::tree::SourceTree;
 const PURE_PATHS: [&str; 5] = [
     "crates/core/src/",
     "crates/protocol/src/",
-    "crates/labs/src/playground/protocol/client.rs",
-    "crates/labs/src/playground/protocol/mod.rs",
-    "crates/labs/src/playground/protocol/server.rs",
+    "labs/playground/src/protocol/client.rs",
+    "labs/playground/src/protocol/mod.rs",
+    "labs/playground/src/protocol/server.rs",
 ];
 
 /// Identifiers that are forbidden in protocol code, each with a hint.

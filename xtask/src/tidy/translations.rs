@@ -127,7 +127,7 @@ mod tests {
 
     #[test]
     fn lessons_need_both_languages() {
-        let lesson = |text| flagged_lines("crates/labs/src/raft/lessons/a.lesson", text);
+        let lesson = |text| flagged_lines("labs/raft/lessons/a.lesson", text);
         assert_eq!(lesson("run #raft\n  en: One\n   more\n  zh: 一\n\nen: Two\nzh: 二\n"), [0; 0]);
         assert_eq!(lesson("en: One\n\nen: Two\nzh: 二"), [1]);
         assert_eq!(lesson("en: One"), [1]);

@@ -2,7 +2,7 @@
 
 use std::io::{self, Cursor, Write};
 
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_scene::push_escaped;
 use serde_json::Value;
 use zip::ZipWriter;

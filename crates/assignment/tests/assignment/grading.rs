@@ -3,7 +3,7 @@
 use faultscope_assignment::{
     Answer, Assignment, Error, MAX_FILE_BYTES, Name, Progress, Status, TaskList, Work,
 };
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 
 use crate::{QUESTIONS, answer, completed, grade, notes, start, tasks, totals};
 

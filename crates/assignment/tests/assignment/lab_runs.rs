@@ -1,11 +1,11 @@
 //! Lessons, exercises and challenges, played as on the lab page.
 
 use faultscope_assignment::{Answer, ItemKind, Scorecard, Status, Visit, assignable_items};
-use faultscope_framework::lab::Lab;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::lesson_progress::{LessonProgress, requested_lesson};
 use faultscope_framework::run::session::Session;
+use faultscope_lab::Lab;
 use faultscope_sim::RunSpec;
 
 use crate::{grade, notes, start, tasks, totals};
@@ -19,7 +19,7 @@ struct Tab {
 }
 
 fn open_lesson(card: &Scorecard, run: &RunSpec) -> (LessonProgress, Session) {
-    let mut session = faultscope_labs::catalogue::open_spec(run).unwrap();
+    let mut session = faultscope_catalogue::open_spec(run).unwrap();
     let text = session.lab().lesson(&card.work().assignment.items()[0].id).unwrap().text;
     let step = requested_lesson(&run.panels).map_or(1, |(_, step)| step);
     let mut progress = LessonProgress::resume(text, step, &mut session).unwrap();
@@ -55,7 +55,7 @@ impl Tab {
 #[test]
 fn exercises_can_be_solved_and_reviewed_under_a_students_seed() {
     std::thread::scope(|scope| {
-        for lab in faultscope_labs::all_labs() {
+        for lab in faultscope_catalogue::all_labs() {
             scope.spawn(|| solve_and_review_exercises(lab));
         }
     });

@@ -10,7 +10,7 @@ mod versions;
 use std::sync::Arc;
 
 use faultscope_assignment::{Answer, Assignment, Gradebook, Item, Name, Row, Scorecard, TaskList, Work};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 
 /// Simulations run 10 to 20% faster with this allocator than with glibc's.
 #[global_allocator]

@@ -1,12 +1,13 @@
 //! Tests of the messages, links and partitions that the renderer adds to the labs' diagrams.
 
+use faultscope_conformance::testing::{DESKTOP, diagram_at, marks_of, render_options, session_at, texts_of};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
 use faultscope_framework::run::focus::Focus;
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Scene, Shape};
 
-use crate::testing::{DESKTOP, diagram_at, marks_of, render_options, session_at, texts_of};
+use crate::{lab_of, reference_lab};
 
 /// An election of five servers, whose requests leave at 10 ms and take 5 to 15 ms.
 const ELECTION: &str =
@@ -28,7 +29,7 @@ fn count_tails(scene: &Scene) -> usize {
 
 #[test]
 fn broadcast_has_one_label_that_stays_with_its_message() {
-    let mut session = session_at(ELECTION, 11_000);
+    let mut session = session_at(reference_lab(), ELECTION, 11_000);
     let scene = diagram_at(&session, DESKTOP);
     let bearers = labeled(&scene, "RequestVote");
     let [HitTarget::Message(id)] = bearers[..] else { panic!("{bearers:?}") };
@@ -44,14 +45,14 @@ fn broadcast_has_one_label_that_stays_with_its_message() {
 #[test]
 fn duplicate_is_drawn_apart_from_its_original_and_shares_its_label() {
     let duplicates = ["n2", "n3", "n4", "n5"].map(|to| format!(";@11000duplicate.n1-{to}.1")).concat();
-    let scene = diagram_at(&session_at(&format!("{ELECTION}{duplicates}"), 13_000), DESKTOP);
+    let scene = diagram_at(&session_at(reference_lab(), &format!("{ELECTION}{duplicates}"), 13_000), DESKTOP);
     let dots = message_marks(&scene).filter(|mark| matches!(mark.shape, Shape::Circle { .. })).count();
     assert_eq!((labeled(&scene, "RequestVote").len(), dots, scene.hidden_texts), (1, 7, 0));
 }
 
 #[test]
 fn beat_labels_only_its_type() {
-    let mut session = session_at(ELECTION, 13_000);
+    let mut session = session_at(reference_lab(), ELECTION, 13_000);
     for (name, labels, tails) in [("RequestVote", 1, 4), ("AppendEntries", 0, 0)] {
         session.set_focus(Focus { lit_types: vec![name.to_owned()], ..Focus::default() });
         let scene = diagram_at(&session, DESKTOP);
@@ -62,7 +63,7 @@ fn beat_labels_only_its_type() {
 #[test]
 fn beat_shows_no_message_before_it_has_left() {
     for (now_us, dots) in [(10_000, 0), (11_000, 4)] {
-        let mut session = session_at(ELECTION, now_us);
+        let mut session = session_at(reference_lab(), ELECTION, now_us);
         let lit_nodes = vec![NodeId::server(1)];
         session.set_focus(Focus { lit_nodes, withholds_departures: true, ..Focus::default() });
         assert_eq!(session.world().messages_in_flight().count(), 4);
@@ -72,7 +73,7 @@ fn beat_shows_no_message_before_it_has_left() {
 
 #[test]
 fn pointing_labels_a_message_without_moving_it() {
-    let session = session_at(ELECTION, 13_000);
+    let session = session_at(reference_lab(), ELECTION, 13_000);
     let (options, plain) = (render_options(&session, DESKTOP), diagram_at(&session, DESKTOP));
     for message in session.world().messages_in_flight() {
         let (id, target) = (Some(message.id), HitTarget::Message(message.id));
@@ -87,7 +88,7 @@ fn pointing_labels_a_message_without_moving_it() {
 
 #[test]
 fn dimmed_node_keeps_only_its_name_and_its_fault() {
-    let mut session = session_at(&format!("{ELECTION};@12000crash.n3"), 13_000);
+    let mut session = session_at(reference_lab(), &format!("{ELECTION};@12000crash.n3"), 13_000);
     let [lit, dimmed, crashed] = [1, 2, 3].map(NodeId::server);
     session.set_focus(Focus { lit_nodes: vec![lit], ..Focus::default() });
     let scene = diagram_at(&session, DESKTOP);
@@ -99,7 +100,7 @@ fn dimmed_node_keeps_only_its_name_and_its_fault() {
 
 #[test]
 fn lit_part_stays_dimmed_at_other_nodes() {
-    let mut session = session_at(ELECTION, 5_000);
+    let mut session = session_at(reference_lab(), ELECTION, 5_000);
     for (lit_nodes, count) in [(Vec::new(), 5), (vec![NodeId::server(2)], 1)] {
         session.set_focus(Focus { lit_nodes, lit_parts: vec!["timers".to_owned()], ..Focus::default() });
         let is_lit_arc = |mark: &&Mark| matches!(mark.shape, Shape::Arc { .. }) && !mark.style.is_dimmed();
@@ -110,10 +111,10 @@ fn lit_part_stays_dimmed_at_other_nodes() {
 #[test]
 fn only_an_altered_link_is_drawn() {
     for lab in ["raft", "commit", "paxos", "saga"] {
-        let lab = faultscope_labs::all_labs().find(|it| it.id == lab).unwrap();
+        let lab = faultscope_catalogue::all_labs().find(|it| it.id == lab).unwrap();
         let spec = format!("{};@20000latency.n1-n2.90000-95000", lab.opening);
         for (now_us, expected) in [(10_000, &[][..]), (30_000, &[Some(ColorToken::Warn)])] {
-            let scene = diagram_at(&session_at(&spec, now_us), DESKTOP);
+            let scene = diagram_at(&session_at(lab, &spec, now_us), DESKTOP);
             let links = scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Link(..)));
             assert_eq!(Vec::from_iter(links.map(|mark| mark.style.stroke)), expected, "{spec}");
         }
@@ -126,7 +127,7 @@ fn side_of_a_partition_is_one_outline() {
         "raft:basic;r1;s1;servers=9;clients=0;zones=3;@1000cut.n4_n5_n6",
         "raft:basic;r1;s1;servers=5;clients=0;@1000cut.n1_n3",
     ] {
-        let scene = diagram_at(&session_at(spec, 2_000), (760.0, 520.0));
+        let scene = diagram_at(&session_at(lab_of(spec), spec, 2_000), (760.0, 520.0));
         let [outline] = scene.layer(Layer::Partitions) else { panic!("{spec}: several shapes") };
         assert!(matches!(outline.shape, Shape::Path(_)), "{spec}");
     }
@@ -138,7 +139,7 @@ fn message_is_named_where_its_route_has_no_room() {
     let raft = "raft:basic;r1;s1;servers=5;clients=1;commands=0;latency_us=2000-2000;@10000fire.n1.0";
     for (spec, name, size) in [(queue, "OffsetCommit", (760.0, 520.0)), (raft, "RequestVote", (390.0, 400.0))]
     {
-        let (mut session, mut seen) = (session_at(spec, 0), 0);
+        let (mut session, mut seen) = (session_at(lab_of(spec), spec, 0), 0);
         for now_us in (500..120_000).step_by(500) {
             session.advance(now_us, 1_000);
             if session.world().messages_in_flight().any(|message| message.body.name() == name) {
@@ -160,7 +161,7 @@ fn message_is_named_where_its_route_has_no_room() {
 #[test]
 fn partition_of_neighbors_cracks_the_disc_and_stops_their_messages_there() {
     let spec = "raft:basic;r1;s1;clients=1;latency_us=10000-10000;disk_us=0-0;@1000cut.n5;@10000fire.n5.0";
-    let scene = diagram_at(&session_at(spec, 15_500), DESKTOP);
+    let scene = diagram_at(&session_at(lab_of(spec), spec, 15_500), DESKTOP);
     let [crack] = scene.layer(Layer::Partitions) else { panic!("there should be one shape") };
     assert_eq!(crack.style.dash, None);
     let is_cross = |mark: &&Mark| matches!(mark.shape, Shape::Glyph { .. });
@@ -172,7 +173,7 @@ fn partition_of_neighbors_cracks_the_disc_and_stops_their_messages_there() {
 #[test]
 fn message_that_a_partition_catches_does_not_go_back() {
     let spec = "raft:basic;r1;s1;servers=5;clients=0;latency_us=10000-10000;disk_us=0-0;@10000fire.n1.0;@14500cut.n1";
-    let scene = diagram_at(&session_at(spec, 15_500), DESKTOP);
+    let scene = diagram_at(&session_at(lab_of(spec), spec, 15_500), DESKTOP);
     let is_cross = |mark: &&Mark| matches!(mark.shape, Shape::Glyph { .. });
     let crosses: Vec<&Mark> = scene.layer(Layer::Labels).iter().filter(is_cross).collect();
     assert_eq!(crosses.len(), 4);
@@ -184,8 +185,8 @@ fn message_that_a_partition_catches_does_not_go_back() {
 
 #[test]
 fn wire_swings_to_the_new_site() {
-    let lab = faultscope_labs::all_labs().find(|lab| lab.id == "failover").unwrap();
-    let mut session = session_at(&format!("{};@400000crash.n1", lab.opening), 400_000);
+    let lab = faultscope_catalogue::all_labs().find(|lab| lab.id == "failover").unwrap();
+    let mut session = session_at(lab, &format!("{};@400000crash.n1", lab.opening), 400_000);
     let is_wire = |mark: &&Mark| matches!(mark.hit_target, HitTarget::Link(..)) && mark.style.width >= 3.0;
     let wire =
         |scene: &Scene| scene.marks().filter(is_wire).map(|mark| (mark.hit_target, mark.bounds())).next();

@@ -1,7 +1,6 @@
 //! Reads the syllabus terms that no lab defines, each of which points to the nearest lesson.
 
 use faultscope_i18n::Entry;
-use faultscope_labs::catalogue::OMITTED_LABS;
 use faultscope_search::is_han;
 
 use super::Term;
@@ -14,10 +13,6 @@ pub(super) fn terms(lab: &Lab) -> Result<Vec<Term>, CliError> {
     let error = |message: String| CliError::Input(format!("related_terms.i18n: {message}"));
     let mut terms = Vec::new();
     for entry in faultscope_i18n::parse(CATALOGUE).map_err(|cause| error(cause.to_string()))? {
-        let lesson = entry.children.iter().find(|child| child.keyword == "lesson");
-        if lesson.and_then(|it| it.rest.split_once('/')).is_some_and(|(id, _)| OMITTED_LABS.contains(&id)) {
-            continue;
-        }
         let (lab_id, term) = read(&entry).ok_or_else(|| {
             error(format!(
                 "line {}: expected `term`, `lesson` with a known LAB/ID, `en:` and `zh:`",
@@ -39,7 +34,7 @@ fn read(entry: &Entry<'static>) -> Option<(&'static str, Term)> {
     let term = Term {
         name: [english, chinese].map(|form| (*form).to_owned()),
         definition: [child("en:")?.text(), child("zh:")?.text()],
-        lesson: Some(faultscope_labs::lab(lab)?.lesson(lesson)?.id),
+        lesson: Some(faultscope_catalogue::lab(lab)?.lesson(lesson)?.id),
         is_related: true,
         forms,
     };

@@ -3,7 +3,7 @@
 use std::io;
 
 use faultscope_assignment::{Assignment, Error, Gradebook, MAX_FILE_BYTES, Name, RefusedFile, Row, TaskList};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_lab::i18n::fill;
 use rayon::iter::{IntoParallelRefMutIterator, ParallelIterator};
 
 use super::gradescope::{self, Test};

@@ -1,8 +1,8 @@
 //! Reads a user's program from a file: JavaScript, or a binary.
 
-use faultscope_framework::lab::code_setting;
+use faultscope_catalogue::binary;
 use faultscope_framework::run::{import, link};
-use faultscope_labs::catalogue::binary;
+use faultscope_lab::code_setting;
 
 use crate::input::{decode_utf8, read_bytes};
 use crate::prelude::*;
@@ -31,7 +31,7 @@ fn encode_source(source: &str) -> Result<String, String> {
 pub(crate) fn set_node(spec: &mut RunSpec, file: &str) -> Result<(), CliError> {
     let file_error = |reason: String| CliError::Input(format!("{file}: {reason}"));
     // An unknown lab or variant is reported when the run is opened.
-    let variant = faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant));
+    let variant = faultscope_catalogue::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant));
     if variant.is_some_and(|variant| variant.coding_task().is_none()) {
         return Err(file_error(format!(
             "{} runs a built-in protocol; only the playground runs a program",

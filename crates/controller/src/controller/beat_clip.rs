@@ -3,11 +3,11 @@
 //! The clip is one transition, which is suspended rather than ended when it pauses or reaches its end. A reader who steps
 //! or acts leaves it for an ordinary run, until the scrubber or a restart leads back.
 
-use faultscope_framework::lab::i18n::fill;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::lesson::LessonClip;
 use faultscope_framework::run::lesson::sentence::Sentence;
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
+use faultscope_lab::i18n::fill;
 
 use super::Controller;
 use crate::lesson::LessonState;

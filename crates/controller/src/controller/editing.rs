@@ -1,11 +1,11 @@
 //! Edits of the displayed run: actions, undo, branches, settings and the comparison.
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
 use faultscope_framework::run::session::{RandomFaults, Session};
+use faultscope_lab::i18n::LocalizedText;
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::{Action, ScheduledAction};
 
 use super::Controller;
@@ -126,7 +126,7 @@ impl Controller {
 
     /// Opens a run and animates it to its cursor, starting where it diverges from the displayed run.
     pub(super) fn open_and_play(&mut self, text: &str) {
-        let session = match faultscope_labs::open(text) {
+        let session = match faultscope_catalogue::open(text) {
             Ok(session) => session,
             Err(error) => return self.report_rejection(&error),
         };
@@ -146,7 +146,7 @@ impl Controller {
     /// Opens a run and loads it up to its cursor. It then moves back to `step`, or else plays if it is at the start.
     pub(super) fn show_spec(&mut self, text: &str, step: Option<u64>) {
         self.notice = None;
-        let mut session = match faultscope_labs::catalogue::open_at_start(text) {
+        let mut session = match faultscope_catalogue::open_at_start(text) {
             Ok(session) => session,
             Err(error) => return self.report_rejection(&error),
         };

@@ -1,8 +1,8 @@
 //! The clip that an embedded page plays.
 
+use faultscope_catalogue as catalogue;
 use faultscope_framework::run::playback::{PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::catalogue;
 use faultscope_sim::RunSpec;
 
 use super::Controller;

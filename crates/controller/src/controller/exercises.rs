@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::run::attempt::{Attempt, AttemptState};
 use faultscope_framework::run::lesson::Exercise;
 use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_lab::interaction::Interaction;
 use faultscope_sim::Action;
 
 use super::Controller;

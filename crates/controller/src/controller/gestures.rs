@@ -1,9 +1,9 @@
 //! Taps, hotspots, partition lines and node movements on the diagram. Positions are stored in the URL and can be undone.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
+use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, NodePosition};
 
 use super::Controller;

@@ -4,13 +4,13 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::lab::LessonSource;
-use faultscope_framework::lab::i18n::unknown_name_message;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::lesson_progress::{self, LessonProgress};
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
 use faultscope_framework::run::session::{CursorPosition, Session, SessionEvent};
+use faultscope_lab::LessonSource;
+use faultscope_lab::i18n::unknown_name_message;
 use faultscope_sim::RunSpec;
 
 use super::Controller;

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::lesson::narrator::OutcomeTiming;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog};
 use faultscope_framework::run::pacing::FastForward;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{LocalizedText, fill};
 
 use super::Controller;
 use crate::narrator::PlayState;

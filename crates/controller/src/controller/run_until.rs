@@ -1,8 +1,8 @@
 //! Runs to the next event or condition. Playback searches one batch per frame, so the page stays responsive.
 
-use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::run::playback::{CursorTransition, Pace, PlaybackTarget};
 use faultscope_framework::run::session::{Breakpoint, CursorPosition, ForwardSearch, StopAt};
+use faultscope_lab::units::format_thousands;
 
 use super::Controller;
 use crate::notice::Notice;

@@ -4,11 +4,11 @@
 //! presents commands as methods and derives its events from changes of the state.
 
 use faultscope_framework::analysis::verdict::PropertyResult;
-use faultscope_framework::lab::i18n::{Lang, describe_syntax_error_kind, fill};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::CursorTransition;
 use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_lab::i18n::{Lang, describe_syntax_error_kind, fill};
 use faultscope_sim::{Action, Property};
 use serde_json::{Value, json};
 
@@ -91,7 +91,7 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
         "restore" => {
             let (spec, position) = parse_position(argument).ok_or_else(invalid)?;
             if controller.run.read().spec_without_cursor().to_string() != spec {
-                let mut session = faultscope_labs::open(spec).map_err(|error| error.message(lang))?;
+                let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
                 session.set_custom_names(controller.run.read().custom_names().to_vec());
                 controller.run.edit(|current| *current = session);
             }

@@ -1,6 +1,6 @@
 //! An answer that has not been checked yet.
 
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_lab::i18n::LocalizedText;
 use faultscope_practice::{Answer, ChoiceState, Response};
 
 use crate::strings;

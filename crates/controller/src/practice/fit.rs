@@ -1,6 +1,6 @@
 //! Chooses the width at which a figure is laid out, and the zoom at which it is shown.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 use faultscope_practice::{Figure, Picture};
 
 /// The layout widths to try first, in pixels, and their greatest zoom.

@@ -1,9 +1,9 @@
 //! Plays the part of a run that decides a question, paced like a lesson step.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::pacing::{CursorTransition, FastForward, Pace};
 use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::Lang;
 use faultscope_practice::{Choice, ChoiceState, Replay, Text, draw_choice_state};
 use faultscope_scene::{HitTarget, MarkRole, Rect, Scene, Shape, digest};
 

@@ -69,7 +69,7 @@ impl Streaks {
 
     /// Returns the easiest skill of a lab that is not complete.
     pub fn first_incomplete(&self, lab: &str) -> Option<&'static Skill> {
-        faultscope_skills::skills(lab).iter().find(|skill| !self.is_complete(lab, skill.id))
+        faultscope_catalogue::skills(lab).iter().find(|skill| !self.is_complete(lab, skill.id))
     }
 
     pub(super) fn has_answered(&self, lab: &str, skill: &str, seed: u64) -> bool {

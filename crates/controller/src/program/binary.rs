@@ -1,7 +1,7 @@
 //! The run in which a user's compiled program opens, and the description of its file.
 
-use faultscope_framework::lab::{Lab, code_setting};
 use faultscope_framework::run::{comparison, import};
+use faultscope_lab::{Lab, code_setting};
 use faultscope_sim::RunSpec;
 
 /// The command that builds a Go program for the page.

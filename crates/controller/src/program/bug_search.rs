@@ -1,9 +1,9 @@
 //! *Find a bug*: checks a program at each fault level in a worker, until a run violates a property.
 
 use faultscope_framework::analysis::program::CheckPlan;
-use faultscope_framework::lab::code_setting;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::operation_cost::OperationCost;
+use faultscope_lab::code_setting;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::operation_cost::OperationCost;
 use faultscope_sim::RunSpec;
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! *Measure efficiency*: compares a program's messages and latency with its challenge's goals, in a worker.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 use serde_json::Value;
 
 use crate::strings;

@@ -1,6 +1,6 @@
 //! The scale of a clip's scrubber, and the preferences that an embedding page may set.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 
 use crate::intent::{Intent, ThemeChoice};
 

@@ -1,6 +1,6 @@
 //! Locates the error in an invalid run spec.
 
-use faultscope_framework::lab::open_error::{LinkError, OpenError};
+use faultscope_lab::open_error::{LinkError, OpenError};
 
 /// The number of characters shown after an error's position. Twice as many are shown before it.
 const CONTEXT_CHARS: usize = 32;
@@ -70,9 +70,10 @@ mod tests {
 
     #[test]
     fn unknown_token_is_located() {
-        let span = |text: &str| faultscope_labs::open(text).err().and_then(|error| error_span(&error, text));
+        let span =
+            |text: &str| faultscope_catalogue::open(text).err().and_then(|error| error_span(&error, text));
         assert_eq!(span("nowhere:x;r1"), Some((0, 7)));
-        for lab in faultscope_labs::LABS {
+        for lab in faultscope_catalogue::LABS {
             let (lab, variant) = (lab.id, lab.variants[0].info().id);
             let from = lab.chars().count() + 1;
             assert_eq!(span(&format!("{lab}:nothing;r1")), Some((from, 7)));

@@ -1,7 +1,7 @@
 //! The validation of an imported run.
 
+use faultscope_catalogue::binary;
 use faultscope_framework::run::import::{ImportError, resolve_link};
-use faultscope_labs::catalogue::binary;
 
 /// Returns whether a file looks like a history, judging by its name and first bytes.
 pub fn is_history(name: &str, start: &[u8]) -> bool {
@@ -27,7 +27,7 @@ pub fn missing_binary(link: &str) -> Option<String> {
 
 /// Returns the run spec if it opens, or if the page must first ask for its binary. Its lab must already be loaded.
 pub fn validate_spec(text: String) -> Result<String, ImportError> {
-    match faultscope_labs::open(&text) {
+    match faultscope_catalogue::open(&text) {
         Ok(_) => Ok(text),
         Err(_) if missing_binary(&text).is_some() => Ok(text),
         Err(error) => Err(ImportError::Run(error)),
@@ -36,9 +36,9 @@ pub fn validate_spec(text: String) -> Result<String, ImportError> {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_framework::lab::i18n::Lang;
+    use faultscope_catalogue::LABS;
     use faultscope_framework::run::import;
-    use faultscope_labs::LABS;
+    use faultscope_lab::i18n::Lang;
 
     use super::*;
 

@@ -18,7 +18,7 @@ impl Destination {
     pub fn lesson(&self, lab: &str) -> Option<&str> {
         match self {
             Self::Opening => None,
-            Self::FirstLesson => faultscope_labs::lab(lab)?.lessons.first().map(|lesson| lesson.id),
+            Self::FirstLesson => faultscope_catalogue::lab(lab)?.lessons.first().map(|lesson| lesson.id),
             Self::Lesson(id) => Some(id),
         }
     }
@@ -31,7 +31,7 @@ impl Destination {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_labs::LABS;
+    use faultscope_catalogue::LABS;
 
     use super::*;
 

@@ -7,11 +7,11 @@ mod why;
 
 use std::cell::RefCell;
 
-use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_catalogue as catalogue;
+use faultscope_catalogue::bench::{WORKLOADS, Workload};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::bench::{WORKLOADS, Workload};
-use faultscope_labs::catalogue;
+use faultscope_lab::config_builder::{build_config, nemesis};
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{Run, RunSpec};
 
 use super::request::{Request, SeedRange};
@@ -142,7 +142,7 @@ fn workload_run(name: &str, with_properties: bool) -> Result<Run, String> {
 
 /// Opens a run spec. Errors are in English because they are meant for developers.
 fn open(run: &str) -> Result<Session, String> {
-    faultscope_labs::open(run).map_err(|error| error.message(Lang::En))
+    faultscope_catalogue::open(run).map_err(|error| error.message(Lang::En))
 }
 
 /// Simulates a run from the start and formats the step count and final fingerprint.
@@ -159,7 +159,7 @@ impl SeedRange {
         let text: RunSpec =
             variant_spec.parse().map_err(|_| format!("`{variant_spec}` is not LAB:VARIANT"))?;
         // Opening a session simulates its first steps, so open just one and reuse its settings for all seeds.
-        let session = faultscope_labs::open_spec(&text).map_err(|error| error.message(Lang::En))?;
+        let session = faultscope_catalogue::open_spec(&text).map_err(|error| error.message(Lang::En))?;
         let line = |seed| format!("{seed} {}", simulate(self.build_run(&session, seed), self.steps));
         Ok((self.first..=self.last).map(line).collect::<Vec<_>>().join("\n"))
     }
@@ -182,7 +182,7 @@ fn check_step_limit(steps: u64) -> Result<(), String> {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_labs::LABS;
+    use faultscope_catalogue::LABS;
 
     use serde_json::{Value, json};
 

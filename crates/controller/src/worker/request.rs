@@ -2,7 +2,7 @@
 //!
 //! Only the worker's chunk deserialises them. A failed request returns `error` followed by the reason.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 use serde::{Deserialize, Serialize};
 
 /// A request to the worker. Fingerprints in responses are hexadecimal.

@@ -3,6 +3,7 @@
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
+use faultscope_catalogue::{self as catalogue, binary};
 use faultscope_controller::program::binary::{first_run, format_size, run_for_file};
 use faultscope_controller::program::bug_search::{BugSearch, LevelStatus};
 use faultscope_controller::program::efficiency::EfficiencyCheck;
@@ -11,8 +12,7 @@ use faultscope_controller::view::violations;
 use faultscope_controller::worker::handlers::{handle_request, load_and_handle};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::program::CheckPlan;
-use faultscope_framework::lab::code_setting;
-use faultscope_labs::catalogue::{self, binary};
+use faultscope_lab::code_setting;
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::{Value, json};
 

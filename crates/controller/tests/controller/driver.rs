@@ -2,16 +2,16 @@
 
 use std::cell::Ref;
 
+use faultscope_catalogue as catalogue;
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::shortcuts::{self, Modifiers};
 use faultscope_controller::url::{self, HistoryEntry, Route};
 use faultscope_controller::{Controller, Effect};
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::export;
 use faultscope_framework::run::import;
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_labs::catalogue;
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_scene::Theme;
 
 use crate::prelude::*;

@@ -2,9 +2,9 @@
 
 use faultscope_controller::Effect;
 use faultscope_controller::intent::Overlay;
-use faultscope_framework::lab::Correctness;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Breakpoint;
+use faultscope_lab::Correctness;
 use faultscope_sim::{MonitorStatus, PropertyKind};
 
 use crate::prelude::*;
@@ -120,7 +120,7 @@ fn violation_is_announced_in_a_sentence_of_its_own() {
         _ => None,
     });
     let run = counterexample.unwrap();
-    let mut session = faultscope_labs::open(run).unwrap();
+    let mut session = faultscope_catalogue::open(run).unwrap();
     session.play_ahead(10_000_000, 50_000);
     let step = session.properties().iter().find_map(|property| match property.status {
         MonitorStatus::Triggered { step, .. } if property.kind == PropertyKind::Always => Some(step),

@@ -9,12 +9,12 @@ use faultscope_controller::view::diagram::geometry::{center_of, target_at};
 use faultscope_controller::view::panels::settings::{RawInput, format_value};
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
 use faultscope_controller::view::timeline::scale::Scale;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue, Settings};
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Breakpoint;
+use faultscope_lab::Variant;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings};
 use faultscope_scene::{HitTarget, Scene};
 use faultscope_sim::{RunSpec, StepKind};
 
@@ -128,7 +128,7 @@ fn every_variant_can_be_compared() {
 
             let first = page.session();
             let spec = RunSpec { variant: id.to_owned(), ..first.spec_without_cursor() };
-            let mut expected = faultscope_labs::open_spec(&spec).unwrap();
+            let mut expected = faultscope_catalogue::open_spec(&spec).unwrap();
             expected.play_ahead(first.now_us(), u64::MAX);
             expected.follow(&first, first.divergence_step(&expected), u64::MAX);
             let comparison = page.controller.comparison().unwrap();
@@ -181,7 +181,7 @@ fn runs_to_the_next_message_and_decision() {
 #[test]
 fn runs_to_each_rule_that_fires_and_back() {
     for lab in LABS.iter().filter(|lab| !lab.rules.is_empty()) {
-        let mut session = faultscope_labs::open(&link_at(lab, 0)).unwrap();
+        let mut session = faultscope_catalogue::open(&link_at(lab, 0)).unwrap();
         session.play_ahead(u64::MAX, 4_000);
         let mut first_steps = BTreeMap::new();
         session.run().replay(1, session.len(), |_, step| {
@@ -270,7 +270,7 @@ fn message_in_flight_can_be_clicked_and_dropped() {
 #[test]
 fn legend_knows_every_sent_message_and_highlights_it() {
     for lab in LABS {
-        let mut session = faultscope_labs::open(&link_at(lab, 60)).unwrap();
+        let mut session = faultscope_catalogue::open(&link_at(lab, 60)).unwrap();
         let ink = |name: &str| lab.message_kind(name).unwrap_or_else(|| panic!("{}: {name}", lab.id)).ink;
         let inks: BTreeSet<u8> = session.statistics().kinds.iter().map(|kind| ink(kind.stats.name)).collect();
         assert!(!inks.is_empty(), "{}: the legend is empty", lab.id);

@@ -3,9 +3,9 @@
 use faultscope_controller::intent::Tool;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
 use faultscope_framework::analysis::exercise_trials::{self, ExerciseFlaw, Trial, Trials};
-use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::Lesson;
+use faultscope_lab::appearance::NodeAppearance;
 use faultscope_sim::StepKind;
 use faultscope_testing::by_tier;
 
@@ -209,7 +209,7 @@ fn check_exercise(lesson: &Lesson, index: usize, is_core: bool) -> Vec<String> {
 /// Checks one of [`SHARDS`] parts of the exercises, so that the parts run in parallel.
 fn check_shard(shard: usize) {
     let sources =
-        faultscope_labs::all_labs().flat_map(|lab| lab.lessons.iter().map(move |source| (lab, source)));
+        faultscope_catalogue::all_labs().flat_map(|lab| lab.lessons.iter().map(move |source| (lab, source)));
     let mut problems = Vec::new();
     for (lab, source) in sources.skip(shard).step_by(SHARDS) {
         let lesson = Lesson::parse(source.text).unwrap();

@@ -18,7 +18,7 @@ const FOLLOWER: NodeId = NodeId::server(2);
 
 /// Opens the last step of a built-in lesson.
 fn open_exercise(lab: &str, id: &str, environment: Environment) -> Page {
-    let lesson = Lesson::parse(faultscope_labs::lab(lab).unwrap().lesson(id).unwrap().text).unwrap();
+    let lesson = Lesson::parse(faultscope_catalogue::lab(lab).unwrap().lesson(id).unwrap().text).unwrap();
     Page::open_in(&lesson_link(&lesson, lesson.steps.len() - 1), None, environment)
 }
 
@@ -455,7 +455,7 @@ fn on_call_step_hides_the_fault_until_the_diagram_is_revealed() {
 
 #[test]
 fn liveness_challenge_is_solved_only_with_every_fault_repaired() {
-    let lab = faultscope_labs::lab("lock").unwrap();
+    let lab = faultscope_catalogue::lab("lock").unwrap();
     let text = lesson_text(lab, lab.variant("setnx").unwrap(), &CHALLENGE_LESSON).unwrap();
     let link = lesson_link(&Lesson::parse(&text).unwrap(), 0);
     for (actions, is_achieved) in [("@100000crash.n1", false), ("@18000crash.c1;@50000restart.c1", true)] {

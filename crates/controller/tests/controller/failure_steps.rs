@@ -6,8 +6,8 @@ use faultscope_controller::program::latest_call;
 use faultscope_controller::worker::handlers::handle_request;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::program::{CheckPlan, DEFAULT_SEEDS};
-use faultscope_framework::lab::code_setting;
-use faultscope_framework::lab::failure_trace::TracedStep;
+use faultscope_lab::code_setting;
+use faultscope_lab::failure_trace::TracedStep;
 use faultscope_sim::StepKind::{self, Crash, Deliver, Lost};
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction};
 use serde_json::{Value, json};
@@ -28,7 +28,7 @@ fn find_bug(challenge: &str) -> (Failure, Session) {
         Failure::from_json(&response["failure"])
     });
     let failure = failure.unwrap();
-    let session = faultscope_labs::open(&failure.run.to_string()).unwrap();
+    let session = faultscope_catalogue::open(&failure.run.to_string()).unwrap();
     assert!(failure.is_shown(&session));
     (failure, session)
 }
@@ -43,7 +43,7 @@ fn trace(
     let at = |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
     let mut spec: RunSpec = format!("playground:{challenge}").parse().unwrap();
     spec.actions = vec![at(start_us, fault), at(start_us + 1_000_000, repair)];
-    let mut session = faultscope_labs::open_spec(&spec).unwrap();
+    let mut session = faultscope_catalogue::open_spec(&spec).unwrap();
     session.play_ahead(2_500_000, u64::MAX);
     let property = session.run().head().properties.iter().find(|property| property.id == id).unwrap();
     let violation = property.status.step_and_time().filter(|_| property.is_violated());
@@ -118,7 +118,7 @@ fn step_of_a_run_that_is_no_longer_shown_reopens_it() {
     assert_eq!(failure.show_step(7, true), Intent::SeekStep(7));
     let mut fixed = failure.run.clone();
     code_setting::set(&mut fixed, code_setting::SOLUTION.to_owned());
-    assert!(!failure.is_shown(&faultscope_labs::open(&fixed.to_string()).unwrap()));
+    assert!(!failure.is_shown(&faultscope_catalogue::open(&fixed.to_string()).unwrap()));
     let mut page = Page::open(&fixed.to_string());
     page.send(failure.show_step(failure.steps[0].number, false));
     page.settle();
@@ -128,7 +128,7 @@ fn step_of_a_run_that_is_no_longer_shown_reopens_it() {
 
 #[test]
 fn settings_that_a_search_chose_do_not_limit_the_next_ones() {
-    let session = faultscope_labs::open("playground:lin-kv").unwrap();
+    let session = faultscope_catalogue::open("playground:lin-kv").unwrap();
     let plan = CheckPlan::new(session.variant(), session.settings());
     let run = |settings: &str| format!("playground:lin-kv;r1;s1;{settings}");
     let follow = |previous: &BugSearch, settings: &str| {
@@ -150,7 +150,7 @@ fn settings_that_a_search_chose_do_not_limit_the_next_ones() {
 
 #[test]
 fn latest_call_stays_while_a_client_acts() {
-    let mut session = faultscope_labs::open("playground:echo;r1;s1;t30").unwrap();
+    let mut session = faultscope_catalogue::open("playground:echo;r1;s1;t30").unwrap();
     for _ in 0..20 {
         session.step_forward();
         assert!(latest_call(&session, Lang::En).is_some(), "step {}", session.step());

@@ -1,6 +1,6 @@
 //! The effects of hotspots and switches on the run.
 
-use faultscope_framework::lab::interaction::Interaction;
+use faultscope_lab::interaction::Interaction;
 
 use crate::prelude::*;
 
@@ -46,7 +46,7 @@ fn switching_the_variant_keeps_the_actions_and_the_time() {
 
 #[test]
 fn exercise_refuses_changes_to_its_past_and_its_settings() {
-    let lesson = lessons_of(faultscope_labs::lab("clocks").unwrap()).next().unwrap();
+    let lesson = lessons_of(faultscope_catalogue::lab("clocks").unwrap()).next().unwrap();
     for interaction in
         [earlier_event(), Interaction::Variant("hybrid"), Interaction::Set("processes", "4".to_owned())]
     {

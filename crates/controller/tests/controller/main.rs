@@ -18,8 +18,6 @@ mod motion;
 mod narrator;
 mod opening;
 mod pacing;
-#[path = "../../../labs/tests/conformance/pacing_recording.rs"]
-mod pacing_recording;
 mod practice;
 mod prelude;
 mod undo;

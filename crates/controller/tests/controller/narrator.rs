@@ -4,9 +4,9 @@ use faultscope_controller::narrator::{Narrator, NarratorView};
 use faultscope_controller::progress::CompletedLessons;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Effect, script_api};
-use faultscope_framework::lab::Correctness;
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::lesson::sentence::SpanKind;
+use faultscope_lab::Correctness;
 use faultscope_sim::Property;
 
 use crate::prelude::*;
@@ -124,7 +124,7 @@ fn chosen_speed_is_kept_at_an_outcome() {
 #[test]
 fn outcome_of_every_button_is_told_soon() {
     let mut late = Vec::new();
-    for lab in faultscope_labs::all_labs() {
+    for lab in faultscope_catalogue::all_labs() {
         for button in 0..4 {
             let mut play = Play::open(lab.id);
             play.page.send(Intent::Press(button));
@@ -428,7 +428,7 @@ fn queued_press_keeps_a_chosen_speed() {
 
 #[test]
 fn violation_is_narrated_once_the_cursor_has_passed_it() {
-    let variant = faultscope_labs::lab("raft").unwrap().variant("local-read").unwrap();
+    let variant = faultscope_catalogue::lab("raft").unwrap().variant("local-read").unwrap();
     let Correctness::Naive { broken_by, .. } = variant.info().correctness else { panic!("no flaw") };
     let mut play = Play::open(broken_by);
     assert!(!play.text().contains("broken"), "{}", play.text());
@@ -438,7 +438,7 @@ fn violation_is_narrated_once_the_cursor_has_passed_it() {
 
 #[test]
 fn only_flawed_variants_offer_their_failure() {
-    for lab in faultscope_labs::all_labs() {
+    for lab in faultscope_catalogue::all_labs() {
         for variant in lab.variants {
             let page = Page::open(&format!("{}:{}", lab.id, variant.info().id));
             let mut narrator = Narrator::new(None, CompletedLessons::default());

@@ -1,15 +1,15 @@
 //! Opening a lab by a link that names no run.
 
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_framework::lab::control::ControlKind;
+use faultscope_lab::control::ControlKind;
 
 use crate::prelude::*;
 
 #[test]
 fn lab_link_plays_the_opening_scenario_and_keeps_its_url() {
-    for lab in faultscope_labs::all_labs() {
+    for lab in faultscope_catalogue::all_labs() {
         let mut page = Page::open(lab.id);
-        let expected = faultscope_labs::open(lab.opening).unwrap().spec_without_cursor();
+        let expected = faultscope_catalogue::open(lab.opening).unwrap().spec_without_cursor();
         assert_eq!(page.session().spec_without_cursor(), expected);
         assert_eq!(page.controller.visible_mode(), ViewMode::Learn, "{}", lab.id);
         let start_us = page.session().now_us();
@@ -62,7 +62,7 @@ fn changing_a_setting_keeps_a_run_playing_or_paused() {
 
 #[test]
 fn going_back_from_a_lesson_returns_to_the_running_lab() {
-    let id = faultscope_labs::lab("raft").unwrap().lessons[0].id;
+    let id = faultscope_catalogue::lab("raft").unwrap().lessons[0].id;
     let mut started = Page::open("raft");
     started.frame();
     started.send_lesson(LessonIntent::Open(id));
@@ -76,7 +76,7 @@ fn going_back_from_a_lesson_returns_to_the_running_lab() {
 
 #[test]
 fn named_runs_stay_paused_at_their_start() {
-    let opening = faultscope_labs::lab("raft").unwrap().opening;
+    let opening = faultscope_catalogue::lab("raft").unwrap().opening;
     let embedded = Environment { is_embedded: true, ..Environment::default() };
     for page in [Page::open("raft:basic"), Page::open(opening), Page::open_in("raft:basic", None, embedded)] {
         assert!(!page.is_playing() && page.session().now_us() == 0);

@@ -1,11 +1,11 @@
 //! The pace of an exercise's moves, of previews, and of free play: after a fault, at a chosen speed and while paused.
 
+use faultscope_conformance::pacing_recording::{MAX_PLAYING_US, Recording};
 use faultscope_controller::site_content::FEATURED_RUNS;
 use faultscope_controller::view::home::preview::PreviewLoop;
 use faultscope_framework::run::pacing::FastForward;
 use faultscope_sim::{IndexEntry, Node};
 
-use crate::pacing_recording::{MAX_PLAYING_US, Recording};
 use crate::prelude::*;
 
 /// What the learner sees of one move.
@@ -56,7 +56,7 @@ fn previews_show_their_events_and_loop() {
     let cards = LABS.iter().map(|lab| (lab.preview_spec, None));
     let mut faults = Vec::new();
     for (spec, window_us) in featured.chain(cards) {
-        let mut preview = PreviewLoop::new(faultscope_labs::open(spec).unwrap(), window_us);
+        let mut preview = PreviewLoop::new(faultscope_catalogue::open(spec).unwrap(), window_us);
         preview.advance(0);
         let start_us = preview.session().now_us();
         assert!(window_us.is_none_or(|(from_us, _)| from_us == start_us), "{spec} skips its start");

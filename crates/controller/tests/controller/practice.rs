@@ -1,19 +1,19 @@
 //! The *Practice* view: links, streaks, answers, the size of figures, and replays.
 
+use faultscope_catalogue::skills;
 use faultscope_controller::practice::{
     Draft, FittedPicture, ReplayPlayer, ReplayStatus, Request, Round, Streak, Streaks, mark_targets,
 };
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::diagram::render_into;
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_practice::{Answer, Choice, ChoiceState, Response, Text};
 use faultscope_scene::{HitTarget, Scene};
-use faultscope_skills::skills;
 
 use crate::prelude::*;
 
 fn open(fragment: &str, streaks: &Streaks) -> Round {
     let request = Request::parse(fragment, streaks).unwrap();
-    Round::new(faultscope_labs::lab(request.lab.id).unwrap(), request, streaks, 7).unwrap()
+    Round::new(faultscope_catalogue::lab(request.lab.id).unwrap(), request, streaks, 7).unwrap()
 }
 
 /// Answers a question, and passes the streaks through their stored form as a reload does.

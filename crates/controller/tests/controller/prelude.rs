@@ -1,12 +1,12 @@
 //! The names that most of the controller's tests use.
 
+pub(crate) use faultscope_catalogue::LABS;
 pub(crate) use faultscope_controller::intent::{Intent, LessonIntent, Selection};
 pub(crate) use faultscope_controller::{Environment, Input};
 pub(crate) use faultscope_core::NodeId;
-pub(crate) use faultscope_framework::lab::Lab;
-pub(crate) use faultscope_framework::lab::i18n::Lang;
 pub(crate) use faultscope_framework::run::session::Session;
-pub(crate) use faultscope_labs::LABS;
+pub(crate) use faultscope_lab::Lab;
+pub(crate) use faultscope_lab::i18n::Lang;
 pub(crate) use faultscope_sim::Action;
 
 pub(crate) use crate::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion};

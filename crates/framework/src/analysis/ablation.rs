@@ -3,14 +3,14 @@
 //! Each lab stores one line per switchable rule: the rule id, followed by the property and run spec, or by
 //! `-` if none was found. `faultscope rules LAB --search` regenerates the file and a test replays it.
 
+use faultscope_lab::schema::{DISABLED_RULES_KEY, Settings};
+use faultscope_lab::{Correctness, Lab, Variant};
 use faultscope_sim::{Property, RunSpec};
 
 use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::check::{FaultPlan, Trial, TrialResult};
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::evaluate_property;
-use crate::lab::schema::{DISABLED_RULES_KEY, Settings};
-use crate::lab::{Correctness, Lab, Variant};
 use crate::run::session::Session;
 
 /// The duration of each trial, in microseconds. It leaves time for liveness after the faults heal.

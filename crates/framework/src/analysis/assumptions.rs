@@ -5,13 +5,13 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort};
+use faultscope_lab::config_builder::build_config;
+use faultscope_lab::i18n::{Lang, LocalizedText, fault_kind_label, fill};
+use faultscope_lab::schema::{SettingValue, Settings, engine};
+use faultscope_lab::units::format_duration;
+use faultscope_lab::{CommandConstraint, SettingConstraint, Variant};
 use faultscope_sim::{Action, FaultKind, Latency, NodeAction, PropertyId, ScheduledAction, SimConfig};
 
-use crate::lab::config_builder::build_config;
-use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label, fill};
-use crate::lab::schema::{SettingValue, Settings, engine};
-use crate::lab::units::format_duration;
-use crate::lab::{CommandConstraint, SettingConstraint, Variant};
 use crate::run::session::Session;
 use crate::strings;
 

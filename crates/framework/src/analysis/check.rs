@@ -5,18 +5,18 @@
 use std::sync::Arc;
 
 use faultscope_core::Outcome;
+use faultscope_lab::config_builder::{build_config, nemesis};
+use faultscope_lab::obligation::waiting_since_us;
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::operation_cost::OperationCost;
+use faultscope_lab::schema::{Settings, with_presets};
+use faultscope_lab::{Lab, Variant, liveness_timeout_us};
 use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, Step, StepKind};
 
 use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::{self, AssumptionViolation, is_excused};
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::config_builder::{build_config, nemesis};
-use crate::lab::obligation::waiting_since_us;
-use crate::lab::open_error::OpenError;
-use crate::lab::operation_cost::OperationCost;
-use crate::lab::schema::{Settings, with_presets};
-use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
 
 /// The maximum length of an undecided trial, as a multiple of its original duration.

@@ -3,12 +3,12 @@
 
 use std::fmt::Write;
 
+use faultscope_lab::i18n::{Lang, LocalizedString, fill};
+use faultscope_lab::{Correctness, Lab, LessonSource, PropertyStrings, Variant, liveness_timeout_us};
 use faultscope_sim::{MonitorStatus, PropertyKind, RunSpec};
 
 use crate::analysis::verdict::evaluate_property;
 use crate::analysis::{assumptions, explain};
-use crate::lab::i18n::{Lang, LocalizedString, fill};
-use crate::lab::{Correctness, Lab, LessonSource, PropertyStrings, Variant, liveness_timeout_us};
 use crate::run::lesson::{Lesson, MAX_UNTIL_US, Referee, is_free_action};
 use crate::run::session::Session;
 use crate::strings;

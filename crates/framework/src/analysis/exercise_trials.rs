@@ -5,9 +5,9 @@
 use std::fmt;
 use std::rc::Rc;
 
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::Action;
 
-use crate::lab::i18n::Lang;
 use crate::run::attempt::{Attempt, AttemptState, Report};
 use crate::run::lesson::Exercise;
 use crate::run::lesson_progress::LessonProgress;

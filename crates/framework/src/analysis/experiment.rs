@@ -10,14 +10,14 @@ mod report;
 
 pub use chart::chart;
 pub use estimate::Estimate;
+use faultscope_lab::config_builder::parse_settings;
+use faultscope_lab::experiment::{Experiment, SampleUnit, TrialSample, TrialSeries};
+use faultscope_lab::i18n::{Lang, LocalizedText, unknown_name_message};
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::Settings;
 use faultscope_sim::KeyedRandom;
 pub use report::{ReferencePosition, Report, SeriesReport};
 
-use crate::lab::config_builder::parse_settings;
-use crate::lab::experiment::{Experiment, SampleUnit, TrialSample, TrialSeries};
-use crate::lab::i18n::{Lang, LocalizedText, unknown_name_message};
-use crate::lab::open_error::OpenError;
-use crate::lab::schema::Settings;
 use crate::strings;
 
 /// The maximum number of trials per series.

@@ -19,14 +19,14 @@ pub use counterfactual::CounterfactualEdit;
 use counterfactual::apply_changes;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort_by_key};
+use faultscope_lab::config_builder::validate_actions;
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue};
+use faultscope_lab::{Correctness, Lab, Variant, liveness_timeout_us};
 use faultscope_sim::{Action, Evidence, Run, RunSpec, ScheduledAction};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
 use crate::analysis::verdict::{self, PropertyVerdict};
-use crate::lab::config_builder::validate_actions;
-use crate::lab::schema::{Setting, SettingKind, SettingValue};
-use crate::lab::{Correctness, Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
 
 /// The maximum number of causes reported.

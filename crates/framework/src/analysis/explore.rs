@@ -3,13 +3,13 @@
 //! [`Explorer::run`] explores a batch of states and returns, so the caller can show progress or cancel. It
 //! uses no threads or clocks and works alike in the CLI, tests and a web worker.
 
+use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::{Lab, Variant};
 use faultscope_sim::{
     Bounds, Evidence, IncompleteReason, Progress, PropertyKind, RunSpec, Search, SearchVerdict, Symmetry,
     SymmetryOffReason,
 };
 
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::{Lab, Variant};
 use crate::run::session::{Session, with_display_ids};
 use crate::strings;
 
@@ -183,7 +183,7 @@ impl Explorer {
     }
 }
 
-/// Moves the cursor to where the search of a [scenario](crate::lab::search_scenario) starts: after its last action.
+/// Moves the cursor to where the search of a [scenario](faultscope_lab::search_scenario) starts: after its last action.
 pub fn seek_scenario_start(session: &mut Session) {
     if let Some(at_us) = session.run().actions().last().map(|scheduled| scheduled.time.at_us) {
         session.seek_time(at_us);

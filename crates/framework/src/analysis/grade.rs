@@ -4,13 +4,13 @@
 
 use std::sync::Arc;
 
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::{Lang, LocalizedString, fill};
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::units::format_seconds;
 use faultscope_sim::{Action, Run, RunSpec, SimConfig};
 
 use crate::analysis::counterexample_lessons;
-use crate::lab::Lab;
-use crate::lab::i18n::{Lang, LocalizedString, fill};
-use crate::lab::open_error::OpenError;
-use crate::lab::units::format_seconds;
 use crate::run::lesson::{Exercise, Lesson, LessonError, MAX_UNTIL_STEPS, Player};
 use crate::run::lesson_progress::LessonProgress;
 use crate::run::link;

@@ -11,7 +11,6 @@ pub mod explain;
 pub mod explore;
 pub mod grade;
 pub mod program;
-pub mod random_stream;
 pub mod shrink;
 pub mod statistics;
 pub mod swarm;

@@ -7,6 +7,9 @@ mod plan;
 mod remark;
 mod variation;
 
+use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::operation_cost::OperationCost;
+use faultscope_lab::{Lab, liveness_timeout_us};
 use faultscope_sim::FaultKind;
 
 use self::adversary::Excerpt;
@@ -18,9 +21,6 @@ pub use self::variation::trials;
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
 use crate::analysis::shrink::{MAX_REPLAYS, ShrunkRun};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::operation_cost::OperationCost;
-use crate::lab::{Lab, liveness_timeout_us};
 use crate::strings;
 
 /// The default number of seeds per level.

@@ -9,15 +9,15 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
+use faultscope_lab::SLOW_STEP_COST;
+use faultscope_lab::config_builder::build_config;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::request_liveness::StallReason;
 use faultscope_sim::{Action, LinkSelector, PropertyKind, Run, RunSpec, ScheduledAction, sort_by_time};
 
 use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::check::{Trial, TrialResult};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict, explain_verdict};
-use crate::lab::SLOW_STEP_COST;
-use crate::lab::config_builder::build_config;
-use crate::lab::i18n::Lang;
-use crate::lab::request_liveness::StallReason;
 
 /// The maximum number of replays spent on one counterexample.
 pub const MAX_REPLAYS: u32 = 500;

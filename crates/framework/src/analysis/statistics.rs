@@ -14,7 +14,7 @@ pub struct MessageCounts {
     pub stats: MessageStats,
     /// The number in flight, including duplicates and held or queued messages.
     pub in_flight: u64,
-    /// The colour index (see [`crate::lab::MessageKind::ink`]), or 0 if the lab does not declare the type.
+    /// The colour index (see [`faultscope_lab::MessageKind::ink`]), or 0 if the lab does not declare the type.
     pub color: u8,
 }
 

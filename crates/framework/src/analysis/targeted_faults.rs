@@ -9,15 +9,15 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_lab::config_builder::at;
+use faultscope_lab::random_stream::RandomStream;
+use faultscope_lab::schema::Settings;
+use faultscope_lab::{LabFault, Variant};
 use faultscope_sim::{
     Action, FaultKind, MessageId, Nemesis, Payload, Run, ScheduledAction, SimConfig, Status, Step,
 };
 
 use crate::analysis::assumptions::satisfies_command_constraints;
-use crate::analysis::random_stream::RandomStream;
-use crate::lab::config_builder::at;
-use crate::lab::schema::Settings;
-use crate::lab::{LabFault, Variant};
 
 /// A strategy for timing a run's faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -19,16 +19,16 @@
 //!   assumptions, in a run that the closest correct variant withstands. A `Referee` applies the last two conditions, in
 //!   the page as in `faultscope grade`.
 
+use faultscope_lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_lab::obligation::{stalled_since_us, waiting_since_us};
+use faultscope_lab::request_liveness::{self, StallReason};
+use faultscope_lab::schema::Settings;
+use faultscope_lab::units::format_duration;
+use faultscope_lab::{Lab, Variant, liveness_timeout_us};
 use faultscope_sim::{
     ActiveFault, Evidence, FaultKind, MonitorStatus, Property, PropertyKind, SimState, World,
 };
 
-use crate::lab::i18n::{Lang, LocalizedText, fill};
-use crate::lab::obligation::{stalled_since_us, waiting_since_us};
-use crate::lab::request_liveness::{self, StallReason};
-use crate::lab::schema::Settings;
-use crate::lab::units::format_duration;
-use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
 use crate::strings;
 

@@ -6,11 +6,11 @@ pub mod benchmark;
 
 /// Opens a link to the ball lab, including any comparison.
 #[cfg(test)]
-pub(crate) fn open(link: &str) -> Result<crate::run::session::Session, crate::lab::open_error::OpenError> {
-    let (spec, comparison) = crate::run::comparison::parse_link(link)?;
-    let mut session = crate::run::session::Session::open(&ball::LAB, &spec)?;
-    session.set_comparison(comparison);
-    Ok(session)
+pub(crate) fn open(
+    link: &str,
+) -> Result<crate::run::session::Session, faultscope_lab::open_error::OpenError> {
+    use crate::run::session::Session;
+    Session::from_link(link, &|spec| Session::open(&ball::LAB, spec))
 }
 
 #[cfg(test)]

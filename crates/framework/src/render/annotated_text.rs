@@ -1,10 +1,9 @@
 //! Finds node names and glossary terms in a sentence, and chooses its type size and the colours of its names.
 
 use faultscope_core::NodeId;
+use faultscope_lab::GlossaryEntry;
 use faultscope_scene::theme::{color, contrast, css_variable};
 use faultscope_scene::{ColorToken, Style, Theme};
-
-use crate::lab::GlossaryEntry;
 
 /// The width of about 22 English words, in columns. A Chinese character takes two.
 const MAX_SENTENCE_COLUMNS: usize = 130;
@@ -124,8 +123,9 @@ fn term_at<'a>(text: &'a str, terms: &[GlossaryEntry], at_word_start: bool) -> O
 
 #[cfg(test)]
 mod tests {
+    use faultscope_lab::i18n::LocalizedText;
+
     use super::*;
-    use crate::lab::i18n::LocalizedText;
 
     const TERMS: &[GlossaryEntry] = &[
         GlossaryEntry::new(&["vote", "votes", "选票"], None, LocalizedText::new("", "")),

@@ -1,4 +1,4 @@
-//! Renders the main diagram. The lab draws its nodes and data with [`crate::lab::diagram`]; this module moves
+//! Renders the main diagram. The lab draws its nodes and data with [`faultscope_lab::diagram`]; this module moves
 //! dragged nodes, adds links and partitions, applies a lesson's focus, adds its note, the messages and the selection,
 //! and scales the result.
 
@@ -21,16 +21,18 @@ mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::diagram::{
+    Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE, MIN_WIDE_WIDTH,
+};
+use faultscope_lab::interaction::PlacedHotspot;
+use faultscope_lab::schema::Settings;
+use faultscope_lab::{Lab, Variant};
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Shape, Style};
 use faultscope_sim::SimState;
 pub use legend::{LegendEntry, legend};
 pub use motion::{MOVEMENT_US, Motion, SETTLING_US};
 
-use crate::lab::appearance::{RenderOptions, ScreenClass};
-use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE, MIN_WIDE_WIDTH};
-use crate::lab::interaction::PlacedHotspot;
-use crate::lab::schema::Settings;
-use crate::lab::{Lab, Variant};
 use crate::run::focus::Focus;
 use crate::run::session::{NodeName, Session};
 

@@ -6,9 +6,9 @@
 use std::ops::RangeInclusive;
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{IndexEntry, Step, StepKind};
 
-use crate::lab::i18n::Lang;
 use crate::run::session::{EventRow, Session};
 use crate::strings;
 

@@ -35,6 +35,13 @@ pub use animation::{
     MAX_ANIMATION_FRAMES, Picture, Timeline, animation, lesson_animation,
 };
 use faultscope_core::{NodeId, Outcome, collections};
+use faultscope_lab::Lab;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_lab::impact::ImpactCount;
+use faultscope_lab::linearizability::{CallOutcome, KeyResult, history_event};
+use faultscope_lab::schema::SettingValue;
+use faultscope_lab::units::{format_duration, format_seconds};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_sim::{
     Payload, Property, PropertyKind, REVISION, RunSpec, SentMessage, SimState, Step, StepKind,
@@ -47,13 +54,6 @@ pub use shiviz::{SHIVIZ_EXPRESSION, shiviz};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::Lab;
-use crate::lab::appearance::RenderOptions;
-use crate::lab::i18n::{Lang, LocalizedText, fill};
-use crate::lab::impact::ImpactCount;
-use crate::lab::linearizability::{CallOutcome, KeyResult, history_event};
-use crate::lab::schema::SettingValue;
-use crate::lab::units::{format_duration, format_seconds};
 use crate::render::diagram;
 use crate::render::spacetime::{self, TimeWindow};
 use crate::run::predicate::status_name;

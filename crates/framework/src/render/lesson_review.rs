@@ -1,11 +1,11 @@
 //! Finds what makes the beats of a lesson step hard to follow: too many words, a long event, or a name that the picture
 //! does not show.
 
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_scene::{HitTarget, Scene};
 use faultscope_sim::InFlightMessage;
 
-use crate::lab::appearance::{RenderOptions, ScreenClass};
-use crate::lab::i18n::{Lang, fill};
 use crate::render::diagram::{self, Frame};
 use crate::render::sentence::name_style;
 use crate::run::focus::Focus;

@@ -3,10 +3,10 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
+use faultscope_lab::appearance::{LogCell, MAX_VISIBLE_CELLS};
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::Status;
 
-use crate::lab::appearance::{LogCell, MAX_VISIBLE_CELLS};
-use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
 /// The latest log indices, with one row per server that keeps a log.

@@ -9,11 +9,11 @@
 //! count phase = ready             number of nodes whose field has this value
 //! ```
 
+use faultscope_lab::Variant;
+use faultscope_lab::metric::MetricSpec;
 use faultscope_sim::{Status, World};
 use serde_json::{Map, Value};
 
-use crate::lab::Variant;
-use crate::lab::metric::MetricSpec;
 use crate::run::predicate::value_at;
 use crate::run::session::Session;
 

@@ -1,9 +1,9 @@
 //! Gives the names in the sentences of lessons and the narrator the colours that they have in the diagram.
 
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::{HitTarget, Layer, Mark, Scene, Shape, Style};
 
-use crate::lab::appearance::RenderOptions;
-use crate::lab::i18n::Lang;
 use crate::render::diagram::{self, PREVIEW_LAYOUT_SIZE};
 use crate::run::lesson::PlayedBeat;
 use crate::run::lesson::narrator::{Commentary, Stage};

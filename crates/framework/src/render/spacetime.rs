@@ -20,6 +20,8 @@ mod panel;
 
 pub use cone::{CausalCone, cone, describe_cone};
 pub use density::{MessageDensity, density, sampled};
+use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::units::{format_millis, round_up};
 use faultscope_scene::Scene;
 pub use frontier::{CrossingMessage, CutFrontier, CutState};
 pub use lane_layout::{LaneLayout, LanePlacement, LaneRow, THIN_LANE_HEIGHT, place_lanes, total_height};
@@ -31,8 +33,6 @@ pub use model::{
 pub use navigation::{adjacent_step, nearest_step, receiving_step, sending_step};
 pub use panel::{PanelContent, PanelOptions, draw_frontier, panel};
 
-use crate::lab::i18n::{Lang, fill};
-use crate::lab::units::{format_millis, round_up};
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 use crate::strings;

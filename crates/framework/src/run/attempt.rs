@@ -20,12 +20,12 @@ mod search;
 use std::rc::Rc;
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::ScheduledAction;
 use feedback::Feedback;
 pub use feedback::Report;
 use forecast::{Forecast, Outcome, Plan};
 
-use crate::lab::i18n::Lang;
 use crate::run::lesson::{Exercise, GoalStatus};
 use crate::run::lesson_progress::LessonProgress;
 use crate::run::pacing::{CursorTransition, MAX_STEPS_PER_FRAME, Pace};

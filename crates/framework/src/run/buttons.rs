@@ -4,10 +4,10 @@
 //! for the first step after which it has some. They become ordinary actions of the run, so a link does not depend on
 //! when the press was made.
 
+use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::{Action, SimState};
 
-use crate::lab::control::{Control, ControlKind};
-use crate::lab::liveness_timeout_us;
 use crate::run::session::{CursorPosition, Session};
 
 /// The maximum number of steps for which a press waits.

@@ -8,9 +8,9 @@
 
 use std::fmt::{self, Display};
 
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::RunSpec;
 
-use crate::lab::open_error::OpenError;
 use crate::run::{lesson_link, link};
 
 /// The separator between the first run and the comparison. It never occurs in a run spec.

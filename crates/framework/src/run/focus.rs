@@ -1,11 +1,10 @@
 //! The messages and nodes to which a lesson step draws attention. Pacing and the diagram both follow it.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Variant;
+use faultscope_lab::diagram::MessageStyle;
+use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_sim::{InFlightMessage, World};
-
-use crate::lab::Variant;
-use crate::lab::diagram::MessageStyle;
-use crate::lab::i18n::{Lang, LocalizedString};
 
 /// Overrides of a lab's division into foreground and background, and what a beat lights, hides and annotates. The
 /// default overrides nothing.
@@ -21,7 +20,7 @@ pub struct Focus {
     pub highlighted_nodes: Vec<NodeId>,
     /// The lit nodes. If any node, part or message type is lit, everything else is dimmed.
     pub lit_nodes: Vec<NodeId>,
-    /// The lit [parts](crate::lab::diagram::parts). If nodes are lit too, those of other nodes stay dimmed.
+    /// The lit [parts](faultscope_lab::diagram::parts). If nodes are lit too, those of other nodes stay dimmed.
     pub lit_parts: Vec<String>,
     /// The lit message types, which are foreground. One message of each is labelled.
     pub lit_types: Vec<String>,

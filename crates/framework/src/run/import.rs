@@ -3,10 +3,10 @@
 //! A run file holds the spec as one line of UTF-8. Parsing is lenient: it accepts a byte order mark, any line
 //! endings, lines wrapped by a mail client, a leading `#` and a full URL.
 
+use faultscope_lab::i18n::{Lang, LocalizedText, excerpt, fill};
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::MAX_SPEC_BYTES;
 
-use crate::lab::i18n::{Lang, LocalizedText, excerpt, fill};
-use crate::lab::open_error::OpenError;
 use crate::run::lesson::{Lesson, LessonError};
 use crate::run::lesson_link;
 use crate::strings;

@@ -72,7 +72,7 @@
 //! - `highlight n3`: highlights one or more space-separated nodes.
 //! - `watch TYPE…` and `ignore TYPE_OR_NODE…`: move messages to the foreground or the background. See
 //!   [`Focus`](crate::run::focus::Focus).
-//! - `mask n1 logs verdicts`: hides nodes' labels, [parts](crate::lab::diagram::parts) and verdicts until the step's
+//! - `mask n1 logs verdicts`: hides nodes' labels, [parts](faultscope_lab::diagram::parts) and verdicts until the step's
 //!   question is answered. A step without `beat` that masks only nodes, or has no `mask`, also masks `answers`.
 //! - `pace slow`, `pace quick` or `pace instant`: adjusts the time that [pacing](crate::run::pacing) gives the
 //!   step.
@@ -92,7 +92,7 @@
 //!   buttons, a clause on where the goal stands, the reason why an attempt failed, and a hint. In a `miss`, `$MOVED`
 //!   and `{MOVED}` are the node of the reader's last move. `dead-end PREDICATE` is a `miss` from which no move reaches
 //!   the goal.
-//! - `hide-diagram`: shows only the on-call [console](crate::lab::on_call_console::OnCallConsole) instead of
+//! - `hide-diagram`: shows only the on-call [console](faultscope_lab::on_call_console::OnCallConsole) instead of
 //!   the diagram, until the goal is reached or the reader gives up.
 //!
 //! An `until` fails the lesson after 60 s of virtual time or 200,000 steps.
@@ -117,21 +117,20 @@ pub mod sentence;
 mod step_focus;
 mod syntax;
 
-use faultscope_core::NodeId;
-use faultscope_sim::ParseErrorKind;
-
-use crate::lab::i18n::{self, Lang, fill, unknown_name_message};
-use crate::lab::open_error::OpenError;
-use crate::run::predicate::{ParsePredicateError, RenamedField};
-use crate::strings;
-
 pub use draft::{Caption, Draft};
 pub use exercise::{Button, ButtonGroup, Exercise};
 pub(crate) use exercise::{SolutionMove, has_effect};
+use faultscope_core::NodeId;
+use faultscope_lab::i18n::{self, Lang, fill, unknown_name_message};
+use faultscope_lab::open_error::OpenError;
+use faultscope_sim::ParseErrorKind;
 pub use miss::Miss;
 pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Offer, Question, Referee};
 pub use numerals::{UncheckedNumeral, unchecked_numerals};
 pub use player::{LessonClip, PlayedBeat, Player};
+
+use crate::run::predicate::{ParsePredicateError, RenamedField};
+use crate::strings;
 
 /// The maximum size of a lesson file, in bytes.
 pub const MAX_LESSON_BYTES: usize = 128 * 1024;
@@ -262,8 +261,8 @@ impl LessonErrorKind {
             }
             Self::Missing("text:") => strings::LESSON_NO_TEXT.get(lang).to_owned(),
             Self::Missing(what) => fill!(strings::LESSON_MISSING, lang, what),
-            Self::Repeated(word) => fill!(strings::SYNTAX_DUPLICATE, lang, word),
-            Self::Syntax(syntax) => fill!(strings::SYNTAX_EXPECTED, lang, form = syntax),
+            Self::Repeated(word) => fill!(i18n::SYNTAX_DUPLICATE, lang, word),
+            Self::Syntax(syntax) => fill!(i18n::SYNTAX_EXPECTED, lang, form = syntax),
             Self::Indentation => strings::LESSON_INDENTATION.get(lang).to_owned(),
             Self::Options => strings::LESSON_INVALID_QUESTION.get(lang).to_owned(),
             Self::UnknownName(name) => fill!(strings::LESSON_UNBOUND_NAME, lang, name),

@@ -5,11 +5,11 @@
 //! Rendering is left to the page.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Lab;
+use faultscope_lab::diagram::parts;
+use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_sim::RunSpec;
 
-use crate::lab::Lab;
-use crate::lab::diagram::parts;
-use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::lesson::{Exercise, Goal, GoalStatus, Lesson, LessonError, Player, Question, Referee};
 use crate::run::playback::{CursorTransition, Pace};
 use crate::run::session::{CursorPosition, Session};

@@ -27,9 +27,9 @@
 //! | A hand-in that a learning platform stores | JSON, compressed with zlib, then base64url | `faultscope_assignment` |
 
 use data_encoding::BASE64URL_NOPAD;
+use faultscope_lab::open_error::{LinkError, OpenError};
 use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, hash_text};
 
-use crate::lab::open_error::{LinkError, OpenError};
 use crate::run::lesson_link;
 
 /// The maximum length of an uncompressed link, in characters.

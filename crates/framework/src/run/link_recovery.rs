@@ -1,6 +1,7 @@
 //! Recovery from damaged links: opens the valid parts and reports the rest.
 
-use crate::lab::open_error::OpenError;
+use faultscope_lab::open_error::OpenError;
+
 use crate::run::link;
 
 /// The maximum number of fields dropped from one link.

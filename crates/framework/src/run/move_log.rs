@@ -4,9 +4,9 @@
 //! Each move remembers the actions that had been applied when it was complete. It counts only while the run still starts
 //! with these and the cursor is past it, so undo, branches and time travel need no bookkeeping.
 
+use faultscope_lab::i18n::LocalizedText;
 use faultscope_sim::ScheduledAction;
 
-use crate::lab::i18n::LocalizedText;
 use crate::run::session::Session;
 
 /// The key of a [`MoveKind::Change`] of the variant.

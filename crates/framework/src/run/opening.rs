@@ -3,10 +3,10 @@
 //! At the start of a run nothing has happened: there is no leader, logs are empty and queues have no load. The page
 //! therefore skips a warm-up. The moment is an ordinary step of the run, so it can be linked to and rewound from.
 
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::RunSpec;
 
-use crate::lab::Lab;
-use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
 /// The virtual time that is skipped, in microseconds.

@@ -3,7 +3,8 @@
 //! Every automatic cursor movement is a target here: continuous play, loading a link, scrubbing, running to a
 //! condition and an animated [`CursorTransition`]. The caller supplies elapsed time, so no clock is read.
 
-use crate::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
+
 use crate::run::pacing::{self, FastForward, Subject};
 pub use crate::run::pacing::{CursorTransition, MAX_STEPS_PER_FRAME, Pace};
 use crate::run::session::{CursorPosition, ForwardSearch, Session};

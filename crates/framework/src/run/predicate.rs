@@ -7,7 +7,7 @@
 //! ```text
 //! n3.role = leader              a state field, with = != < <= > >=; `status` is up, paused, down or absent
 //! any.log.len >= 2              a path of keys, zero-based indices, `last` and `len`
-//! run.missing_keys = 0          a figure of the whole run; see [`LabView::summary`](crate::lab::view::LabView::summary)
+//! run.missing_keys = 0          a figure of the whole run; see [`LabView::summary`](faultscope_lab::view::LabView::summary)
 //! setting.servers >= 5          the value of a setting
 //! count role = leader >= 2      the number of servers whose field matches
 //! time >= 500ms                 virtual time in us, ms, s or bare microseconds
@@ -33,14 +33,14 @@ mod query;
 use std::cell::{OnceCell, RefCell};
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::schema::{SettingValue, Settings};
+use faultscope_lab::units::parse_duration_us;
+use faultscope_lab::{Lab, Variant, liveness_timeout_us, obligation};
 use faultscope_sim::{MonitorStatus, Node, Payload, PropertyKind, SimState, Status, Step, StepKind, World};
 use serde_json::{Map, Value};
 
 pub(crate) use self::query::Query;
-use crate::lab::i18n::Lang;
-use crate::lab::schema::{SettingValue, Settings};
-use crate::lab::units::parse_duration_us;
-use crate::lab::{Lab, Variant, liveness_timeout_us, obligation};
 use crate::strings;
 
 /// The word that selects the lab's summary instead of a node.

@@ -15,32 +15,31 @@ mod run_until;
 use std::sync::Arc;
 
 use branch_state::BranchState;
-pub use branch_state::CursorPosition;
 use branches::BranchTree;
 pub use branches::{
     BranchComparison, BranchId, BranchInfo, ComparedBranch, MAX_BRANCH_NAME_CHARS, MAX_BRANCHES, SavedBranch,
 };
 use faultscope_core::NodeId;
+use faultscope_lab::config_builder::{
+    ResolvedSpec, changed_settings, overridden_settings, resolve, validate_action, validate_actions,
+};
+pub use faultscope_lab::cursor::CursorPosition;
+use faultscope_lab::i18n::{self, Lang, LocalizedText, fill};
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::{Setting, Settings};
+use faultscope_lab::units::format_seconds;
+use faultscope_lab::{Lab, SLOW_STEP_COST, Variant, VariantTraits};
 use faultscope_sim::{
     MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
 pub(crate) use moves::join_moves;
 pub(crate) use node_names::push_name;
-pub use node_names::{NodeName, node_name, with_display_ids};
+pub use node_names::{NodeName, with_display_ids};
 pub use node_roles::NodeRoles;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 use serde_json::Value;
 
-use crate::lab::config_builder::{
-    build_config, is_inapplicable_setting, overridden_settings, parse_settings, validate_action,
-    validate_actions,
-};
-use crate::lab::i18n::{self, Lang, LocalizedText, fill};
-use crate::lab::open_error::OpenError;
-use crate::lab::schema::{Setting, Settings, with_presets};
-use crate::lab::units::format_seconds;
-use crate::lab::{Lab, SLOW_STEP_COST, Variant, VariantTraits};
 use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::focus::Focus;
 use crate::run::{lesson_link, link};
@@ -181,6 +180,20 @@ impl Session {
         Ok(session)
     }
 
+    /// Parses a plain or compressed link, opens its run with `open`, and sets its comparison, if any.
+    ///
+    /// # Errors
+    /// Returns [`OpenError`] if the link is malformed, or if `open` fails.
+    pub fn from_link(
+        link: &str,
+        open: &dyn Fn(&RunSpec) -> Result<Self, OpenError>,
+    ) -> Result<Self, OpenError> {
+        let (spec, comparison) = comparison::parse_link(link)?;
+        let mut session = open(&spec)?;
+        session.set_comparison(comparison);
+        Ok(session)
+    }
+
     /// Opens a run spec for display, simulating only the first chunk so that the page stays responsive.
     ///
     /// Applies [`Session::prepare_for_display`]. Call [`Session::continue_loading`] to load the rest.
@@ -208,27 +221,8 @@ impl Session {
 
     /// Like [`Session::at_start`], but does not need the [run's file](Settings::needs_file). No step may then be simulated.
     fn create(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
-        if spec.lab != lab.id {
-            return Err(OpenError::UnknownLab(spec.lab.clone(), vec![lab.id]));
-        }
-        let variant = lab.variant(&spec.variant).ok_or_else(|| {
-            let known = lab.variants.iter().map(|variant| variant.info().id).collect();
-            OpenError::UnknownVariant(spec.variant.clone(), known)
-        })?;
-        if variant.pending_code().is_some() {
-            return Err(OpenError::MissingCode(variant.info().id));
-        }
-        let mut schema = variant.settings();
-        let (applicable, inapplicable): (Vec<_>, Vec<_>) =
-            spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));
-        let pairs = || applicable.iter().map(|(key, value)| (&**key, &**value));
-        let mut settings = parse_settings(&schema, pairs())?;
-        if let presets @ [_, ..] = variant.selected_presets(&settings) {
-            schema = with_presets(schema, presets);
-            settings = parse_settings(&schema, pairs())?;
-        }
-        let config = build_config(variant, &settings, spec.seed, spec.manual);
-        validate_actions(&config, &spec.actions)?;
+        let ResolvedSpec { variant, schema, settings, given_keys, inapplicable_keys, config } =
+            resolve(lab, spec)?;
         let cursor = spec.cursor.unwrap_or(0);
         if cursor > MAX_LINK_CURSOR {
             return Err(OpenError::CursorTooFar(MAX_LINK_CURSOR));
@@ -238,7 +232,7 @@ impl Session {
             variant,
             settings,
             schema,
-            given_keys: applicable.into_iter().map(|(key, _)| key).collect(),
+            given_keys,
             seed: spec.seed,
             manual: spec.manual,
             active: BranchState::new(Run::with_recorder(
@@ -261,9 +255,9 @@ impl Session {
             }),
             has_changed_behavior: false,
             hides_verdicts: false,
-            events: inapplicable
+            events: inapplicable_keys
                 .into_iter()
-                .map(|(key, _)| SessionEvent::InapplicableSetting(key, variant.info().id))
+                .map(|key| SessionEvent::InapplicableSetting(key, variant.info().id))
                 .collect(),
         })
     }
@@ -527,13 +521,9 @@ impl Session {
 
     /// Returns a run spec that opens at the start of the run.
     pub fn spec_without_cursor(&self) -> RunSpec {
-        let changed = self.schema.iter().filter_map(|setting| {
-            let value = self.settings.get(setting.key)?;
-            (value != setting.default_value()).then(|| (setting.key.to_owned(), value.to_string()))
-        });
         RunSpec {
             seed: self.seed,
-            settings: changed.collect(),
+            settings: changed_settings(&self.schema, &self.settings),
             manual: self.manual,
             actions: self.run().actions().to_vec(),
             ..RunSpec::new(self.lab.id, self.variant.info().id)

@@ -10,7 +10,7 @@ use crate::Entry;
 pub(super) fn generate(file: &str, block: &Entry<'_>) -> Result<String, CodegenError> {
     let (name, enum_name, mut extra_param) = match block.rest.split_whitespace().collect::<Vec<_>>()[..] {
         [name, enum_name] => (name, enum_name, ""),
-        [name, enum_name, "lang"] => (name, enum_name, ", _: faultscope_framework::lab::i18n::Lang"),
+        [name, enum_name, "lang"] => (name, enum_name, ", _: faultscope_lab::i18n::Lang"),
         _ => return Err(CodegenError::new(block.line, "expected format NAME TYPE")),
     };
     let mut arms = String::new();
@@ -26,7 +26,7 @@ pub(super) fn generate(file: &str, block: &Entry<'_>) -> Result<String, CodegenE
             _ => format!("{:?}", templates[0]),
         };
         extra_param = match labels {
-            LANGUAGES => ", lang: faultscope_framework::lab::i18n::Lang",
+            LANGUAGES => ", lang: faultscope_lab::i18n::Lang",
             LENGTHS => ", verbose: bool",
             _ => extra_param,
         };
@@ -36,7 +36,7 @@ pub(super) fn generate(file: &str, block: &Entry<'_>) -> Result<String, CodegenE
         let placeholders: String =
             placeholders.arguments.iter().map(|(_, value)| format!("{location}{value},\n")).collect();
         arms += &format!(
-            "{location}{pattern} =>\nfaultscope_framework::lab::i18n::fill({template}, &[\n{placeholders}]),\n"
+            "{location}{pattern} =>\nfaultscope_lab::i18n::fill({template}, &[\n{placeholders}]),\n"
         );
     }
     let location = location_comment(file, block);
@@ -127,7 +127,7 @@ impl Placeholders<'_> {
         let list: String = placeholders.arguments.into_iter().map(|(_, value)| value + ", ").collect();
         self.variables.append(&mut placeholders.variables);
         format!(
-            "{name}.as_ref().map_or_else(|| {none:?}.to_owned(), |{name}| faultscope_framework::lab::i18n::fill({template:?}, &[{list}]))"
+            "{name}.as_ref().map_or_else(|| {none:?}.to_owned(), |{name}| faultscope_lab::i18n::fill({template:?}, &[{list}]))"
         )
     }
 }

@@ -38,7 +38,7 @@ pub(super) fn stall_reason(
     constant: &str,
     location: &str,
 ) -> Result<String, CodegenError> {
-    const REASON: &str = "faultscope_framework::lab::request_liveness::StallReason";
+    const REASON: &str = "faultscope_lab::request_liveness::StallReason";
     let TemplateStruct { definition, self_type, values, .. } = TemplateStruct::new(entry, constant)?;
     let text = text_expr(entry)?;
     Ok(format!(
@@ -94,7 +94,7 @@ pub(super) fn rule_heading(entry: &Entry<'_>) -> Result<(String, String), Codege
 /// Generates a constant that fails to evaluate unless the `rule` blocks are exactly the rules of the enums that the
 /// `rules` blocks name.
 pub(super) fn rule_check(file: &str, entries: &[Entry<'_>]) -> Result<String, CodegenError> {
-    const FIRST_UNLISTED: &str = "faultscope_framework::lab::names::first_unlisted";
+    const FIRST_UNLISTED: &str = "faultscope_lab::names::first_unlisted";
     let blocks = |keyword| entries.iter().filter(move |entry| entry.keyword == keyword);
     if blocks("rules").next().is_none() {
         let message = "name the protocol's enum of rules in a block `rules TYPE`";

@@ -4,7 +4,7 @@ use super::error::CodegenError;
 use super::text::{child, heading, id_and_constant, location_comment, required_child, text_expr, text_exprs};
 use crate::Entry;
 
-pub(super) const SCHEMA: &str = "faultscope_framework::lab::schema";
+pub(super) const SCHEMA: &str = "faultscope_lab::schema";
 /// The keyword that leaves a setting or command out of the generated list.
 pub(super) const UNLISTED: &str = "unlisted";
 const INTEGER_TYPES: &[&str] = &["u8", "u16", "u32", "u64", "i32"];
@@ -140,7 +140,7 @@ fn choice(entry: &Entry<'_>, name: &str, strings: &str, location: &str) -> Resul
         }
     };
     Ok(format!(
-        "{own_enum}{location}faultscope_framework::choice_setting! {{ \
+        "{own_enum}{location}faultscope_lab::choice_setting! {{ \
          pub(crate) const {name}: {type_name}Setting for {value_type} = {strings}; default {}; {options}}}\n",
         default.unwrap_or_default()
     ))
@@ -170,10 +170,7 @@ mod tests {
     fn declaration_gives_type_bounds_and_default() {
         for (children, part) in [
             ("  type u16 1..=9\n  default 3\n  at-most nodes", "Count, 1..=9, 3).at_most(NODES);"),
-            (
-                "  type duration 0..\n  default 5",
-                "Micros, 0..=faultscope_framework::lab::schema::MAX_DURATION_US, 5)",
-            ),
+            ("  type duration 0..\n  default 5", "Micros, 0..=faultscope_lab::schema::MAX_DURATION_US, 5)"),
             ("  type bool\n  option big true  en: big  zh: 大", "for bool"),
             ("  option very-big  en: big  zh: 大", "default Size::VeryBig;"),
         ] {

@@ -11,7 +11,7 @@ const ALL: &[&str] = &["all:"];
 /// The keyword that exempts placeholders from appearing in every language.
 pub(super) const OPTIONAL: &str = "optional";
 
-pub(crate) const TEXT_TYPE: &str = "faultscope_framework::lab::i18n::LocalizedText";
+pub(crate) const TEXT_TYPE: &str = "faultscope_lab::i18n::LocalizedText";
 
 pub(super) fn child<'e, 'a>(block: &'e Entry<'a>, word: &str) -> Option<&'e Entry<'a>> {
     block.children.iter().find(|child| child.keyword == word)

@@ -5,6 +5,6 @@ use faultscope_protocol::coordination::{Message, Note, OpError, OpResult, Watche
 include!(concat!(env!("OUT_DIR"), "/coordination/coordination.rs"));
 
 /// Returns the last segment of a znode path.
-pub(crate) fn last_part(path: &str) -> &str {
+pub fn last_part(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }

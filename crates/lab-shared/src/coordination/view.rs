@@ -1,7 +1,7 @@
 //! The diagram and inspector fields of the coordination service. The diagram shows a queue of znodes with
 //! their watches and sessions, above the servers that store it.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination::{
     Client, ClientOperation, Message, OpResult, Role, Server, SessionId, SessionState, State, Znode,
 };
@@ -14,21 +14,21 @@ use super::strings::{self, last_part};
 const MIN_ZNODE_PITCH: f64 = 26.0;
 
 /// A product's words for what the diagram shows.
-pub(crate) struct Terms {
+pub struct Terms {
     /// The product's name.
-    pub(crate) product: &'static str,
+    pub product: &'static str,
     /// The status of the server that answers clients.
-    pub(crate) serving: LocalizedText,
+    pub serving: LocalizedText,
     /// The warning that no server does.
-    pub(crate) unavailable: LocalizedText,
+    pub unavailable: LocalizedText,
     /// The placeholder for an empty queue.
-    pub(crate) empty: LocalizedText,
+    pub empty: LocalizedText,
     /// The label of an entry without a sequence number, which may contain `{znode}` and `{owner}`.
-    pub(crate) entry: LocalizedText,
+    pub entry: LocalizedText,
 }
 
 /// ZooKeeper's terms.
-pub(crate) const ZOOKEEPER: Terms = Terms {
+pub const ZOOKEEPER: Terms = Terms {
     product: "ZooKeeper",
     serving: strings::SERVING,
     unavailable: strings::UNAVAILABLE,
@@ -37,32 +37,33 @@ pub(crate) const ZOOKEEPER: Terms = Terms {
 };
 
 /// The state of a coordination service and its clients, supplied by the lab that embeds it.
-pub(crate) struct Ensemble<'a> {
+pub struct Ensemble<'a> {
     /// The words of the product that the service models.
-    pub(crate) terms: &'a Terms,
+    pub terms: &'a Terms,
     /// The path of the znode whose children form the queue.
-    pub(crate) root: &'a str,
+    pub root: &'a str,
     /// Each server, with its state if it is running.
-    pub(crate) servers: Vec<(&'a Node, Option<&'a Server>)>,
+    pub servers: Vec<(&'a Node, Option<&'a Server>)>,
     /// The running clients.
-    pub(crate) clients: Vec<(NodeId, &'a Client)>,
+    pub clients: Vec<(NodeId, &'a Client)>,
     /// The newest committed state, if any server has one.
-    pub(crate) state: Option<&'a State>,
+    pub state: Option<&'a State>,
     /// Returns a client's colour.
-    pub(crate) tint: &'a dyn Fn(NodeId) -> Tint,
+    pub tint: &'a dyn Fn(NodeId) -> Tint,
     /// Serialises the host protocol's timer for a session, which identifies it among the armed timers.
-    pub(crate) session_timer: fn(SessionId) -> Value,
+    pub session_timer: fn(SessionId) -> Value,
 }
 
 /// A znode in the queue.
-pub(crate) struct QueuedZnode<'a> {
+pub struct QueuedZnode<'a> {
     path: String,
-    pub(crate) owner: NodeId,
+    /// The client whose session created the znode.
+    pub owner: NodeId,
     znode: &'a Znode,
 }
 
 /// Returns the children of `root` in order of creation.
-pub(crate) fn queue<'a>(state: &'a State, root: &str) -> Vec<QueuedZnode<'a>> {
+pub fn queue<'a>(state: &'a State, root: &str) -> Vec<QueuedZnode<'a>> {
     let entry = |name: String| {
         let path = format!("{root}/{name}");
         let znode = state.znodes.get(&path)?;
@@ -78,20 +79,20 @@ pub(crate) fn queue<'a>(state: &'a State, root: &str) -> Vec<QueuedZnode<'a>> {
 }
 
 /// Returns a znode's short name: `#3` if it is sequential, and otherwise its last segment.
-pub(crate) fn znode_label(path: &str) -> String {
+pub fn znode_label(path: &str) -> String {
     let number = path.rsplit('_').next().and_then(|digits| digits.parse::<u32>().ok());
     number.map_or_else(|| last_part(path).to_owned(), |number| format!("#{number}"))
 }
 
 /// Returns the time left on a timer, in microseconds and as a fraction of its duration.
-pub(crate) fn time_left(timer: &ArmedTimer, now_us: u64) -> (u64, f64) {
+pub fn time_left(timer: &ArmedTimer, now_us: u64) -> (u64, f64) {
     let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
     let left_us = timer.fires_us.saturating_sub(now_us).min(total_us);
     (left_us, left_us as f64 / total_us as f64)
 }
 
 /// Summarises a server. `leader` is the product's term for the leader role, such as Chubby's "master".
-pub(crate) fn server_appearance(server: &Server, leader: LocalizedText, lang: Lang) -> NodeAppearance {
+pub fn server_appearance(server: &Server, leader: LocalizedText, lang: Lang) -> NodeAppearance {
     let (role, outline) = match &server.role {
         Role::Leader(state) if state.is_established => (leader, Outline::Plain),
         Role::Leader(_) | Role::Candidate(_) => (strings::ELECTING, Outline::Tentative),
@@ -101,7 +102,7 @@ pub(crate) fn server_appearance(server: &Server, leader: LocalizedText, lang: La
 }
 
 /// Styles a message. Only requests, responses and notifications about znodes are in the foreground.
-pub(crate) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
+pub fn message_style(message: &Message, lang: Lang) -> MessageStyle {
     let with_znode = |label: &str, path: &str| {
         MessageStyle::labeled(label).with_payload(Chip::new(znode_label(path), Tint::Neutral))
     };
@@ -130,7 +131,7 @@ pub(crate) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
 impl Ensemble<'_> {
     /// Draws the service in `rect`, which should be at least 104 px high, and returns the free area before the
     /// head of the queue.
-    pub(crate) fn draw(&self, diagram: &mut Diagram<'_>, rect: Rect) -> Rect {
+    pub fn draw(&self, diagram: &mut Diagram<'_>, rect: Rect) -> Rect {
         let title = format!("{} {}", self.terms.product, self.root);
         let mut inside = diagram.widgets(None).zone(rect, &title, Tint::Neutral);
         if self.leader().is_none() {
@@ -259,7 +260,7 @@ fn draw_watch(widgets: &mut WidgetPainter<'_>, from: Point, to: Point, max_rise:
 }
 
 /// Serialises a server. The znodes come from its accepted state, so changes after `committed` may be rolled back.
-pub(crate) fn server_state(server: &Server) -> Value {
+pub fn server_state(server: &Server) -> Value {
     let role = match &server.role {
         Role::Follower => "follower",
         Role::Candidate(_) => "candidate",
@@ -288,7 +289,7 @@ pub(crate) fn server_state(server: &Server) -> Value {
 }
 
 /// Serialises a client, for merging into its host node's state.
-pub(crate) fn client_state(client: &Client) -> Value {
+pub fn client_state(client: &Client) -> Value {
     let (session, is_confirmed) = match client.session_state {
         SessionState::Opening { .. } => (None, false),
         SessionState::Open { session, in_doubt } => (Some(session), !in_doubt),

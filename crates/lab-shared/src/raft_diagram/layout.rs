@@ -3,9 +3,9 @@
 //! The layout depends only on the size of the diagram and of the cluster, so nothing moves during a run. Where the
 //! panels are too small for logs, or the logs are to be compared, those form a table instead.
 
-use faultscope_framework::lab::diagram::Seats;
-use faultscope_framework::lab::diagram::layout::largest_part_outside;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::Seats;
+use faultscope_lab::diagram::layout::largest_part_outside;
+use faultscope_lab::prelude::*;
 
 use super::values::Cluster;
 

@@ -1,6 +1,6 @@
 //! Draws the servers' logs, which all show the same indexes: beside each server, or as the rows of a table.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::layout::{HEADING_HEIGHT, Layout};
 use super::strings;

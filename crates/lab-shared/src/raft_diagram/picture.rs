@@ -1,7 +1,7 @@
 //! Draws one frame: the disc on which the servers stand, each server with its panel, and the clients.
 
-use faultscope_framework::lab::diagram::Seats;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::Seats;
+use faultscope_lab::prelude::*;
 
 use super::layout::{Layout, OVERHANG};
 use super::log::Logs;
@@ -22,7 +22,7 @@ struct Picture<'a> {
 }
 
 /// Draws a cluster. Returns, for each server, the unused part of its panel and the alignment of text in it.
-pub(crate) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anchor)> {
+pub fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anchor)> {
     let layout = Layout::new(cluster, diagram.area());
     let picture = Picture { cluster, logs: Logs::new(cluster, &layout, diagram), layout };
     picture.draw_disc(diagram);

@@ -1,7 +1,7 @@
 //! Draws a tally as seats, which fill up to the outline of a majority.
 
-use faultscope_framework::lab::diagram::Seats;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::Seats;
+use faultscope_lab::prelude::*;
 
 use super::values::{Electorate, Server, Tally};
 

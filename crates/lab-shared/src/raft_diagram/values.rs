@@ -1,60 +1,74 @@
 //! The values from which one frame is drawn.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::strings;
 
 /// Everything that one frame shows, apart from messages and partitions.
-pub(crate) struct Cluster<'a> {
+pub struct Cluster<'a> {
     /// The servers, clockwise from the top.
-    pub(crate) servers: &'a [Server],
+    pub servers: &'a [Server],
     /// The number of servers that the run began with.
-    pub(crate) initial_servers: usize,
+    pub initial_servers: usize,
     /// The largest number of seats that a tally can have during the run.
-    pub(crate) max_seats: usize,
+    pub max_seats: usize,
     /// Each client, and its latest request.
-    pub(crate) clients: &'a [(NodeId, Option<Remark>)],
-    pub(crate) table: Table<'a>,
+    pub clients: &'a [(NodeId, Option<Remark>)],
+    /// The table of logs.
+    pub table: Table<'a>,
     /// Returns the entry of the server with this position in `servers` at a log index. It is called only for the
     /// newest and the visible entries.
-    pub(crate) entry: &'a dyn Fn(usize, u64) -> Option<Chip>,
+    pub entry: &'a dyn Fn(usize, u64) -> Option<Chip>,
     /// A log index that must be visible, even if the newest then are not.
-    pub(crate) pinned_index: Option<u64>,
+    pub pinned_index: Option<u64>,
 }
 
 /// The table of logs, which replaces the logs beside the servers.
-pub(crate) struct Table<'a> {
+pub struct Table<'a> {
     /// Whether it is used even if the logs fit beside the servers.
-    pub(crate) is_preferred: bool,
+    pub is_preferred: bool,
     /// The text above it, which may be empty. A table with a title is drawn even before the first entry.
-    pub(crate) title: &'a str,
+    pub title: &'a str,
     /// The positions of the servers that have a row. Their number determines the layout.
-    pub(crate) rows: Vec<usize>,
+    pub rows: Vec<usize>,
 }
 
 /// What is shown of one server.
-pub(crate) struct Server {
-    pub(crate) id: NodeId,
+pub struct Server {
+    /// The server's id.
+    pub id: NodeId,
     /// The name in seats and in the table.
-    pub(crate) name: String,
-    pub(crate) zone: u16,
-    pub(crate) term: Option<u64>,
-    pub(crate) role: Option<Role>,
-    pub(crate) timer: Option<Timer>,
-    pub(crate) log: Log,
+    pub name: String,
+    /// The zone in which it runs.
+    pub zone: u16,
+    /// Its current term, if known.
+    pub term: Option<u64>,
+    /// Its role, if known.
+    pub role: Option<Role>,
+    /// Its election timer, if that is armed.
+    pub timer: Option<Timer>,
+    /// The extent of its log.
+    pub log: Log,
     /// The tally that is in view. Its seats replace a leader's crown unless they fit in its panel.
-    pub(crate) tally: Option<Tally>,
-    pub(crate) remark: Option<Remark>,
+    pub tally: Option<Tally>,
+    /// The text beside it.
+    pub remark: Option<Remark>,
 }
 
 /// A server's role, or the fault that keeps it from having one.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Role {
+pub enum Role {
+    /// It accepts a leader's entries.
     Follower,
+    /// It asks whether it could win an election.
     PreCandidate,
+    /// It asks for votes.
     Candidate,
+    /// It has won the election of its term.
     Leader,
+    /// It is paused.
     Frozen,
+    /// It is down.
     Crashed,
     /// Its program has failed.
     Stopped,
@@ -62,7 +76,7 @@ pub(crate) enum Role {
 
 impl Role {
     /// Returns `role` unless the node's status overrides it.
-    pub(crate) const fn unless_faulty(role: Option<Self>, status: Status) -> Option<Self> {
+    pub const fn unless_faulty(role: Option<Self>, status: Status) -> Option<Self> {
         match status {
             Status::Up => role,
             Status::Paused => Some(Self::Frozen),
@@ -71,7 +85,8 @@ impl Role {
         }
     }
 
-    pub(crate) const fn title(self) -> LocalizedText {
+    /// Returns the display name.
+    pub const fn title(self) -> LocalizedText {
         match self {
             Self::Follower => strings::FOLLOWER,
             Self::PreCandidate => strings::PRECANDIDATE,
@@ -83,7 +98,8 @@ impl Role {
         }
     }
 
-    pub(crate) const fn outline(self) -> Outline {
+    /// Returns the outline of the server's disc.
+    pub const fn outline(self) -> Outline {
         match self {
             Self::Leader => Outline::Thick,
             Self::PreCandidate | Self::Candidate => Outline::Tentative,
@@ -94,53 +110,59 @@ impl Role {
 
 /// An election timer, in fractions of its timeout.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Timer {
-    pub(crate) remaining: f64,
+pub struct Timer {
+    /// What is left of the timeout, from 0 to 1.
+    pub remaining: f64,
     /// What was left of the previous timeout, if a leader's message reset it.
-    pub(crate) refilled_from: Option<f64>,
+    pub refilled_from: Option<f64>,
 }
 
 /// The extent of a server's log. Indexes start at 1, and 0 means none.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Log {
+pub struct Log {
     /// The last index that a snapshot covers.
-    pub(crate) snapshot_index: u64,
-    pub(crate) last_index: u64,
+    pub snapshot_index: u64,
+    /// The index of the last entry.
+    pub last_index: u64,
     /// Whether the missing entries are counted in words even if some of the log is visible.
-    pub(crate) is_lagging: bool,
+    pub is_lagging: bool,
 }
 
 /// What a candidate or leader is counting towards a majority.
-pub(crate) struct Tally {
-    pub(crate) term: u64,
+pub struct Tally {
+    /// The term in which it counts.
+    pub term: u64,
     /// Whether it counts votes, and not the replicas of an entry.
-    pub(crate) is_vote: bool,
+    pub is_vote: bool,
     /// The sets of servers that each need a majority. A joint configuration has two.
-    pub(crate) electorates: Vec<Electorate>,
+    pub electorates: Vec<Electorate>,
     /// The servers that have also voted for another leader in this term.
-    pub(crate) double_voters: Vec<NodeId>,
+    pub double_voters: Vec<NodeId>,
     /// The time at which it reached a majority, in microseconds.
-    pub(crate) succeeded_us: Option<u64>,
+    pub succeeded_us: Option<u64>,
     /// Whether this frame shows that moment.
-    pub(crate) is_victory: bool,
+    pub is_victory: bool,
 }
 
 /// A set of servers of which a majority must agree.
-pub(crate) struct Electorate {
-    pub(crate) size: usize,
+pub struct Electorate {
+    /// The number of members.
+    pub size: usize,
     /// The members that count, in the order of their seats.
-    pub(crate) supporters: Vec<NodeId>,
+    pub supporters: Vec<NodeId>,
 }
 
 /// The one line of text that a node gets when something unusual applies to it.
-pub(crate) struct Remark {
+pub struct Remark {
     /// The wording, and one that is shorter or the same.
-    pub(crate) texts: [String; 2],
-    pub(crate) tint: Tint,
+    pub texts: [String; 2],
+    /// The colour of the text.
+    pub tint: Tint,
 }
 
 impl Remark {
-    pub(crate) fn new(text: impl Into<String>, tint: Tint) -> Self {
+    /// Creates a remark that has no shorter wording.
+    pub fn new(text: impl Into<String>, tint: Tint) -> Self {
         let text = text.into();
         Self { texts: [text.clone(), text], tint }
     }

@@ -3,8 +3,8 @@
 use faultscope_scene::{ColorToken, Identity, Point, Rect, Style};
 
 use super::{Tint, WidgetPainter, font};
-use crate::lab::units::format_thousands;
-use crate::lab::units::round_up;
+use crate::units::format_thousands;
+use crate::units::round_up;
 
 /// A window of virtual time, laid out from left to right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -60,7 +60,7 @@ impl Chip {
     }
 
     /// Returns the digest of the datum's key or, if it has none, of its label.
-    pub(crate) fn digest(&self) -> u32 {
+    pub fn digest(&self) -> u32 {
         self.datum.unwrap_or_else(|| digest(&self.label))
     }
 
@@ -92,7 +92,8 @@ impl Chip {
         }
     }
 
-    pub(crate) fn draw(&self, pen: &mut Pen<'_>, rect: Rect) {
+    /// Draws the chip so that it fills `rect`.
+    pub fn draw(&self, pen: &mut Pen<'_>, rect: Rect) {
         let (style, color) = self.style();
         pen.rect(rect, 3.0_f64.min(rect.width / 4.0), style);
         let font = [font::BODY, font::CAPTION].into_iter().find(|font| {

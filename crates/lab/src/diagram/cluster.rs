@@ -8,7 +8,7 @@ use faultscope_sim::Status;
 
 use super::layout::{self, CircleLabels};
 use super::{Diagram, NodePlacement, NodeShape, NodeStyle, Tint};
-use crate::lab::appearance::Outline;
+use crate::appearance::Outline;
 
 /// The largest number of peers drawn on a circle.
 const MAX_CIRCLE_NODES: usize = 12;

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::{Diagram, font};
-use crate::lab::interaction::{Hotspot, PlacedHotspot};
+use crate::interaction::{Hotspot, PlacedHotspot};
 
 impl<'a> Diagram<'a> {
     /// Returns what the user has selected within the picture, such as events or a tab. The view chooses what the

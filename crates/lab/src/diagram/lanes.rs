@@ -13,7 +13,7 @@ const ARROWHEAD_LENGTH: f64 = 8.0;
 /// is any integer up to `i64::MAX`, usually in microseconds, and may be negative. Positions are clamped to the axis.
 ///
 /// ```
-/// # use faultscope_framework::lab::diagram::{Chip, Diagram, Lanes};
+/// # use faultscope_lab::diagram::{Chip, Diagram, Lanes};
 /// # use faultscope_scene::{ColorToken, Style};
 /// # fn draw(diagram: &mut Diagram<'_>, lease: &Chip) {
 /// let (area, now_us) = (diagram.area(), diagram.now_us());

@@ -9,8 +9,8 @@ use faultscope_sim::{Node, Status};
 
 use super::gauge::cylinder;
 use super::{Diagram, NodePlacement, Tint, WidgetPainter, font};
-use crate::lab::appearance::Outline;
-use crate::lab::i18n::status_label;
+use crate::appearance::Outline;
+use crate::i18n::status_label;
 
 /// The shape of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -94,7 +94,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Returns whether `text` is a node's id or name, in any of the forms to which the diagram shortens it.
-    pub(crate) fn is_name_of(&self, id: NodeId, text: &str) -> bool {
+    pub fn is_name_of(&self, id: NodeId, text: &str) -> bool {
         let own = self.source.world.node(id).map(self.source.name).unwrap_or_default();
         let name = self.custom_name(id).unwrap_or(&own);
         text == id.to_string()
@@ -111,7 +111,7 @@ impl<'a> Diagram<'a> {
 
     /// Draws a name beside each node that has a custom name, and each server's disc that has a unique one, unless
     /// the node already shows it.
-    pub(crate) fn add_missing_names(&mut self) {
+    pub fn add_missing_names(&mut self) {
         // Lines and data mostly lie around or outside a circle of nodes, so its inside is tried first.
         let middle = self.middle_of_nodes();
         for index in 0..self.placements.len() {
@@ -153,7 +153,7 @@ impl<'a> Diagram<'a> {
 
     /// Draws the badges of each small disc beside it, on a side where they cover no text. Neighbours may be close, so
     /// this must wait until all nodes are drawn.
-    pub(crate) fn add_badges_of_small_discs(&mut self) {
+    pub fn add_badges_of_small_discs(&mut self) {
         for index in 0..self.placements.len() {
             let NodePlacement { id, bounds, is_round, .. } = self.placements[index];
             let is_small = is_round && (2.0 * MIN_LABELED_RADIUS..SMALL_DISC_WIDTH).contains(&bounds.width);
@@ -593,7 +593,7 @@ fn body_style(status: Status, style: &NodeStyle) -> Style {
 }
 
 /// Draws a disc without its text.
-pub(crate) fn draw_disc(pen: &mut Pen<'_>, center: Point, radius: f64, status: Status, style: &NodeStyle) {
+pub fn draw_disc(pen: &mut Pen<'_>, center: Point, radius: f64, status: Status, style: &NodeStyle) {
     let fill = Style::fill(if style.tint == Tint::Neutral { ColorToken::Sheet } else { style.tint.fill() });
     let width = (radius as f32 / 7.0).clamp(1.0, 4.5);
     match style.outline {
@@ -607,7 +607,7 @@ pub(crate) fn draw_disc(pen: &mut Pen<'_>, center: Point, radius: f64, status: S
 }
 
 /// Draws a timer arc with the given fraction remaining: in its node's tint, or heavier and in the accent if it is lit.
-pub(crate) fn draw_timer_arc(
+pub fn draw_timer_arc(
     pen: &mut Pen<'_>,
     center: Point,
     radius: f64,
@@ -624,7 +624,8 @@ pub(crate) fn draw_timer_arc(
     pen.arc(center, radius, 0.0, remaining, style.rounded());
 }
 
-pub(crate) fn draw_badge(pen: &mut Pen<'_>, at: Point, icon: Icon, color: ColorToken) {
+/// Draws a small icon that is centred on `at`.
+pub fn draw_badge(pen: &mut Pen<'_>, at: Point, icon: Icon, color: ColorToken) {
     pen.circle(at, 8.5, Style::fill(ColorToken::Sheet).with_stroke(color, 1.25));
     pen.glyph(icon, at, if icon == Icon::Cross { 15.0 } else { 12.0 }, Style::stroke(color, 1.5));
 }

@@ -1,7 +1,7 @@
 //! Parts: names for some of a diagram's marks, by which a lesson lights, hides, masks or annotates them.
 //!
 //! A mark can belong to several parts, and also to a node. A view lists its names in
-//! [`LabView::PARTS`](crate::lab::view::LabView::PARTS) and draws within [`Diagram::part`].
+//! [`LabView::PARTS`](crate::view::LabView::PARTS) and draws within [`Diagram::part`].
 
 use faultscope_core::NodeId;
 
@@ -17,7 +17,7 @@ pub const VERDICTS: &str = "verdicts";
 pub const COUNTS: &str = "counts";
 
 /// The bit of `figure`.
-pub(crate) const FIGURE: u32 = 1;
+pub const FIGURE: u32 = 1;
 
 /// Returns the standard parts, followed by those of `own` that are not among them.
 pub(crate) fn with_standard(own: &[&'static str]) -> Vec<&'static str> {
@@ -25,7 +25,7 @@ pub(crate) fn with_standard(own: &[&'static str]) -> Vec<&'static str> {
 }
 
 /// Returns [`VERDICTS`] and [`COUNTS`], followed by `own`.
-pub(crate) fn answers(own: &[&str]) -> Vec<String> {
+pub fn answers(own: &[&str]) -> Vec<String> {
     [VERDICTS, COUNTS].iter().chain(own).map(|name| (*name).to_owned()).collect()
 }
 
@@ -35,7 +35,7 @@ pub fn group_of(parts: &[&str], name: &str) -> u32 {
 }
 
 /// Returns the bits of all of `names`.
-pub(crate) fn groups_of(parts: &[&str], names: &[String]) -> u32 {
+pub fn groups_of(parts: &[&str], names: &[String]) -> u32 {
     names.iter().fold(0, |groups, name| groups | group_of(parts, name))
 }
 
@@ -52,13 +52,13 @@ impl WidgetPainter<'_> {
 
 impl Diagram<'_> {
     /// Returns the bits of the hidden and masked parts.
-    pub(crate) fn concealed_parts(&self) -> u32 {
+    pub fn concealed_parts(&self) -> u32 {
         groups_of(self.source.parts, self.source.hidden_parts)
             | groups_of(self.source.parts, &self.options.masked_parts)
     }
 
     /// Adds everything that `draw` draws to the part `name`, which must be standard or listed in
-    /// [`LabView::PARTS`](crate::lab::view::LabView::PARTS). Parts can be nested, and drawn in several pieces.
+    /// [`LabView::PARTS`](crate::view::LabView::PARTS). Parts can be nested, and drawn in several pieces.
     pub fn part<R>(&mut self, name: &str, draw: impl FnOnce(&mut Self) -> R) -> R {
         let outer = self.scene.groups;
         self.scene.groups |= group_of(self.source.parts, name);

@@ -5,7 +5,7 @@ use faultscope_scene::{ColorToken, MarkRole, Point, Rect, Segment, Style, TextSt
 
 use super::node::{SMALL_DISC_WIDTH, is_down};
 use super::{Diagram, NodePlacement, NodeStyle, Tint, WidgetPainter, font};
-use crate::lab::appearance::Outline;
+use crate::appearance::Outline;
 
 /// The radius of a body as a fraction of that of its bounds. The rest is left for a timer.
 const BODY_FRACTION: f64 = 0.8;
@@ -76,7 +76,7 @@ impl Diagram<'_> {
 }
 
 /// Returns the style of a leader's body.
-pub(crate) fn solid(tint: Tint) -> Style {
+pub fn solid(tint: Tint) -> Style {
     Style::fill(tint.text()).with_stroke(tint.text(), 1.5)
 }
 

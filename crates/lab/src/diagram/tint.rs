@@ -2,7 +2,7 @@
 
 use faultscope_scene::ColorToken;
 
-use crate::lab::appearance::Severity;
+use crate::appearance::Severity;
 
 /// A pair of outline and fill colours. Text on the fill is always [`ColorToken::Ink`].
 ///

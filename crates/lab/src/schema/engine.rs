@@ -3,7 +3,7 @@
 use faultscope_sim::LatencyDistribution;
 
 use super::{MAX_ZONES, SettingKey, SettingStrings, Unit};
-use crate::lab::i18n::LocalizedText;
+use crate::i18n::LocalizedText;
 use crate::{choice_setting, strings};
 
 /// The one-way latency, in microseconds. Each model gives its own default.

@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 
 use super::preset::{Preset, PresetValue};
 use super::{Setting, SettingKind, SettingValue, Settings, Unit};
-use crate::lab::code_setting;
-use crate::lab::i18n::LocalizedText;
+use crate::code_setting;
+use crate::i18n::LocalizedText;
 
 /// The key and strings of a setting.
 #[derive(Clone, Copy, Debug)]
@@ -24,7 +24,7 @@ pub struct SettingStrings {
 /// the type of a [choice](crate::choice_setting). [`Settings::read`] returns it:
 ///
 /// ```
-/// # use faultscope_framework::lab::schema::{Settings, engine};
+/// # use faultscope_lab::schema::{Settings, engine};
 /// let settings = Settings::defaults(&[engine::ZONES.schema()]);
 /// let zones: u16 = settings.read(engine::ZONES);
 /// assert_eq!(zones, 1);
@@ -33,7 +33,7 @@ pub struct SettingStrings {
 /// A misspelt key does not compile:
 ///
 /// ```compile_fail,E0425
-/// # use faultscope_framework::lab::schema::{Settings, engine};
+/// # use faultscope_lab::schema::{Settings, engine};
 /// # let settings = Settings::defaults(&[engine::ZONES.schema()]);
 /// let zones: u16 = settings.read(engine::ZONE);
 /// ```
@@ -41,7 +41,7 @@ pub struct SettingStrings {
 /// Neither does reading a setting as another type:
 ///
 /// ```compile_fail,E0308
-/// # use faultscope_framework::lab::schema::{Settings, engine};
+/// # use faultscope_lab::schema::{Settings, engine};
 /// # let settings = Settings::defaults(&[engine::ZONES.schema()]);
 /// let zones: u16 = settings.read(engine::LATENCY_US);
 /// ```
@@ -245,7 +245,7 @@ impl SettingKey<&'static str> {
 ///
 /// Each value must be valid as both an expression and a pattern. The constant has a type of its own, because a
 /// generic `const fn` cannot compare values to find the option for a preset. See
-/// [`FIFO`](crate::lab::schema::engine::FIFO).
+/// [`FIFO`](crate::schema::engine::FIFO).
 #[macro_export]
 macro_rules! choice_setting {
     (
@@ -260,14 +260,14 @@ macro_rules! choice_setting {
         $vis struct $wrapper {
             /// The key in links and flags.
             $vis key: &'static str,
-            typed: $crate::lab::schema::SettingKey<$type>,
+            typed: $crate::schema::SettingKey<$type>,
         }
 
         #[allow(dead_code, clippy::redundant_pattern_matching)]
         impl $wrapper {
             /// Returns the setting's entry for a variant's or experiment's list of settings.
             #[inline(always)]
-            $vis const fn schema(self) -> $crate::lab::schema::Setting {
+            $vis const fn schema(self) -> $crate::schema::Setting {
                 self.typed.schema()
             }
 
@@ -275,12 +275,12 @@ macro_rules! choice_setting {
             ///
             /// # Panics
             /// If no option stands for `value`. In a table of variants, this is a compile error.
-            $vis const fn preset(self, value: $type) -> $crate::lab::schema::Preset {
+            $vis const fn preset(self, value: $type) -> $crate::schema::Preset {
                 self.typed.preset_option(&[$(matches!(value, $($value)+)),+])
             }
         }
 
-        impl From<$wrapper> for $crate::lab::schema::SettingKey<$type> {
+        impl From<$wrapper> for $crate::schema::SettingKey<$type> {
             #[inline(always)]
             fn from(setting: $wrapper) -> Self {
                 setting.typed
@@ -290,9 +290,9 @@ macro_rules! choice_setting {
         $(#[$attr])*
         #[allow(clippy::redundant_pattern_matching)]
         $vis const $name: $wrapper = {
-            const OPTIONS: &[(&str, $crate::lab::i18n::LocalizedText)] = &[$(($id, $title)),+];
+            const OPTIONS: &[(&str, $crate::i18n::LocalizedText)] = &[$(($id, $title)),+];
             let default: $type = $default;
-            let typed = $crate::lab::schema::SettingKey::choice(
+            let typed = $crate::schema::SettingKey::choice(
                 $strings,
                 OPTIONS,
                 &[$(matches!(default, $($value)+)),+],

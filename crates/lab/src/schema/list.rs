@@ -2,7 +2,7 @@
 
 use super::{Setting, disabled_rules_setting, engine_settings};
 
-/// Builds the result of [`LabModel::settings`](crate::lab::model::LabModel::settings). The generated function
+/// Builds the result of [`LabModel::settings`](crate::model::LabModel::settings). The generated function
 /// `setting::all` starts it with the catalogue's settings, in the order of their blocks.
 #[derive(Clone, Debug)]
 #[must_use]

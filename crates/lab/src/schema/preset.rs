@@ -5,7 +5,7 @@ use super::{DISABLED_RULES_KEY, NO_RULE, Setting};
 /// A value for one setting, created by the setting's `preset` method or by [`without!`](crate::without).
 ///
 /// ```
-/// # use faultscope_framework::lab::schema::{Preset, Settings, engine, engine_settings, with_presets};
+/// # use faultscope_lab::schema::{Preset, Settings, engine, engine_settings, with_presets};
 /// # use faultscope_sim::LatencyDistribution;
 /// const PRESETS: &[Preset] =
 ///     &[engine::ZONES.preset(2), engine::LATENCY_SHAPE.preset(LatencyDistribution::Exponential)];
@@ -19,14 +19,14 @@ use super::{DISABLED_RULES_KEY, NO_RULE, Setting};
 /// A misspelt key does not compile:
 ///
 /// ```compile_fail,E0425
-/// # use faultscope_framework::lab::schema::{Preset, engine};
+/// # use faultscope_lab::schema::{Preset, engine};
 /// const PRESETS: &[Preset] = &[engine::ZONE.preset(2)];
 /// ```
 ///
 /// Neither does a misspelt option:
 ///
 /// ```compile_fail,E0599
-/// # use faultscope_framework::lab::schema::{Preset, engine};
+/// # use faultscope_lab::schema::{Preset, engine};
 /// # use faultscope_sim::LatencyDistribution;
 /// const PRESETS: &[Preset] = &[engine::LATENCY_SHAPE.preset(LatencyDistribution::Exponental)];
 /// ```
@@ -34,14 +34,14 @@ use super::{DISABLED_RULES_KEY, NO_RULE, Setting};
 /// Nor a value of another type:
 ///
 /// ```compile_fail,E0308
-/// # use faultscope_framework::lab::schema::{Preset, engine};
+/// # use faultscope_lab::schema::{Preset, engine};
 /// const PRESETS: &[Preset] = &[engine::ZONES.preset("2")];
 /// ```
 ///
 /// Nor a value that is out of bounds:
 ///
 /// ```compile_fail,E0080
-/// # use faultscope_framework::lab::schema::{Preset, engine};
+/// # use faultscope_lab::schema::{Preset, engine};
 /// const PRESETS: &[Preset] = &[engine::ZONES.preset(10)];
 /// ```
 #[derive(Clone, Copy, Debug)]
@@ -71,7 +71,7 @@ impl Preset {
     }
 
     /// Returns the value in run spec syntax.
-    pub(crate) fn text(self) -> String {
+    pub fn text(self) -> String {
         match self.value {
             PresetValue::Number(number) => number.to_string(),
             PresetValue::Range(low, high) => format!("{low}-{high}"),
@@ -85,8 +85,8 @@ impl Preset {
 /// Creates the [`Preset`] that disables the given rules, and no others.
 ///
 /// ```
-/// # use faultscope_framework::lab::schema::{Preset, Settings, disabled_rules_setting, with_presets};
-/// # use faultscope_framework::without;
+/// # use faultscope_lab::schema::{Preset, Settings, disabled_rules_setting, with_presets};
+/// # use faultscope_lab::without;
 /// # faultscope_core::rules! { switchable { Fence = "fence", Expiry = "expiry", } descriptive { Grant = "grant", } }
 /// const PRESETS: &[Preset] = &[without![Rule::Expiry]];
 ///
@@ -113,7 +113,7 @@ impl Preset {
 macro_rules! without {
     ($($rules:ident :: $rule:ident),* $(,)?) => {{
         const IDS: &[&str] = &[$($rules::SWITCHABLE[$rules::$rule as usize]),*];
-        $crate::lab::schema::Preset::disabled_rules(IDS)
+        $crate::schema::Preset::disabled_rules(IDS)
     }};
 }
 

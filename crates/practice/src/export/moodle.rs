@@ -1,7 +1,7 @@
 //! A question bank in Moodle XML, as Moodle's `question/format/xml/format.php` reads it.
 
 use data_encoding::BASE64;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::{SvgOptions, Theme, svg};
 
 use super::{Entry, Quiz, distinct_mistakes, element, escape, list};

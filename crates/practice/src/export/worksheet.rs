@@ -1,6 +1,6 @@
 //! A printable worksheet and its key: HTML files that have no scripts and refer to no other file.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_scene::{SvgOptions, Theme, svg};
 use faultscope_sim::hash_text;
 

@@ -1,16 +1,16 @@
 //! The cost of a faulty server that passes health checks because it fails fast or flaps.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::Message;
 use strings::{experiment, setting};
 
 use super::products::{FLAPPING, HAPROXY, HAPROXY_LEASTCONN, NGINX_LEAST_CONN, run_from_preset};
 use super::{crash, request_counts, set_load, strings};
-use crate::balance::Step;
-use crate::balance::strings::setting as lab_setting;
+use crate::Step;
+use crate::strings::setting as lab_setting;
 
 /// Measures the fraction of requests that fail because of one server.
-pub(in crate::balance) static BAD_SERVER: Experiment =
+pub(crate) static BAD_SERVER: Experiment =
     experiment::BALANCE_BAD_SERVER.build(20, || vec![setting::WAY.schema()], build_series);
 
 /// The service time of a successful request.

@@ -1,17 +1,17 @@
 //! The time to detect a faulty server, by kind of fault and kind of health check.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::Note;
 use strings::{experiment, setting};
 
 use super::bad_server::flapping_run;
 use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_from_preset};
 use super::{crash, set_load, strings};
-use crate::balance::Step;
-use crate::balance::strings::setting as lab_setting;
+use crate::Step;
+use crate::strings::setting as lab_setting;
 
 /// Measures the time until a faulty server is marked down.
-pub(in crate::balance) static DETECTION: Experiment =
+pub(crate) static DETECTION: Experiment =
     experiment::BALANCE_DETECTION.build(40, || vec![setting::FALL.schema()], build_series);
 
 const SECOND_US: f64 = 1e6;

@@ -7,7 +7,7 @@ mod new_server;
 mod outage;
 mod products;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Algorithm, Backend, Balance, HealthChecking, Message, pick};
 use strings::{experiment, setting};
 
@@ -24,7 +24,7 @@ pub(super) use products::PRODUCTS;
 mod strings {
     use faultscope_protocol::balance::Params;
 
-    include!(concat!(env!("OUT_DIR"), "/balance/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 /// The algorithms compared, each with the number of servers it samples per pick.

@@ -1,16 +1,16 @@
 //! The burst of consecutive requests that a recovered server receives.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::Note;
 use strings::{experiment, setting};
 
 use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};
 use super::{crash, set_load, strings};
-use crate::balance::Step;
-use crate::balance::strings::setting as lab_setting;
+use crate::Step;
+use crate::strings::setting as lab_setting;
 
 /// Measures the longest streak of requests to a recovered server, with a service time of two seconds.
-pub(in crate::balance) static NEWCOMER: Experiment =
+pub(crate) static NEWCOMER: Experiment =
     experiment::BALANCE_NEWCOMER.build(20, || vec![setting::NEWCOMER_RATE.schema()], build_series);
 
 const SERVICE_S: f64 = 2.0;

@@ -1,16 +1,15 @@
 //! Outages in which nginx has ejected every server although all are healthy.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Note, Status};
 use strings::experiment;
 
 use super::products::{NGINX, run_from_preset};
 use super::{crash, set_load, strings};
-use crate::balance::Step;
+use crate::Step;
 
 /// Measures how long all requests fail while every server is healthy.
-pub(in crate::balance) static OUTAGE: Experiment =
-    experiment::BALANCE_OUTAGE.build(40, Vec::new, build_series);
+pub(crate) static OUTAGE: Experiment = experiment::BALANCE_OUTAGE.build(40, Vec::new, build_series);
 
 fn build_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = |name: &str, formula_us, worst_us, actions: fn(u64) -> (Vec<ScheduledAction>, u64)| {

@@ -1,12 +1,12 @@
 //! Presets that model HAProxy and nginx, each with a run that demonstrates the measured behaviour.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::experiment::{
     BALANCE_BAD_SERVER, BALANCE_DETECTION, BALANCE_FAILOVER, BALANCE_NEWCOMER, BALANCE_OUTAGE,
 };
 use super::with_base_settings;
-use crate::balance::{LAB, ROUND_ROBIN};
+use crate::{LAB, ROUND_ROBIN};
 
 /// Builds a run spec with HAProxy's defaults: a connect-only check every two seconds and three consecutive
 /// failures.
@@ -149,7 +149,7 @@ const RESTART: ProductPreset = ProductPreset {
     experiment_id: BALANCE_OUTAGE.id,
 };
 /// All product presets of this lab.
-pub(in crate::balance) const PRODUCTS: &[ProductPreset] = &[
+pub(crate) const PRODUCTS: &[ProductPreset] = &[
     HAPROXY,
     REDISPATCH,
     FLAPPING,

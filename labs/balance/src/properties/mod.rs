@@ -2,7 +2,7 @@
 
 mod rate_limit;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{
     self, BALANCER, Balance, Balancer, HealthChecking, Message, Note, REGISTRY, SERVER, Status,
 };

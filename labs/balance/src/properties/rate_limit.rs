@@ -1,10 +1,10 @@
 //! Monitors of the rate at which balancers forward new requests. They never read a limiter's allowance.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Command, LimiterKind, Note, Params, WINDOW_US};
 
-use crate::balance::strings::evidence;
-use crate::balance::{Step, World, query};
+use crate::strings::evidence;
+use crate::{Step, World, query};
 
 const SECOND_US: u64 = 1_000_000;
 

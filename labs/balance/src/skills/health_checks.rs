@@ -1,6 +1,6 @@
 //! Which servers are in rotation after a series of health checks, with HAProxy's `fall` and `rise` thresholds.
 
-use faultscope_framework::run::session::CursorPosition;
+use faultscope_lab::cursor::CursorPosition;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::balance::{Balance, Message, Note};
 

@@ -1,6 +1,6 @@
 //! Which server gets a request under least connections.
 
-use faultscope_framework::run::session::CursorPosition;
+use faultscope_lab::cursor::CursorPosition;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::balance::{Balance, Note};
 

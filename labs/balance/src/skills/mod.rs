@@ -7,7 +7,8 @@ mod strings;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::balance::Balance;
 
-pub(crate) const SKILLS: &[Skill] = &[
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[
     Skill {
         id: "health-checks",
         title: strings::HEALTH_TITLE,

@@ -1,3 +1,3 @@
-//! The texts of the questions, compiled from `balance.i18n`.
+//! The texts of the questions, compiled from `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/balance/balance.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

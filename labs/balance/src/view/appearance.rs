@@ -1,9 +1,9 @@
 //! The summary of each node for the space-time diagram, the inspector and screen readers.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Balancer, Server};
 
-use crate::balance::{Node, World, query, strings};
+use crate::{Node, World, query, strings};
 
 /// Returns an appearance whose remark may contain a count.
 pub(super) fn counted(remark: LocalizedText, count: u64, severity: Severity, lang: Lang) -> NodeAppearance {

@@ -1,11 +1,11 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client, REGISTRY, SERVER, Server};
 
 use super::history::BalanceHistory;
-use crate::balance::query::{self, available_count};
-use crate::balance::{Node, World};
+use crate::query::{self, available_count};
+use crate::{Node, World};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -1,10 +1,10 @@
 //! The history that the diagram needs: throughput and latency over time, recent picks, retries and admissions.
 
-use faultscope_framework::lab::diagram::RecentOutcomes;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::RecentOutcomes;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Balance, Message, Note, Status};
 
-use crate::balance::{Step, World, query};
+use crate::{Step, World, query};
 
 /// The length of one interval of the charts, in microseconds.
 const INTERVAL_US: u64 = 100_000;
@@ -49,16 +49,16 @@ struct IntervalCounts {
 
 /// The series of the charts, as `(time in microseconds, value)`.
 #[derive(Default)]
-pub(in crate::balance) struct TrafficSeries {
-    pub(in crate::balance) requests_per_s: Vec<(u64, u64)>,
-    pub(in crate::balance) successes_per_s: Vec<(u64, u64)>,
+pub(crate) struct TrafficSeries {
+    pub(crate) requests_per_s: Vec<(u64, u64)>,
+    pub(crate) successes_per_s: Vec<(u64, u64)>,
     pub(super) retries_per_s: Vec<(u64, u64)>,
-    pub(in crate::balance) latency_ms: Vec<(u64, u64)>,
+    pub(crate) latency_ms: Vec<(u64, u64)>,
 }
 
 /// The recent traffic. Each list is ordered oldest first.
 #[derive(Clone, Default)]
-pub(in crate::balance) struct BalanceHistory {
+pub(crate) struct BalanceHistory {
     /// The intervals with any activity.
     intervals: Vec<IntervalCounts>,
     /// The outstanding requests sampled for latency, as `(client, number, time sent in microseconds)`.
@@ -79,7 +79,7 @@ pub(in crate::balance) struct BalanceHistory {
 
 impl BalanceHistory {
     /// Returns the percentage of recent requests that went to `server`, or `None` if there are too few samples.
-    pub(in crate::balance) fn share_percent(&self, server: NodeId, now_us: u64) -> Option<usize> {
+    pub(crate) fn share_percent(&self, server: NodeId, now_us: u64) -> Option<usize> {
         let recent = &self.picks[self.expired_picks(now_us)..];
         let (count, total) = (recent.iter().filter(|(_, pick)| *pick == server).count(), recent.len());
         (total >= MIN_PICKS).then(|| (100 * count + total / 2) / total)
@@ -97,7 +97,7 @@ impl BalanceHistory {
     }
 
     /// Returns moving averages at the end of each interval that has ended by `now_us`.
-    pub(in crate::balance) fn traffic(&self, now_us: u64) -> TrafficSeries {
+    pub(crate) fn traffic(&self, now_us: u64) -> TrafficSeries {
         let mut traffic = TrafficSeries::default();
         for end in now_us.saturating_sub(MAX_SPAN_US) / INTERVAL_US + 1..=now_us / INTERVAL_US {
             let start = end.saturating_sub(AVERAGED_INTERVALS);

@@ -1,12 +1,12 @@
 //! The rate limiter: its tokens or counter, and a chart of the requests that it admitted and rejected.
 
-use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{LimiterKind, Params, REQUEST_COST, WINDOW_US};
 
 use super::FIRST_ATTEMPT;
 use super::history::{ADMISSIONS_SPAN_US, BAR_US, BalanceHistory, LATEST_BARS};
-use crate::balance::{Node, World, query, strings};
+use crate::{Node, World, query, strings};
 
 /// The height of the limiter's caption and slots, in pixels.
 pub(super) const LIMITER_HEIGHT: f64 = 32.0;

@@ -1,11 +1,11 @@
 //! The presentation of messages. Under load, requests are a background stream of dots, and the foreground is what
 //! changes the balancer's view of a server: deciding health checks, a changed list, or a slow request.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Balance, Client, HealthChecking, Message, RequestOrigin, Status};
 
 use super::{FIRST_ATTEMPT, RETRY, SLOW};
-use crate::balance::{Node, World, query, strings};
+use crate::{Node, World, query, strings};
 
 /// The largest number of clients whose requests can be followed one by one.
 const MAX_FOLLOWED_CLIENTS: usize = 2;

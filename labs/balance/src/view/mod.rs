@@ -12,9 +12,9 @@ mod messages;
 mod proxy;
 mod server;
 
-use faultscope_framework::lab::diagram::layout::Tier;
-use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::layout::Tier;
+use faultscope_lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{
     BALANCER, Backend, Balance, Balancer, Command, LimiterKind, Message, REGISTRY, SERVER,
 };

@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{
     BALANCER, BREAKER_THRESHOLD_PERCENT, Backend, Balance, Balancer, Breaker, HealthChecking, Params,
 };
 
 use super::limiter::{LIMITER_HEIGHT, draw_limiter};
-use crate::balance::{Node, query, strings};
+use crate::{Node, query, strings};
 
 /// The height of the circuit breaker's caption and bar, in pixels.
 pub(super) const BREAKER_HEIGHT: f64 = 24.0;

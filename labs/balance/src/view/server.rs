@@ -1,12 +1,12 @@
 //! The servers, each with its queue and workers.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Backend, Balance, Job};
 use faultscope_sim::Status as NodeStatus;
 
 use super::history::BalanceHistory;
 use super::{FIRST_ATTEMPT, RETRY, SLOW};
-use crate::balance::{Node, World, query, strings};
+use crate::{Node, World, query, strings};
 
 /// The largest number of dots drawn for a queue or a worker pool. The caption gives the exact count.
 const MAX_DOTS: usize = 60;

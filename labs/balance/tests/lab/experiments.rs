@@ -1,14 +1,13 @@
 //! Tests the experiments against formulas and against measurements of HAProxy and nginx.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::experiment::TrialSample;
-use faultscope_labs::balance::LAB;
-use faultscope_protocol::balance::{Balance, Note, Status};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     all_series, is_triggered, machine_of, named_series, notes_of, play, product, reference_value, trial_mean,
     trial_value, trial_values,
 };
+use faultscope_core::NodeId;
+use faultscope_lab::experiment::TrialSample;
+use faultscope_protocol::balance::{Balance, Note, Status};
+use lab_balance::LAB;
 
 /// The reference values are 1/(1−λ) and those in the paper's table.
 #[test]
@@ -56,7 +55,7 @@ fn one_request_ejects_all_servers() {
     assert!((9.0..10.0).contains(&restarted), "{restarted}");
     // Without a request during the restarts, no server is ejected.
     let has_rejection = |spec: &str| {
-        let notes = notes_of(spec, 20_000_000);
+        let notes = notes_of(&LAB, spec, 20_000_000);
         notes.iter().any(|(.., note)| matches!(note, Note::Ended { status: Status::Unavailable, .. }))
     };
     let restarts = product(&LAB, "nginx 1.22.1, 3 restarts").run;
@@ -90,7 +89,7 @@ fn preset_runs_show_measured_behavior() {
         ("nginx 1.22.1, proxy_read_timeout 1s", 10, (0, true, false)),
         ("nginx 1.22.1, 3 restarts", 10, (0, true, false)),
     ] {
-        let session = play(product(&LAB, name).run, until_s * 1_000_000);
+        let session = play(&LAB, product(&LAB, name).run, until_s * 1_000_000);
         let Balance::Balancer(balancer) = machine_of(&session, NodeId::server(1)) else {
             panic!("n1 should be a balancer")
         };

@@ -2,20 +2,23 @@
 
 mod experiments;
 mod rate_limit;
+mod real_systems;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::NodeId;
-use faultscope_labs::balance::LAB;
-use faultscope_protocol::balance::{Balance, Message, Note};
-use faultscope_scene::{Scene, Segment, Shape};
-use faultscope_sim::{Status, StepKind};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     DESKTOP, assert_shows, body_of, diagram_at, is_triggered, machine_of, node_labels, notes_of, observe,
     open, oracle_seeds, play, product_spec, random_trial, session_at, state_of, step_notes, violations_of,
     visit_forwards_and_backwards,
 };
+use faultscope_core::NodeId;
+use faultscope_protocol::balance::{Balance, Message, Note};
+use faultscope_scene::{Scene, Segment, Shape};
+use faultscope_sim::{Status, StepKind};
+use lab_balance::LAB;
+
+faultscope_conformance::tests!(lab_balance::LAB);
 
 /// Only the retry budget stops the overload from sustaining itself.
 #[test]
@@ -25,7 +28,7 @@ fn retry_budget_ends_overload() {
             "balance:retry-storm;r1;s1;clients=1;requests=0;without={without};@100000do.c1.rate.42;\
              @3000000crash.n2;@5000000restart.n2"
         );
-        let mut session = open(&spec);
+        let mut session = open(&LAB, &spec);
         let mut failed_at = |at_us: u64| {
             session.play_ahead(at_us, 200_000);
             session.seek_step(session.len());
@@ -58,7 +61,7 @@ impl Oracle {
     /// Returns the oracle and the invariants that the monitors report as violated.
     fn from_run_spec(spec: &str) -> (Self, BTreeSet<&'static str>) {
         let mut oracle = Self::default();
-        let run = observe(spec, 8_000_000, |state, step| {
+        let run = observe(&LAB, spec, 8_000_000, |state, step| {
             let Some(id) = step.node else { return };
             if matches!(step.kind, StepKind::Crash | StepKind::Restart) {
                 oracle.outstanding.retain(|(client, _)| *client != id);
@@ -145,7 +148,7 @@ fn slow_start_prevents_burst() {
              server_timeout_us=3000000;client_timeout_us=10000000;slow_start_us={slow_start};\
              @100000do.c1.rate.50;@3000000crash.n4;@7000000restart.n4"
         );
-        is_triggered(&play(&spec, 12_000_000), "burst")
+        is_triggered(&play(&LAB, &spec, 12_000_000), "burst")
     };
     assert!(has_burst("0"));
     assert!(!has_burst("5000000"));
@@ -155,7 +158,7 @@ fn slow_start_prevents_burst() {
 fn diagram_shows_queues_and_counters() {
     let spec = "balance:retry-storm;r1;s1;clients=1;requests=0;@100000do.c1.rate.50;@500000crash.n2;@2000000restart.n2";
     let mut longest_queue = 0;
-    visit_forwards_and_backwards(spec, 3_000_000, |session| {
+    visit_forwards_and_backwards(&LAB, spec, 3_000_000, |session| {
         let state = |id| state_of(session, id);
         let (balancer, client) = (NodeId::server(1), NodeId::client(1));
         assert_shows(session, client, &format!("{} failed", state(client)["failed"]));
@@ -174,7 +177,7 @@ fn diagram_shows_queues_and_counters() {
 fn shares_show_a_dead_server_in_rotation_and_expire_with_the_traffic() {
     let spec = "balance:no-checks;r1;s1;clients=1;requests=0;retries=0;@100000do.c1.rate.60;@500000crash.n3;\
         @2000000do.c1.rate.0;@4000000do.c1.rate.0";
-    let mut session = session_at(spec, 4_000_000);
+    let mut session = session_at(&LAB, spec, 4_000_000);
     let share = |session: &_, server| {
         node_labels(session, NodeId::server(server)).into_iter().find(|label| label.contains('%'))
     };
@@ -218,7 +221,7 @@ fn chart_lines(scene: &Scene, title: &str) -> Vec<Vec<(f64, f64)>> {
 fn charts_measure_load_successes_and_latency() {
     let spec = "balance:no-checks;r1;s1;clients=1;requests=0;retries=0;latency_us=2000-2000;\
         @100000do.c1.rate.60;@2000000crash.n3";
-    let session = session_at(spec, 4_000_000);
+    let session = session_at(&LAB, spec, 4_000_000);
     let scene = diagram_at(&session, DESKTOP);
     let at = |line: &[(f64, f64)], at_s: f64| {
         line.iter().find(|(fraction, _)| (fraction * 4.0 - at_s).abs() < 0.01).map(|(_, value)| value.round())
@@ -244,7 +247,7 @@ fn nginx_counts_scattered_failures() {
     let nginx = product_spec(&LAB, "nginx 1.22.1", 1, faults);
     let nginx = nginx.replace("max_fails=1", "max_fails=3;servers=2");
     let ejections = |spec: &str| -> Vec<u64> {
-        let notes = notes_of::<Note>(spec, 8_000_000).into_iter();
+        let notes = notes_of::<Note>(&LAB, spec, 8_000_000).into_iter();
         notes.filter(|(.., note)| matches!(note, Note::Ejected { .. })).map(|(ms, ..)| ms / 1_000).collect()
     };
     assert_eq!(ejections(&nginx), [6]);
@@ -254,10 +257,10 @@ fn nginx_counts_scattered_failures() {
 
 #[test]
 fn two_active_balancers_are_reported_until_one_gives_way() {
-    let is_reported = |spec: &str| is_triggered(&session_at(spec, 5_000_000), "two-active");
+    let is_reported = |spec: &str| is_triggered(&session_at(&LAB, spec, 5_000_000), "two-active");
     let split = "balance:round-robin;r1;s1;balancers=2;@1000000cut.n1.n2;@3000000heal";
     assert!(is_reported(split) && !is_reported("balance:round-robin;r1;s1;balancers=2;@1000000crash.n1"));
-    let mut returns = notes_of::<Note>(split, 5_000_000);
+    let mut returns = notes_of::<Note>(&LAB, split, 5_000_000);
     returns.retain(|(.., note)| *note == Note::GaveBack { peer: NodeId::server(1) });
     assert!(matches!(returns[..], [(3_000..3_200, ..)]), "{returns:?}");
 }
@@ -266,7 +269,7 @@ fn two_active_balancers_are_reported_until_one_gives_way() {
 #[test]
 fn restarted_haproxy_needs_one_failed_check() {
     let faults = "@2000000crash.n3;@12000000crash.n1;@12001000restart.n1";
-    let mut marks = notes_of::<Note>(&product_spec(&LAB, "HAProxy 2.6.12", 1, faults), 20_000_000);
+    let mut marks = notes_of::<Note>(&LAB, &product_spec(&LAB, "HAProxy 2.6.12", 1, faults), 20_000_000);
     marks.retain(|(.., note)| *note == Note::MarkedDown { server: NodeId::server(3) });
     assert!(matches!(marks[..], [(6_000..8_100, ..), (12_000..14_100, ..)]), "{marks:?}");
 }

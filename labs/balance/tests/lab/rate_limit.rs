@@ -2,15 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::NodeId;
-use faultscope_labs::balance::LAB;
-use faultscope_protocol::balance::Message;
-use faultscope_sim::{Action, StepKind};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     DESKTOP, any_contains, body_of, observe, oracle_seeds, random_trial, sent_messages, session_at, texts_at,
     triggered_properties,
 };
+use faultscope_core::NodeId;
+use faultscope_protocol::balance::Message;
+use faultscope_sim::{Action, StepKind};
+use lab_balance::LAB;
 
 const RATE: i64 = 10;
 const SIZE: i64 = 6;
@@ -40,7 +39,7 @@ fn monitors_agree_with_oracle() {
         let exceeds = if kind == "fixed-window" { exceeds_window } else { exceeds_bucket };
         let (mut all_us, mut own_us) = (Vec::new(), BTreeMap::<NodeId, Vec<i64>>::new());
         let mut found = BTreeMap::new();
-        let run = observe(&spec, 6_000_000, |state, step| {
+        let run = observe(&LAB, &spec, 6_000_000, |state, step| {
             if let Some(Action::Clock { node, .. } | Action::StepClock { node, .. } | Action::Restart(node)) =
                 &step.action
             {
@@ -92,11 +91,11 @@ fn bursts_around_a_boundary_get_what_the_limiter_and_its_faults_allow() {
             "balance:rate-limit;r1;s1;requests=0;latency_us=1000-1000;limiter={kind};limit_per_s=10;bucket_size=10;\
              @950000do.c1.burst.15;{faults}@1050000do.c1.burst.15"
         );
-        let texts = texts_at(&session_at(&spec, 1_100_000), DESKTOP);
+        let texts = texts_at(&session_at(&LAB, &spec, 1_100_000), DESKTOP);
         for text in [&format!("{admitted} admitted in 200 ms"), caption] {
             assert!(any_contains(&texts, text), "{spec}: {texts:?}");
         }
         let expected: &[&str] = if admitted > 11 { &["over-rate"] } else { &[] };
-        assert_eq!(triggered_properties(&spec, 1_100_000), expected, "{spec}");
+        assert_eq!(triggered_properties(&LAB, &spec, 1_100_000), expected, "{spec}");
     }
 }

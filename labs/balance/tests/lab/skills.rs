@@ -1,8 +1,8 @@
 //! The rules of load balancing, applied to the figures.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_balance::{LAB, SKILLS};
 
 fn least_connections(shown: &Shown<'_>) -> Response {
     let tenths = |text: &str| numbers(&text.replace('.', ""));
@@ -26,5 +26,5 @@ fn health_checks(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("balance", &[("health-checks", health_checks), ("least-connections", least_connections)]);
+    check_lab(&LAB, SKILLS, &[("health-checks", health_checks), ("least-connections", least_connections)]);
 }

@@ -7,4 +7,5 @@ mod strings;
 
 use faultscope_practice::Skill;
 
-pub(crate) const SKILLS: &[Skill] = &[best_effort::SKILL, delivery::FIFO, delivery::CAUSAL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[best_effort::SKILL, delivery::FIFO, delivery::CAUSAL];

@@ -1,9 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
-use crate::broadcast::Node;
-use crate::broadcast::query::current_state;
+use crate::Node;
+use crate::query::current_state;
 
 /// Serialises a process's state, from disk if it is down.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

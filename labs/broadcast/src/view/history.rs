@@ -3,11 +3,11 @@
 //! The protocol's messages have no content. A message gets its text from what its sender had delivered, so an answer
 //! always depends causally on its question.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Note, Order, Process, SEQUENCER};
 
-use crate::broadcast::query::{Causality, Delivery, process_index};
-use crate::broadcast::{MAX_PROCESSES, Step, World, strings};
+use crate::query::{Causality, Delivery, process_index};
+use crate::{MAX_PROCESSES, Step, World, strings};
 
 const MAX_CONTENTS: usize = 48;
 const MAX_BUBBLES: usize = 8;
@@ -66,7 +66,7 @@ struct Member {
 }
 
 #[derive(Clone, Default)]
-pub(in crate::broadcast) struct Chat {
+pub(crate) struct Chat {
     /// The newest is first.
     contents: Vec<(BroadcastId, Content)>,
     /// The sequencer's latest numbers, the oldest first.

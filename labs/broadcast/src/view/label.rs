@@ -1,10 +1,10 @@
 //! The labels and colours of messages, which are the same everywhere in the diagram.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Dependency, Stamp};
 
-use crate::broadcast::query::process_index;
-use crate::broadcast::strings;
+use crate::query::process_index;
+use crate::strings;
 
 pub(super) fn tint(id: BroadcastId) -> Tint {
     Tint::owner(process_index(id.sender))

@@ -1,6 +1,6 @@
 //! The positions of the phones, their queues, and the links below them.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 pub(super) struct Layout {
     phones: Rect,

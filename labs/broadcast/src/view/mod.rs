@@ -8,7 +8,7 @@ mod layout;
 mod phone;
 mod queue;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::{Dependency, Message, Order, Process, Reliability, SEQUENCER};
 
 use self::history::Chat;

@@ -1,14 +1,14 @@
 //! A phone's screen, which shows the messages that its process has delivered.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Order, SEQUENCER};
 
 use super::history::{Bubble, Chat, Content};
 use super::label;
-use crate::broadcast::Node;
-use crate::broadcast::query::{current_state, process_index};
-use crate::broadcast::strings::evidence::{agreement, uniform_agreement};
-use crate::broadcast::strings::{self, command_name, message_name, property};
+use crate::Node;
+use crate::query::{current_state, process_index};
+use crate::strings::evidence::{agreement, uniform_agreement};
+use crate::strings::{self, command_name, message_name, property};
 
 /// The messages on a screen from the top, each with the y coordinate of its centre.
 pub(super) type Rows = Vec<(Bubble, f64)>;

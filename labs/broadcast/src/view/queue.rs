@@ -1,11 +1,11 @@
 //! A process's hold-back queue, in which each message names what it waits for.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::broadcast::HoldBackQueue;
 
 use super::history::Chat;
 use super::label;
-use crate::broadcast::{Node, query, strings};
+use crate::{Node, query, strings};
 
 /// The width from which the heading and each entry fit on one row, in pixels.
 const ROOMY_WIDTH: f64 = 190.0;

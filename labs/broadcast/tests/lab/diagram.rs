@@ -1,13 +1,15 @@
 //! Tests of what the group chat shows.
 
+use faultscope_conformance::testing::{
+    LAPTOP_SCREEN, Page, marks_of, open, render_options, texts_at, texts_of,
+};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::control::ControlKind;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::opening::seek_start;
 use faultscope_framework::run::session::Session;
-
-use crate::testing::{LAPTOP_SCREEN, Page, marks_of, open, render_options, texts_at, texts_of};
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::control::ControlKind;
+use lab_broadcast::LAB;
 
 /// Taps the hotspot whose label contains all of `words`, and plays for `duration_us`.
 fn tap(page: &mut Page, words: &[&str], duration_us: u64) {
@@ -17,7 +19,7 @@ fn tap(page: &mut Page, words: &[&str], duration_us: u64) {
 /// Carol greets, and Alice asks a question that does not reach Carol. Bob answers while Alice adds a detail.
 fn conversation(variant: &str) -> Page {
     let spec = format!("broadcast:{variant};r1;s1;automatic=off;relay=off");
-    let mut page = Page::open(&spec, 1_000, LAPTOP_SCREEN);
+    let mut page = Page::open(&LAB, &spec, 1_000, LAPTOP_SCREEN);
     tap(&mut page, &["Send", "Carol"], 40_000);
     tap(&mut page, &["Send", "Alice"], 1_000);
     tap(&mut page, &["Hold", "to Carol"], 30_000);
@@ -73,7 +75,7 @@ fn only_total_order_prevents_a_swap() {
 #[test]
 fn delivered_messages_show_the_numbers_of_the_sequencer() {
     let mut session =
-        open("broadcast:total;r1;s1;automatic=off;@1000do.n2.broadcast;@3000do.n3.broadcast;t0");
+        open(&LAB, "broadcast:total;r1;s1;automatic=off;@1000do.n2.broadcast;@3000do.n3.broadcast;t0");
     session.advance(50_000, 1_000);
     for server in 1..=3 {
         let screen = texts(&session, Some(server), false);
@@ -90,8 +92,8 @@ fn only_an_algorithm_that_holds_messages_back_has_queues() {
 #[test]
 fn opening_soon_holds_back_an_answer_that_fifo_order_delivers() {
     for (variant, text) in [("causal", "!|waits for"), ("fifo", "Yes to what?")] {
-        let spec = faultscope_labs::broadcast::LAB.opening.replace("causal", variant);
-        let mut session = open(&spec);
+        let spec = LAB.opening.replace("causal", variant);
+        let mut session = open(&LAB, &spec);
         seek_start(&mut session);
         let is_shown =
             |session: &Session| (1..=3).any(|server| texts(session, Some(server), false).contains(text));
@@ -103,7 +105,7 @@ fn opening_soon_holds_back_an_answer_that_fifo_order_delivers() {
 fn missed_message_is_marked_until_it_is_delivered() {
     let spec = "broadcast:best-effort;r1;s1;automatic=off;@5000cut.n3;@10000do.n1.broadcast;@40000crash.n1;\
                 @60000heal;@70000restart.n1;t0";
-    let mut session = open(spec);
+    let mut session = open(&LAB, spec);
     for (at_us, is_missed) in [(30_000, false), (50_000, true), (100_000, false)] {
         session.advance(at_us, 1_000);
         let is_marked = |server| texts(&session, Some(server), false).contains("Alice #1|never arrived");

@@ -3,3 +3,6 @@
 mod cost;
 mod diagram;
 mod monitors;
+mod skills;
+
+faultscope_conformance::tests!(lab_broadcast::LAB);

@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{
+    observe, oracle_seeds, oracle_trials, step_notes, violated_properties, violations_of,
+};
 use faultscope_core::NodeId;
-use faultscope_labs::broadcast::LAB;
 use faultscope_protocol::broadcast::{BroadcastId, Note, Process};
 use faultscope_sim::{Run, Step, World};
-
-use crate::testing::{observe, oracle_seeds, oracle_trials, step_notes, violated_properties, violations_of};
+use lab_broadcast::LAB;
 
 const UNTIL_US: u64 = 4_000_000;
 const DELIVERY_PROPERTIES: [&str; 4] = ["integrity", "fifo-order", "causal-order", "total-order"];
@@ -71,7 +72,7 @@ impl Trace {
 /// Plays a run, and asserts that each monitor of deliveries fails at the same step as the oracle.
 fn audit(spec: &str) -> (Run, Trace) {
     let mut trace = Trace::default();
-    let run = observe(spec, UNTIL_US, |state, step| {
+    let run = observe(&LAB, spec, UNTIL_US, |state, step| {
         trace.observe(&state.world, step);
         for property in state.properties.iter().filter(|property| DELIVERY_PROPERTIES.contains(&property.id))
         {
@@ -165,7 +166,7 @@ fn validity_agrees_with_the_final_deliveries() {
         for spec in oracle_seeds(40).map(|seed| lossy_run(variant, "", seed, "")) {
             let (_, trace) = audit(&spec);
             let expected = trace.lacks(&[1, 2, 3].map(NodeId::server), trace.causes.keys());
-            assert_eq!(violated_properties(&spec, 10).contains(&"validity"), expected, "{spec}");
+            assert_eq!(violated_properties(&LAB, &spec, 10).contains(&"validity"), expected, "{spec}");
             failing.extend(expected.then_some(variant));
         }
     }

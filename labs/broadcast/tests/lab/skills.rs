@@ -1,19 +1,20 @@
 //! The delivery rules of best-effort, FIFO and causal broadcast.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_broadcast::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("broadcast", &[("best-effort", best_effort), ("fifo", fifo), ("causal", causal)]);
+    check_lab(&LAB, SKILLS, &[("best-effort", best_effort), ("fifo", fifo), ("causal", causal)]);
 }
 
 #[test]
 #[should_panic(expected = "disagree: broadcast/fifo/0")]
 fn delivering_every_arrival_is_wrong() {
     check_lab(
-        "broadcast",
+        &LAB,
+        SKILLS,
         &[("best-effort", best_effort), ("fifo", |shown| shown.select(|_| true)), ("causal", causal)],
     );
 }
@@ -21,7 +22,7 @@ fn delivering_every_arrival_is_wrong() {
 #[test]
 #[should_panic(expected = "disagree: broadcast/causal/0")]
 fn fifo_rule_is_wrong_for_causal_broadcast() {
-    check_lab("broadcast", &[("best-effort", best_effort), ("fifo", fifo), ("causal", fifo)]);
+    check_lab(&LAB, SKILLS, &[("best-effort", best_effort), ("fifo", fifo), ("causal", fifo)]);
 }
 
 fn best_effort(shown: &Shown<'_>) -> Response {

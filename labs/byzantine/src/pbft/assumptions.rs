@@ -1,6 +1,6 @@
 //! What PBFT assumes: at most f traitors and, for liveness only, timely messages.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{MAX_DOUBLINGS, PbftNode};
 
 use super::model::{PbftModel, build_params};

@@ -1,6 +1,6 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Command, Params, PbftNode, PeerTactic, Rule};
 
 use super::properties;
@@ -8,7 +8,7 @@ use super::strings::command::Parsed;
 use super::strings::{argument, command, setting};
 
 /// The model of a ticket service that PBFT replicates.
-pub(in crate::byzantine) struct PbftModel;
+pub(crate) struct PbftModel;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match command::parse_listed(tokens)? {

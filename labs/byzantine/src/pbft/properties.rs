@@ -1,11 +1,11 @@
 //! The safety monitors. They read notes that only loyal nodes emit.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Note, PbftNode, Proposal, Request, Sale};
 
 use super::strings::digest;
 use super::{Step, World};
-use crate::byzantine::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 /// The number of sequence numbers remembered on each side of a replica's position: twice the longest log.
 const REMEMBERED_SEQUENCES: u64 = 32;

@@ -5,7 +5,7 @@ use faultscope_protocol::byzantine::pbft::{
     VoteTactic,
 };
 
-include!(concat!(env!("OUT_DIR"), "/byzantine/pbft/pbft.rs"));
+include!(concat!(env!("OUT_DIR"), "/pbft/pbft.rs"));
 
 /// Formats a request as `c1/3`, and the null request as `∅`.
 pub(super) fn digest(request: Option<Request>) -> String {

@@ -8,5 +8,6 @@ mod votes;
 
 use faultscope_practice::Skill;
 
-pub(crate) const SKILLS: &[Skill] =
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] =
     &[two_generals::SKILL, decisions::ORAL, decisions::SIGNED, votes::SKILL, messages::SKILL];

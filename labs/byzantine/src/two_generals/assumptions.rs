@@ -1,6 +1,6 @@
 //! The fault model of the two generals problem: reliable generals and clocks, and an unreliable link.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::TwoGeneralsModel;
 

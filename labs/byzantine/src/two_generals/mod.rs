@@ -6,7 +6,7 @@ mod properties;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::General;
 
 use self::assumptions::ASSUMPTIONS;

@@ -1,7 +1,7 @@
 //! The model: settings and cluster.
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::engine::LATENCY_US;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::engine::LATENCY_US;
 use faultscope_protocol::byzantine::two_generals::{General, Params, Rule};
 
 use super::properties;
@@ -11,7 +11,7 @@ use super::strings::setting;
 const SLOT_US: u64 = 10_000;
 
 /// The model of two loyal generals whose messages can be lost.
-pub(in crate::byzantine) struct TwoGeneralsModel;
+pub(crate) struct TwoGeneralsModel;
 
 impl LabModel for TwoGeneralsModel {
     type Machine = General;

@@ -1,10 +1,10 @@
 //! The monitor of coordinated attack.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::{Note, sender};
 
 use super::{Step, World};
-use crate::byzantine::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 pub(super) fn all() -> Vec<Property> {
     vec![property::COORDINATED_ATTACK.always([None; 2], coordinated_attack)]

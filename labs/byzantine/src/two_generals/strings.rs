@@ -2,4 +2,4 @@
 
 use faultscope_protocol::byzantine::two_generals::{Message, Note, Params};
 
-include!(concat!(env!("OUT_DIR"), "/byzantine/two_generals/two_generals.rs"));
+include!(concat!(env!("OUT_DIR"), "/two_generals/two_generals.rs"));

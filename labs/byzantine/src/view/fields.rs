@@ -1,8 +1,8 @@
 //! A general's state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
-use crate::byzantine::{Node, strings};
+use crate::{Node, strings};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let (Some(general), Some(params)) = (node.machine(), node.params()) else { return Map::new() };

@@ -4,10 +4,10 @@ use faultscope_protocol::byzantine::{General, Note, Order};
 use faultscope_sim::History;
 
 use super::situation::Situation;
-use crate::byzantine::{Step, World};
+use crate::{Step, World};
 
 #[derive(Clone, Default)]
-pub(in crate::byzantine) struct Attempts {
+pub(crate) struct Attempts {
     /// What each loyal lieutenant was told, and whether that has ever won. There are at most 2⁶ combinations.
     pub(super) tried: Vec<(Vec<Order>, bool)>,
     /// Whether a traitor was lying at random when the latest instance began.

@@ -8,7 +8,7 @@ mod situation;
 mod triangle;
 mod verdict;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::{Command, General, Message};
 
 use self::history::Attempts;

@@ -1,10 +1,10 @@
 //! What both layouts draw: orders, a lieutenant's values and decision, and a traitor's switches.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, Order};
 
 use super::situation::Situation;
-use crate::byzantine::strings;
+use crate::strings;
 
 pub(super) const fn tint(order: Order) -> Tint {
     match order {

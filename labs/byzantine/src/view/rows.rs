@@ -1,13 +1,13 @@
 //! The layout for phones and large settings: a row per general, with the traitors' switches, its values and its
 //! decision. Traitors' messages travel on the left, and loyal ones on the right.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::COMMANDER;
 
 use super::history::Attempts;
 use super::situation::Situation;
 use super::{parts, verdict};
-use crate::byzantine::strings;
+use crate::strings;
 
 const GAP: f64 = 6.0;
 /// The height of the commander's or a traitor's row, which has no values.

@@ -1,9 +1,9 @@
 //! The latest instance as an observer sees it: who heard what, and whether the loyal generals agree.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, General, Instance, InstanceId, Order, Params};
 
-use crate::byzantine::World;
+use crate::World;
 
 /// The result of an instance.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,12 +1,12 @@
 //! The large layout for one traitor: three generals form a triangle, and with four the traitor is in its centre.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::COMMANDER;
 
 use super::history::Attempts;
 use super::situation::Situation;
 use super::{parts, verdict};
-use crate::byzantine::strings;
+use crate::strings;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {

@@ -1,12 +1,12 @@
 //! The result of the latest instance, its explanation, and the table of the user's attempts.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, Order};
 
 use super::history::{Attempts, combination};
 use super::parts;
 use super::situation::{Outcome, Situation};
-use crate::byzantine::strings::{self, setting};
+use crate::strings::{self, setting};
 
 /// Draws a headline, the state of the instance and, given the height, how the traitor wins. Until the user
 /// has played, a lieutenant that cannot win is offered three generals instead.

@@ -1,12 +1,12 @@
 //! Tests what the FLP lesson claims: delays alone keep loyal PBFT replicas bivalent, view after view. The
 //! colours of its tree must agree with what then happens.
 
+use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, session_at};
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::byzantine::pbft::{PbftNode, Replica};
 use faultscope_sim::Action;
-
-use crate::testing::{LAPTOP_SCREEN, Page, session_at};
+use lab_byzantine::LAB;
 
 /// After a second, every replica gets both requests. n2 and n4 get that of c2 first.
 const RUN: &str = "byzantine:pbft;r1;s1;traitors=0;automatic=off;retransmit_us=1000000;view_timeout_us=280000;\
@@ -39,7 +39,7 @@ fn winner(session: &Session) -> Option<NodeId> {
 
 #[test]
 fn delaying_each_primary_keeps_both_outcomes_reachable() {
-    let mut session = session_at(RUN, 1_005_000);
+    let mut session = session_at(&LAB, RUN, 1_005_000);
     for view in 0..12_u16 {
         let primary = NodeId::server(view % 4 + 1);
         while !replicas(&session).any(|replica| {
@@ -69,7 +69,7 @@ const TIME_OUT: &str = "Let the timers fire";
 
 /// Uses the tree's buttons to reach a view whose prepares are in flight.
 fn tree_at(view: usize) -> Page {
-    let mut page = Page::open(MANUAL_RUN, 1, LAPTOP_SCREEN);
+    let mut page = Page::open(&LAB, MANUAL_RUN, 1, LAPTOP_SCREEN);
     page.tap("Deliver everything", 0);
     (0..view).for_each(|_| page.tap(TIME_OUT, 0));
     page
@@ -122,13 +122,13 @@ fn tree_is_drawn_with_a_duplicate_for_a_paused_replica() {
             "byzantine:pbft;r1;s1;traitors=0;automatic=off;manual;@1do.c1.buy;{second_request}\
              @1duplicate.c1-n1.1;@1pause.n1"
         );
-        assert!(Page::open(&run, 1, LAPTOP_SCREEN).shows(TIME_OUT), "{run}");
+        assert!(Page::open(&LAB, &run, 1, LAPTOP_SCREEN).shows(TIME_OUT), "{run}");
     }
 }
 
 #[test]
 fn tree_names_no_winner_until_both_clients_have_asked() {
     let run = "byzantine:pbft;r1;s1;traitors=0;automatic=off;manual;@1do.c1.buy";
-    let page = Page::open(run, 1, LAPTOP_SCREEN);
+    let page = Page::open(&LAB, run, 1, LAPTOP_SCREEN);
     assert!(page.shows(TIME_OUT) && !page.shows("Only Ann can win now."), "{:?}", page.texts());
 }

@@ -1,11 +1,11 @@
 //! Tests of oral and signed messages on chosen runs: message counts, every choice of lies, and recovery.
 
+use faultscope_conformance::testing::{notes_of, observe, session_at, violations_of};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::assumptions::{is_excused, violations};
 use faultscope_protocol::byzantine::{General, Note, Order, Reply};
 use faultscope_sim::TypedStep;
-
-use crate::testing::{notes_of, observe, session_at, violations_of};
+use lab_byzantine::LAB;
 
 const ATTACK: &str = "@10000do.n1.order.attack";
 
@@ -15,7 +15,7 @@ fn manual(variant: &str, changes: &str) -> String {
 
 /// Returns the time in milliseconds and the order of each of n2's decisions.
 fn decisions(changes: &str) -> Vec<(u64, Order)> {
-    let notes = notes_of(&manual("oral", changes), 1_000_000).into_iter();
+    let notes = notes_of(&LAB, &manual("oral", changes), 1_000_000).into_iter();
     let decision = |(at_ms, node, note)| match note {
         Note::Decided { order, .. } if node == NodeId::server(2) => Some((at_ms, order)),
         _ => None,
@@ -32,7 +32,7 @@ fn wins(variant: &str, settings: &str, links: &[(u16, u16)]) -> usize {
         });
         let (lies, order) = (String::from_iter(lies), ["attack", "retreat"][choice % 2]);
         let spec = manual(variant, &format!("{settings};{lies}@10000do.n1.order.{order}"));
-        let session = session_at(&spec, 100_000);
+        let session = session_at(&LAB, &spec, 100_000);
         let violated = violations_of(session.run());
         assert!(violated.iter().all(|id| is_excused(&violations(&session, u64::MAX), id)), "{spec}");
         !violated.is_empty()
@@ -47,7 +47,7 @@ fn oral_messages_number_4_9_and_156() {
     {
         let mut count = 0;
         let spec = manual(variant, &format!("generals={generals};depth={depth};{ATTACK}"));
-        observe(&spec, 1_000_000, |_, step| count += step.sent.len());
+        observe(&LAB, &spec, 1_000_000, |_, step| count += step.sent.len());
         assert_eq!(count, expected, "{spec}");
     }
 }
@@ -82,7 +82,7 @@ fn second_order_waits_for_the_last_round() {
 #[test]
 fn automatic_orders_stop_after_the_users_order() {
     let mut last_us = 0;
-    observe("byzantine:oral;r1;s1;@50000do.n1.order.attack", 1_000_000, |_, step| {
+    observe(&LAB, "byzantine:oral;r1;s1;@50000do.n1.order.attack", 1_000_000, |_, step| {
         if !step.notes.is_empty() {
             last_us = step.at_us;
         }
@@ -108,7 +108,7 @@ fn misdirected_commands_are_refused() {
         ("n4.tell.n4.attack", Reply::NotRecipient),
     ] {
         let mut replies = Vec::new();
-        observe(&manual("oral", &format!("traitors=2;@1000do.{command}")), 100_000, |_, step| {
+        observe(&LAB, &manual("oral", &format!("traitors=2;@1000do.{command}")), 100_000, |_, step| {
             replies.extend(TypedStep::<General>::from(step).reply().copied());
         });
         assert_eq!(replies, [expected], "{command}");

@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{observe, oracle_seeds, session_at, violations_of};
 use faultscope_framework::analysis::assumptions::{is_excused, violations};
 use faultscope_protocol::byzantine::{General, Order};
 use faultscope_sim::{TypedStep, TypedWorld};
-
-use crate::testing::{observe, oracle_seeds, session_at, violations_of};
+use lab_byzantine::LAB;
 
 /// Whether each general, by number, attacks.
 type Attacks = BTreeMap<u16, bool>;
@@ -76,7 +76,7 @@ fn audit(variant: &str, generals: u16, m: usize, changes: &str, seed: u64) -> BT
     let spec = format!("byzantine:{variant};r1;s{seed};generals={generals};depth={m};{changes}");
     let until_us = 10 * (20_000 + 11_000 * (m as u64 + 1)) + 1_000;
     let mut records = BTreeMap::<u64, Record>::new();
-    let run = observe(&spec, until_us, |state, step| {
+    let run = observe(&LAB, &spec, until_us, |state, step| {
         let world = TypedWorld::<General>::from(&state.world);
         let states = Vec::from_iter(world.servers().filter_map(|node| Some(&node.machine()?.instance)));
         let number = states[0].id.number;
@@ -119,7 +119,7 @@ fn every_configuration_decides_as_in_the_paper_and_fails_only_outside_its_assump
         for (generals, m, traitors) in (0..30).map(|i| (3 + i % 5, usize::from(i / 5 % 3), 1 + i / 15)) {
             let changes = format!("commander={commander};traitors={traitors};latency_us=1000-10000");
             let spec = format!("byzantine:{variant};r1;s1;generals={generals};depth={m};{changes}");
-            let assumptions = violations(&session_at(&spec, 0), u64::MAX);
+            let assumptions = violations(&session_at(&LAB, &spec, 0), u64::MAX);
             for id in oracle_seeds(8).flat_map(|seed| audit(variant, generals, m, &changes, seed)) {
                 assert!(id != "algorithm" && is_excused(&assumptions, id), "{spec}: {id}");
                 seen.insert((variant, id));

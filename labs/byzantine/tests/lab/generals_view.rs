@@ -1,13 +1,13 @@
 //! Plays the traitor through the switches in the generals' diagram.
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::interaction::Interaction;
-
-use crate::testing::{LAPTOP_SCREEN, Page, violations_of};
+use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, violations_of};
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::interaction::Interaction;
+use lab_byzantine::LAB;
 
 /// Opens a run in the middle of an instance with random lies.
 fn running(spec: &str, width: f64) -> Page {
-    Page::open(spec, 75_000, (width, 570.0))
+    Page::open(&LAB, spec, 75_000, (width, 570.0))
 }
 
 /// Taps the switch whose label ends in `choice`, and returns the diagram's text a second later.
@@ -49,14 +49,14 @@ fn failed_oral_lie_among_four_suggests_three_generals() {
 
 #[test]
 fn opening_leads_to_a_win_that_is_the_users_own() {
-    let opening = |width| running(faultscope_labs::byzantine::LAB.opening, width);
+    let opening = |width| running(LAB.opening, width);
     let three = Interaction::Set("generals", "3".to_owned());
     for width in [390.0, 870.0] {
         assert!(opening(width).hotspots().iter().any(|placed| placed.hotspot.interaction == three));
     }
     let mut spec = opening(870.0).session.spec_without_cursor();
     spec.settings.push(("generals".to_owned(), "3".to_owned()));
-    let mut page = Page::open(&spec.to_string(), 2_000_000, LAPTOP_SCREEN);
+    let mut page = Page::open(&LAB, &spec.to_string(), 2_000_000, LAPTOP_SCREEN);
     assert_eq!(violations_of(page.session.run()), [].into());
     assert!(tap(&mut page, "A: Retreat").contains("Your lie worked"));
 }
@@ -92,7 +92,7 @@ fn none_of_the_commanders_eight_choices_wins() {
 
 #[test]
 fn exercise_offers_to_capture_or_deliver_a_messenger() {
-    let mut page = Page::open("byzantine:two-generals;r1;s1", 165_000, (344.0, 570.0));
+    let mut page = Page::open(&LAB, "byzantine:two-generals;r1;s1", 165_000, (344.0, 570.0));
     page.options.exercise_verbs = Some(vec!["drop".into(), "deliver".into()]);
     let [capture, deliver] = &page.hotspots()[..] else { panic!("expected two buttons") };
     assert_eq!(deliver.hotspot.label, "Deliver");

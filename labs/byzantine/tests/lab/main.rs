@@ -7,4 +7,8 @@ mod generals_view;
 mod pbft;
 mod pbft_oracle;
 mod pbft_view;
+mod real_systems;
+mod skills;
 mod two_generals;
+
+faultscope_conformance::tests!(lab_byzantine::LAB);

@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultscope_conformance::testing::{
+    counterexample, observe, session_at, violated_properties, violations_of,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::assumptions::{is_excused, violations};
-use faultscope_labs::byzantine::LAB;
 use faultscope_protocol::byzantine::pbft::{
     Certificate, NewView, Note, Params, PbftNode, Proposal, Request, ViewChange,
 };
-
-use crate::testing::{counterexample, observe, session_at, violated_properties, violations_of};
+use lab_byzantine::LAB;
 
 const MANUAL: &str = "byzantine:pbft;r1;s1;automatic=off;latency_us=10000-10000";
 const BOTH_BUY: &str = "@10000do.c1.buy;@10000do.c2.buy";
@@ -19,7 +20,7 @@ const EQUIVOCATION: &str = "@1000do.n1.tell.n2.c1;@1000do.n1.tell.n3.c1;@1000do.
 /// Counts the messages of the five phases, and asserts that there are no others.
 fn message_counts(changes: &str, until_us: u64) -> [u32; 5] {
     let mut counts = BTreeMap::new();
-    observe(&format!("{MANUAL};{changes}"), until_us, |_, step| {
+    observe(&LAB, &format!("{MANUAL};{changes}"), until_us, |_, step| {
         step.sent.iter().for_each(|sent| *counts.entry(sent.body.name()).or_insert(0) += 1);
     });
     let phases =
@@ -31,7 +32,7 @@ fn message_counts(changes: &str, until_us: u64) -> [u32; 5] {
 /// Returns the time in milliseconds and the value of each of a node's notes that `select` picks, in a safe run.
 fn notes<T>(changes: &str, node: &str, select: impl Fn(Note) -> Option<T>) -> Vec<(u64, T)> {
     let mut found = Vec::new();
-    let run = observe(&format!("{MANUAL};{changes}"), 3_000_000, |_, step| {
+    let run = observe(&LAB, &format!("{MANUAL};{changes}"), 3_000_000, |_, step| {
         let notes = step.notes.iter().filter(|_| step.node == node.parse().ok());
         found.extend(notes.filter_map(|note| Some((step.at_us / 1_000, select(*note.get()?)?))));
     });
@@ -92,7 +93,7 @@ fn no_choice_of_proposals_and_votes_breaks_one_traitor_among_four() {
             "@1000do.n1.tell.n2.{n2};@1000do.n1.tell.n3.{n3};@1000do.n1.tell.n4.{n4};\
              @1000do.n1.votes.{votes};@1000do.n1.replies.lie;{BOTH_BUY}"
         );
-        let run = observe(&format!("{MANUAL};{changes}"), 1_000_000, |_, _| ());
+        let run = observe(&LAB, &format!("{MANUAL};{changes}"), 1_000_000, |_, _| ());
         let sold = Vec::from_iter(
             run.head().world.clients().filter_map(|node| node.machine::<PbftNode>()?.client()?.ticket),
         );
@@ -103,7 +104,7 @@ fn no_choice_of_proposals_and_votes_breaks_one_traitor_among_four() {
 #[test]
 fn second_traitor_or_small_quorum_breaks_safety_and_an_assumption() {
     for (change, is_broken) in [("quorum=3", false), ("traitors=2", true), ("quorum=2", true)] {
-        let session = session_at(&format!("{MANUAL};{change};{EQUIVOCATION};{BOTH_BUY}"), 100_000);
+        let session = session_at(&LAB, &format!("{MANUAL};{change};{EQUIVOCATION};{BOTH_BUY}"), 100_000);
         assert_eq!(violations_of(session.run()).contains("same-order"), is_broken, "{change}");
         assert_eq!(is_excused(&violations(&session, u64::MAX), "same-order"), is_broken, "{change}");
     }
@@ -120,9 +121,9 @@ fn pbft_withstands_the_counterexample_of_each_flawed_variant() {
         ("no-view-change", "", "answered"),
     ] {
         let flawed = counterexample(&LAB, variant);
-        assert_eq!(violated_properties(flawed, 10), [property], "{flawed}");
+        assert_eq!(violated_properties(&LAB, flawed, 10), [property], "{flawed}");
         let correct = flawed.replace(&format!("{variant};r1;s1"), &format!("pbft;r1;s1{presets}"));
-        assert!(violated_properties(&correct, 10).is_empty(), "{correct}");
+        assert!(violated_properties(&LAB, &correct, 10).is_empty(), "{correct}");
     }
 }
 
@@ -165,7 +166,7 @@ fn restarted_replica_catches_up_despite_a_false_checkpoint() {
         "{MANUAL};@1000do.n1.proofs.lie;@1000crash.n4;{buys};@200000do.n1.proofs.send;\
         @900000do.n1.proofs.lie;@1000000restart.n4"
     );
-    let run = observe(&spec, 2_000_000, |_, _| ());
+    let run = observe(&LAB, &spec, 2_000_000, |_, _| ());
     let replica =
         run.head().world.node(NodeId::server(4)).and_then(|node| node.machine::<PbftNode>()?.replica());
     assert_eq!(replica.map(|replica| (replica.low_water_mark(), replica.service.sold)), Some((12, 14)));

@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{observe, oracle_seeds, random_trial, violations_of};
 use faultscope_core::NodeId;
-use faultscope_labs::byzantine::LAB;
 use faultscope_protocol::byzantine::pbft::{
     Certificate, Message, Note, PbftNode, Proposal, Reply, Request, Service,
 };
 use faultscope_sim::{TypedStep, TypedWorld};
-
-use crate::testing::{observe, oracle_seeds, random_trial, violations_of};
+use lab_byzantine::LAB;
 
 #[derive(Default)]
 struct Oracle {
@@ -100,7 +99,7 @@ impl Oracle {
 /// Runs the oracle, and asserts that the monitors agree with it.
 fn audit(spec: &str, until_us: u64) -> Oracle {
     let mut oracle = Oracle::default();
-    let run = observe(spec, until_us, |state, step| oracle.observe((&state.world).into(), step.into()));
+    let run = observe(&LAB, spec, until_us, |state, step| oracle.observe((&state.world).into(), step.into()));
     assert_eq!(
         violations_of(&run),
         &oracle.failures & &BTreeSet::from(["same-order", "valid-result"]),

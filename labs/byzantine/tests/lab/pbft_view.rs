@@ -1,14 +1,15 @@
 //! Tests of PBFT's diagram.
 
+use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, any_contains, texts_of};
 use faultscope_scene::HitTarget;
-
-use crate::testing::{LAPTOP_SCREEN, Page, any_contains, texts_of};
+use lab_byzantine::LAB;
 
 const EQUIVOCATION: &str = "@1000do.n1.tell.n2.c1;@1000do.n1.tell.n3.c1;@1000do.n1.tell.n4.c2;\
     @1000do.c1.buy;@1000do.c2.buy";
 
 fn open(settings: &str, now_us: u64) -> Page {
     Page::open(
+        &LAB,
         &format!("byzantine:pbft;r1;s1;automatic=off;{settings};{EQUIVOCATION}"),
         now_us,
         LAPTOP_SCREEN,

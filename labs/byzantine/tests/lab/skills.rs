@@ -1,15 +1,16 @@
 //! The rules of OM(1) and SM(1), and the thresholds and message counts of PBFT.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
+use faultscope_lab::i18n::Lang;
 use faultscope_practice::Response;
 use faultscope_practice::figure::Item;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_byzantine::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_rules() {
     check_lab(
-        "byzantine",
+        &LAB,
+        SKILLS,
         &[
             ("two-generals", two_generals),
             ("oral-decisions", oral),
@@ -24,7 +25,8 @@ fn answers_follow_the_rules() {
 #[should_panic(expected = "the oracle and the run disagree")]
 fn questions_distinguish_oral_from_signed_messages() {
     check_lab(
-        "byzantine",
+        &LAB,
+        SKILLS,
         &[
             ("two-generals", two_generals),
             ("oral-decisions", signed),

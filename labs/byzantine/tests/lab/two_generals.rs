@@ -2,16 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_labs::byzantine::LAB;
+use faultscope_conformance::testing::{
+    DESKTOP, Page, any_contains, node_labels, observe, oracle_seeds, random_trial,
+};
 use faultscope_protocol::byzantine::two_generals::General;
-
-use crate::testing::{DESKTOP, Page, any_contains, node_labels, observe, oracle_seeds, random_trial};
+use lab_byzantine::LAB;
 
 /// Returns the decisions of A and B in each round, from their states. Asserts that the monitor, which reads notes,
 /// reports the first disagreement.
 fn decisions(spec: &str, until_us: u64) -> Vec<[Option<bool>; 2]> {
     let (mut rounds, mut disagreed_us) = (BTreeMap::new(), None);
-    let run = observe(spec, until_us, |state, step| {
+    let run = observe(&LAB, spec, until_us, |state, step| {
         for (side, node) in state.world.servers().enumerate() {
             if let Some(&General { round, attacked: Some(attacked), .. }) = node.machine() {
                 let pair = rounds.entry(round).or_insert([None; 2]);
@@ -59,7 +60,7 @@ fn capture_button_drops_a_message_in_flight_or_in_the_past() {
         (75_000, "ack 3", "General B attacks alone"),
         (75_000, "plan", "Neither attacks"),
     ] {
-        let mut page = Page::open("byzantine:two-generals;r1;s1", now_us, DESKTOP);
+        let mut page = Page::open(&LAB, "byzantine:two-generals;r1;s1", now_us, DESKTOP);
         page.tap_where(|button| button.ends_with(label), 80_000 - now_us);
         let labels = node_labels(&page.session, None);
         assert!(

@@ -7,4 +7,5 @@ mod strings;
 
 use faultscope_practice::Skill;
 
-pub(crate) const SKILLS: &[Skill] = &[predict::SKILL, stale_order::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[predict::SKILL, stale_order::SKILL];

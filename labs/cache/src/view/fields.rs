@@ -1,10 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{App, Content, PRICE, PRIMARY, Role, State};
 
-use crate::cache::strings::price;
-use crate::cache::{Node, World, query};
+use crate::strings::price;
+use crate::{Node, World, query};
 
 /// Serialises a node's state. Of a database that is down, only the price is known.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -3,12 +3,12 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::orders::{Faults, Orders};
 use faultscope_protocol::cache::{CacheAside, Command, Database, Note, PRIMARY, Params, Workload};
 
 use super::values::Cached;
-use crate::cache::{Node, Step, World, query};
+use crate::{Node, Step, World, query};
 
 const MAX_ENTRIES: usize = 40;
 /// The most orders that are counted while the user waits.
@@ -42,7 +42,7 @@ pub(super) struct Sample {
 }
 
 #[derive(Clone, Default)]
-pub(in crate::cache) struct Trace {
+pub(crate) struct Trace {
     /// The values before the first entry.
     pub(super) initial: Values,
     pub(super) entries: Vec<Entry>,

@@ -1,15 +1,15 @@
 //! An open-loop workload: the cache's entries, the requests that wait at each server, and the queue of the database.
 
-use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{
     ABSENT_KEYS, CACHE, Content, Database, Operation, Params, Remedy, Store, Workload,
 };
 
 use super::history::{SAMPLE_COUNT, Trace, sample_us};
 use super::values::Cached;
-use crate::cache::strings::{self, command_name, view as text};
-use crate::cache::{Node, World, query};
+use crate::strings::{self, command_name, view as text};
+use crate::{Node, World, query};
 
 /// The most products whose entries are drawn one by one.
 const MAX_DRAWN_KEYS: u32 = 24;

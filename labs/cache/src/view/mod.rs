@@ -8,8 +8,8 @@ mod orders;
 mod race;
 mod values;
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::orders::Orders;
 use faultscope_protocol::cache::{CACHE, CacheAside, Command, Message, Params, Role, Strategy, Workload};
 

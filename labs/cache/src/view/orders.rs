@@ -1,13 +1,13 @@
 //! All possible orders of a round at a glance, and the buttons that start another round.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::stepping::Stepping;
 use faultscope_protocol::cache::orders::{Counts, Move};
 use faultscope_protocol::cache::{Note, Params};
 
 use super::history::{MAX_ORDERS, Trace};
 use super::values::Cached;
-use crate::cache::strings::{command_name, setting, view as text};
-use crate::stepping::Stepping;
+use crate::strings::{command_name, setting, view as text};
 
 /// The most orders that get a tile each.
 const MAX_TILES: u64 = 240;

@@ -1,7 +1,8 @@
 //! The race between readers and writers. Time runs down: the readers' steps are on the left, the others' on the right,
 //! and between them is a column for each copy of the price, whose colour is its version.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::stepping::{StepList, Stepping};
 use faultscope_protocol::cache::{
     CACHE, CacheAside, Message, Note, Operation, PRIMARY, Params, Role, Version, Workload,
 };
@@ -9,9 +10,8 @@ use faultscope_protocol::cache::{
 use super::history::{self, Entry, Trace};
 use super::orders;
 use super::values::{self, Cached, Freshness, price_chip};
-use crate::cache::strings::{self, command_name, view as text};
-use crate::cache::{World, query};
-use crate::stepping::{StepList, Stepping};
+use crate::strings::{self, command_name, view as text};
+use crate::{World, query};
 
 /// The width that the name of a cache or database needs.
 const STORE_NAME_WIDTH: f64 = 74.0;

@@ -1,10 +1,10 @@
 //! The names of the nodes and the values that they hold, as all parts of the diagram show them.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{Content, PRICE, PRIMARY, Params, Role, Version};
 
-use crate::cache::strings::{self, view as text};
-use crate::cache::{World, query};
+use crate::strings::{self, view as text};
+use crate::{World, query};
 
 /// Returns a node's name. It has a number if other nodes have the same role.
 pub(super) fn name(params: &Params, id: NodeId, lang: Lang) -> String {

@@ -9,7 +9,7 @@
     started empty. If it started with the old value, or with leases, 2 did. The position of the UPDATE never mattered.
   sources: [measured]
   model: Ends stale in the same orders.
-  tests: [labs/cache/orders.rs::measured_orders_have_the_measured_results]
+  tests: [labs/cache/tests/lab/orders.rs::measured_orders_have_the_measured_results]
 
 - items: [variant write-delete, lesson write-then-delete, tool cache-orders]
   product: PostgreSQL 18.6 with Redis 8.8.0 or memcached 1.6.18
@@ -18,7 +18,7 @@
     commit, delete, fill. If it started with the old value, none did.
   sources: [measured]
   model: Ends stale in the same order.
-  tests: [labs/cache/orders.rs::measured_orders_have_the_measured_results]
+  tests: [labs/cache/tests/lab/orders.rs::measured_orders_have_the_measured_results]
 
 - items: [variant write-delete, lesson write-then-delete]
   product: dogpile.cache 1.5.0 and Django 5.2
@@ -27,7 +27,7 @@
     dogpile.cache even with its distributed lock.
   sources: [measured]
   model: Ends stale in that order.
-  tests: [labs/cache/orders.rs::measured_orders_have_the_measured_results]
+  tests: [labs/cache/tests/lab/orders.rs::measured_orders_have_the_measured_results]
   difference: There is no lock that only readers take.
 
 - items: [variant double-delete, lesson double-delete]
@@ -38,7 +38,7 @@
     first delete turns a harmless hit into a fill that races with the writer.
   sources: [measured]
   model: Ends stale in the same orders.
-  tests: [labs/cache/orders.rs::measured_orders_have_the_measured_results]
+  tests: [labs/cache/tests/lab/orders.rs::measured_orders_have_the_measured_results]
 
 - items: [setting replica, lesson double-delete, lesson leases]
   product: PostgreSQL 18.6 with Redis 8.8.0 or memcached 1.6.18
@@ -47,7 +47,7 @@
     value in a cache that started empty. If it started with the old value, or with leases, 2 did.
   sources: [measured]
   model: Ends stale in the same orders.
-  tests: [labs/cache/orders.rs::measured_orders_have_the_measured_results]
+  tests: [labs/cache/tests/lab/orders.rs::measured_orders_have_the_measured_results]
 
 - items: [variant log, variant log-lease, lesson leases]
   product: PostgreSQL 18.6 with Redis 8.8.0 or memcached 1.6.18
@@ -56,7 +56,7 @@
     that started empty. If it started with the old value, or with leases, none did.
   sources: [measured]
   model: The follower deletes after the replica applies a commit, and the same orders end stale.
-  tests: [labs/cache/orders.rs::measured_orders_have_the_measured_results]
+  tests: [labs/cache/tests/lab/orders.rs::measured_orders_have_the_measured_results]
 
 - items: [variant lease, lesson leases]
   product: PostgreSQL 18.6 with memcached 1.6.18
@@ -66,7 +66,7 @@
     A fill with `set` or `add` still stored the old value.
   sources: [measured]
   model: A delete cancels the lease, and the cache refuses a fill without a valid one.
-  tests: [labs/cache/orders.rs::measured_orders_have_the_measured_results]
+  tests: [labs/cache/tests/lab/orders.rs::measured_orders_have_the_measured_results]
   difference: A reader that has a lease always presents it.
 
 - items: [variant lease, lesson stampede]

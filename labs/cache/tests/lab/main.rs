@@ -3,13 +3,15 @@
 mod load;
 mod monitors;
 mod orders;
+mod skills;
 mod view;
 
+use faultscope_conformance::testing::state_of;
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use serde_json::Value;
 
-use crate::testing::state_of;
+faultscope_conformance::tests!(lab_cache::LAB);
 
 /// Returns the run in which `actions` follow each other at intervals of 10 ms. A bare node takes its next step.
 fn stepped(variant_and_settings: &str, actions: &str) -> String {

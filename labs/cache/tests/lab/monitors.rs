@@ -2,15 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{
+    body_of, observe, oracle_trials, play, sent_messages, violated_invariants,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::lab::Variant;
-use faultscope_labs::cache::LAB;
+use faultscope_lab::Variant;
 use faultscope_protocol::cache::{CACHE, Message};
 use faultscope_sim::{MonitorStatus, Status, Step, StepKind, World};
+use lab_cache::LAB;
 
 use super::stepped;
-use crate::testing::{body_of, observe, oracle_trials, play, sent_messages, violated_invariants};
 
 const UNTIL_US: u64 = 4_000_000;
 
@@ -121,7 +123,7 @@ fn is_stale_at_rest(variant: &dyn Variant, world: &World) -> bool {
 fn compare(spec: &str) -> Oracle {
     let variant = spec.split([':', ';']).nth(1).and_then(|id| LAB.variant(id)).expect("a variant");
     let mut oracle = Oracle::default();
-    let run = observe(spec, UNTIL_US, |state, step| oracle.record(variant, &state.world, step));
+    let run = observe(&LAB, spec, UNTIL_US, |state, step| oracle.record(variant, &state.world, step));
     let triggered =
         run.head().properties.iter().filter(|it| matches!(it.status, MonitorStatus::Triggered { .. }));
     let reported = triggered.map(|it| if it.id == "read-your-writes" { "stale-read" } else { it.id });
@@ -149,7 +151,7 @@ fn ttl_bounds_staleness_unless_hits_renew_it() {
     // The set comes 30 ms after its read.
     assert!((50_000..=80_000).contains(&oracle.max_staleness_us), "{}", oracle.max_staleness_us);
     let renewing = stepped("write-delete;ttl_us=50000;without=fixed-ttl", &actions);
-    assert_eq!(violated_invariants(&renewing, 1), ["eventually-fresh", "bounded-staleness"]);
+    assert_eq!(violated_invariants(&LAB, &renewing, 1), ["eventually-fresh", "bounded-staleness"]);
 }
 
 /// Each way of breaking a correct variant is reported with the assumption that it violates.
@@ -169,8 +171,8 @@ fn correct_variants_fail_only_outside_their_assumptions() {
             "cache:double-delete;r1;s1;workload=on-demand;replica=on;lag_us=500000;delay_us=1000"
         ),
     ] {
-        let session = play(&spec, 2_000_000);
-        assert!(violated_invariants(&spec, 2).contains(&"eventually-fresh"), "{spec}");
+        let session = play(&LAB, &spec, 2_000_000);
+        assert!(violated_invariants(&LAB, &spec, 2).contains(&"eventually-fresh"), "{spec}");
         assert!(
             assumptions::is_excused(&assumptions::violations(&session, u64::MAX), "eventually-fresh"),
             "{spec}"
@@ -182,5 +184,5 @@ fn correct_variants_fail_only_outside_their_assumptions() {
 #[test]
 fn tokens_are_not_reused_after_a_restart() {
     let spec = stepped("lease;readers=2", "c1 c1 c3 c3 crash.n1 restart.n1 c2 c1 c2 c2");
-    assert_eq!(violated_invariants(&spec, 1), [""; 0]);
+    assert_eq!(violated_invariants(&LAB, &spec, 1), [""; 0]);
 }

@@ -1,13 +1,13 @@
 //! The counts of `faultscope cache-orders`, and the results that real caches and databases gave.
 
+use faultscope_conformance::testing::{play, session_at, state_of, tool_output, violated_invariants};
 use faultscope_core::NodeId;
-use faultscope_labs::cache::LAB;
 use faultscope_protocol::cache::orders::{Faults, Move, Orders};
 use faultscope_protocol::cache::{Operation, Params, Strategy};
+use lab_cache::LAB;
 use serde_json::Value;
 
 use super::{is_stale, stepped};
-use crate::testing::{play, session_at, state_of, tool_output, violated_invariants};
 
 fn tool(args: &str) -> Result<String, String> {
     tool_output(&LAB, &Vec::from_iter(args.split_whitespace()), |_| Err("no file".to_owned()))
@@ -66,7 +66,7 @@ fn every_order_replays_in_the_simulator() {
                 let settings =
                     format!("{};replica={}", strategy.id(), if has_replica { "on" } else { "off" });
                 let spec = stepped(&settings, &String::from_iter(moves.iter().map(action)));
-                assert_eq!(is_stale(&play(&spec, 200_000)), expected, "{spec}");
+                assert_eq!(is_stale(&play(&LAB, &spec, 200_000)), expected, "{spec}");
             }
         }
     }
@@ -83,7 +83,7 @@ fn prints_the_stale_orders_and_a_run_that_shows_one() {
     for options in ["write-delete", "lease --crash", "versioned --eviction", "log --replica --writers 2"] {
         let output = tool(&format!("--variant {options}")).unwrap();
         let spec = output.split('\'').nth(1).unwrap();
-        assert!(violated_invariants(spec, 1).contains(&"eventually-fresh"), "{spec}");
+        assert!(violated_invariants(&LAB, spec, 1).contains(&"eventually-fresh"), "{spec}");
     }
 }
 
@@ -128,11 +128,11 @@ fn ends_stale(variant: &str, prefix: &str, order: &str) -> bool {
             _ => " c2",
         };
         if step == 'G' {
-            let session = session_at(&stepped(variant, &actions), 200_000);
+            let session = session_at(&LAB, &stepped(variant, &actions), 200_000);
             has_hit = state_of(&session, NodeId::client(1))["phase"] == "finished";
         }
     }
-    is_stale(&play(&stepped(variant, &actions), 200_000))
+    is_stale(&play(&LAB, &stepped(variant, &actions), 200_000))
 }
 
 /// Measured with PostgreSQL 18.6, and Redis 8.8.0 or memcached 1.6.18. The reader gets (G), selects (S) and fills (F).

@@ -1,20 +1,24 @@
 //! The rules of cache-aside, leases and versions, as the questions state them.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_conformance::skills::{Oracle, Shown, check_lab, label};
+use faultscope_lab::i18n::Lang;
 use faultscope_practice::Response;
-
-use crate::harness::{Oracle, Shown, check_lab, label};
+use lab_cache::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("cache", &[("predict", predict), ("stale-order", |shown| stale_order(shown, &rules(shown)))]);
+    check_lab(
+        &LAB,
+        SKILLS,
+        &[("predict", predict), ("stale-order", |shown| stale_order(shown, &rules(shown)))],
+    );
 }
 
 #[test]
 #[should_panic(expected = "disagree: cache/stale-order/")]
 fn leases_change_the_answer() {
     let without_leases: Oracle = |shown| stale_order(shown, &rules(shown).replace("lease", ""));
-    check_lab("cache", &[("predict", predict), ("stale-order", without_leases)]);
+    check_lab(&LAB, SKILLS, &[("predict", predict), ("stale-order", without_leases)]);
 }
 
 /// The prices in dollars, after some steps.

@@ -1,19 +1,19 @@
 //! Tests of stepping within the diagram.
 
-use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_conformance::testing::{LAPTOP_SCREEN, Page};
 use faultscope_framework::render::export::{self, Answers};
 use faultscope_framework::run::lesson::Lesson;
-use faultscope_labs::cache::LAB;
+use faultscope_lab::appearance::RenderOptions;
+use lab_cache::LAB;
 
 use super::{is_stale, stepped, summary};
-use crate::testing::{LAPTOP_SCREEN, Page};
 
 const PHONE: (f64, f64) = (360.0, 480.0);
 
 #[test]
 fn buttons_step_through_the_stale_order() {
     for size in [LAPTOP_SCREEN, PHONE] {
-        let mut page = Page::open("cache:write-delete;r1;s1", 1_003_000, size);
+        let mut page = Page::open(&LAB, "cache:write-delete;r1;s1", 1_003_000, size);
         page.tap("Choose the order yourself", 20_000);
         assert!(summary(&page.session, "cache") == "empty" && !page.shows("evicted"));
         for actor in ["Reader", "Reader", "Writer", "Writer", "Reader"] {
@@ -31,7 +31,7 @@ fn buttons_step_through_the_stale_order() {
 /// A tile replays its order from any state, including one in which the replica is behind.
 #[test]
 fn each_tile_replays_its_order() {
-    let mut page = Page::open("cache:log;r1;s1;replica=on", 1_003_000, LAPTOP_SCREEN);
+    let mut page = Page::open(&LAB, "cache:log;r1;s1;replica=on", 1_003_000, LAPTOP_SCREEN);
     let labels = Vec::from_iter(
         page.hotspots().into_iter().map(|it| it.hotspot.label).filter(|it| it.starts_with("Replay")),
     );
@@ -46,15 +46,15 @@ fn each_tile_replays_its_order() {
 fn stepping_outlasts_a_restart_but_does_not_stop_other_traffic() {
     let actions = "@100000do.n1.manual;@100000do.n2.manual;@100000do.c1.manual;@100000do.c2.manual";
     let restarted = format!("cache:lease;r1;s1;{actions};@200000crash.c2;@300000restart.c2");
-    assert_eq!(summary(&Page::open(&restarted, 900_000, PHONE).session, "is_automatic"), false);
-    let loaded = Page::open(&format!("cache:lease;r1;s1;workload=hot-key;{actions}"), 900_000, PHONE);
+    assert_eq!(summary(&Page::open(&LAB, &restarted, 900_000, PHONE).session, "is_automatic"), false);
+    let loaded = Page::open(&LAB, &format!("cache:lease;r1;s1;workload=hot-key;{actions}"), 900_000, PHONE);
     assert!(loaded.session.step() > 500 && loaded.shows("100%"));
 }
 
 #[test]
 fn step_waits_for_the_reply_to_the_previous_one() {
     let spec = "cache:write-delete;r1;s1;automatic=off;@1000do.c1.next;@1001do.c1.next;@1002do.c1.next";
-    assert_eq!(summary(&Page::open(spec, 50_000, PHONE).session, "cache"), "current");
+    assert_eq!(summary(&Page::open(&LAB, spec, 50_000, PHONE).session, "cache"), "current");
 }
 
 #[test]
@@ -70,7 +70,7 @@ fn handout_shows_the_stale_order_only_among_its_answers() {
 #[test]
 fn exercise_hides_the_outcomes_until_it_is_solved() {
     for (actions, is_solved) in [("c1 c1", false), ("c1 c1 c1 c2 c2", false), ("c1 c1 c2 c2 c1", true)] {
-        let mut page = Page::open(&stepped("write-delete", actions), 100_000, LAPTOP_SCREEN);
+        let mut page = Page::open(&LAB, &stepped("write-delete", actions), 100_000, LAPTOP_SCREEN);
         page.options = RenderOptions { exercise_verbs: Some(vec!["do".to_owned()]), ..page.options };
         assert_eq!((page.shows("1 of the 10"), page.shows("?")), (is_solved, !is_solved), "{actions}");
         assert!(page.find("Replay").is_none());

@@ -1,10 +1,10 @@
 //! What commit wait assumes: every clock is within ε of the true time.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::CommitWaitModel;
 use super::strings::{CLOCKS_WITHIN_BOUND, setting};
-use crate::clocks::strings::property;
+use crate::strings::property;
 
 /// Clock faults are excluded, because ε does not bound them.
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {

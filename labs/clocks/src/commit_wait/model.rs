@@ -1,13 +1,13 @@
 //! The model: settings and cluster.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::{Rule, Server};
 
 use super::properties;
 use super::strings::setting;
 
 /// The model of two servers that take their timestamps from TrueTime.
-pub(in crate::clocks) struct CommitWaitModel;
+pub(crate) struct CommitWaitModel;
 
 impl LabModel for CommitWaitModel {
     type Machine = Server;

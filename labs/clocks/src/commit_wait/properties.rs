@@ -1,11 +1,11 @@
 //! The monitor of external consistency.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::Note;
 
 use super::strings::millis;
 use super::{Step, World};
-use crate::clocks::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 pub(super) fn all() -> Vec<Property> {
     vec![property::EXTERNAL_CONSISTENCY.always(None, external_consistency)]

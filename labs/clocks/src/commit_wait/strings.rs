@@ -1,9 +1,9 @@
 //! Localised strings generated from `commit_wait.i18n`.
 
-use faultscope_framework::lab::units::format_scaled;
+use faultscope_lab::units::format_scaled;
 use faultscope_protocol::clocks::commit_wait::{Message, Note, Params};
 
-include!(concat!(env!("OUT_DIR"), "/clocks/commit_wait/commit_wait.rs"));
+include!(concat!(env!("OUT_DIR"), "/commit_wait/commit_wait.rs"));
 
 /// Formats a time in milliseconds, without a unit and with at most one decimal.
 pub(super) fn millis(time_us: i64) -> String {

@@ -1,6 +1,6 @@
 //! What the variants assume of faults.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::SERVER;
 
 use super::model::NtpModel;

@@ -7,7 +7,7 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{NtpNode, Rule};
 
 use self::assumptions::ASSUMPTIONS;

@@ -1,6 +1,6 @@
 //! The model: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Command, NtpNode, Params, Rule};
 
 use super::strings::command::Parsed;
@@ -8,7 +8,7 @@ use super::strings::{command, setting};
 use super::{CLIENT_ROLE, properties};
 
 /// The model of a time server and its two clients.
-pub(in crate::clocks) struct NtpModel;
+pub(crate) struct NtpModel;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match command::parse_listed(tokens)? {

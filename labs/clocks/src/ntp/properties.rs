@@ -1,13 +1,13 @@
 //! The monitors, which judge each completed exchange, and the meter of the clocks' errors.
 
 use faultscope_core::signed_us;
-use faultscope_framework::lab::impact::ImpactCount;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::impact::ImpactCount;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Correction, SERVER};
 
 use super::strings::{self, millis};
 use super::{Step, World, query};
-use crate::clocks::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 pub(super) fn all() -> Vec<Property> {
     vec![

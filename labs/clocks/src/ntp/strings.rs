@@ -1,10 +1,10 @@
 //! Localised strings generated from `ntp.i18n`.
 
-use faultscope_framework::fill;
-use faultscope_framework::lab::units::format_scaled;
+use faultscope_lab::fill;
+use faultscope_lab::units::format_scaled;
 use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Params, Reply};
 
-include!(concat!(env!("OUT_DIR"), "/clocks/ntp/ntp.rs"));
+include!(concat!(env!("OUT_DIR"), "/ntp/ntp.rs"));
 
 /// Formats a time in milliseconds, to at most one decimal and without the unit.
 pub(super) fn millis(time_us: i64) -> String {
@@ -13,16 +13,16 @@ pub(super) fn millis(time_us: i64) -> String {
 }
 
 /// Describes a clock that is `offset_us` behind the server's.
-pub(super) fn offset(offset_us: i64, lang: faultscope_framework::lab::i18n::Lang) -> String {
+pub(super) fn offset(offset_us: i64, lang: faultscope_lab::i18n::Lang) -> String {
     let text = if offset_us > 0 { BEHIND } else { AHEAD };
     if offset_us == 0 { IN_SYNC.get(lang).to_owned() } else { with_millis(text, offset_us.abs(), lang) }
 }
 
 /// Fills the placeholder `ms` of `text`.
 pub(super) fn with_millis(
-    text: faultscope_framework::lab::i18n::LocalizedText,
+    text: faultscope_lab::i18n::LocalizedText,
     time_us: i64,
-    lang: faultscope_framework::lab::i18n::Lang,
+    lang: faultscope_lab::i18n::Lang,
 ) -> String {
     fill!(text, lang, ms = millis(time_us))
 }

@@ -1,14 +1,14 @@
 //! Measures how far hybrid and wall-clock timestamps are from true time, and counts the events that were rejected.
 
 use faultscope_core::signed_us;
-use faultscope_framework::lab::impact::ImpactCount;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::impact::ImpactCount;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Note, Timestamp};
 
-use crate::clocks::{Step, strings};
+use crate::{Step, strings};
 
 #[derive(Default)]
-pub(in crate::clocks) struct TimestampMeter {
+pub(crate) struct TimestampMeter {
     attempts: u64,
     refused: u64,
     ignored: u64,

@@ -2,7 +2,7 @@
 
 pub(super) mod impact;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Comparison, MAX_PROCESSES, Note, Timestamp, process_index};
 
 use super::query::{Causality, Event};

@@ -1,3 +1,3 @@
-//! The strings of `clocks.i18n`.
+//! The strings of `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/clocks/clocks.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

@@ -1,10 +1,10 @@
 //! The faults that Snowflake ids tolerate.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::SnowflakeModel;
 use super::strings::DISTINCT_WORKERS;
-use crate::clocks::strings::DISK_INTACT;
+use crate::strings::DISK_INTACT;
 
 /// A clock may read anything. It decides only whether a worker is available.
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {

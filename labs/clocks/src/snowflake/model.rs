@@ -1,13 +1,13 @@
 //! The model: settings and cluster.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::snowflake::{Node, Rule};
 
 use super::strings::setting;
 use super::{WORKERS, properties};
 
 /// The model of an application and the workers that issue its ids.
-pub(in crate::clocks) struct SnowflakeModel;
+pub(crate) struct SnowflakeModel;
 
 impl LabModel for SnowflakeModel {
     type Machine = Node;

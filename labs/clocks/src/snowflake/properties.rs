@@ -1,11 +1,11 @@
 //! The monitors of the ids that workers issue.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::snowflake::Id;
 
 use super::query::{REMEMBERED_IDS, RecentIds, issued_ids, worker_index};
 use super::{Step, WORKERS, World};
-use crate::clocks::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 pub(super) fn all() -> Vec<Property> {
     vec![

@@ -2,4 +2,4 @@
 
 use faultscope_protocol::clocks::snowflake::{self, Message, Note, Params};
 
-include!(concat!(env!("OUT_DIR"), "/clocks/snowflake/snowflake.rs"));
+include!(concat!(env!("OUT_DIR"), "/snowflake/snowflake.rs"));

@@ -1,13 +1,13 @@
 //! The cards below the timelines, which compare two events and explain the timestamp of a receipt.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Comparison, Params, Rule, Timestamp, Vector};
 
 use super::focus::{Focus, is_violation};
 use super::history::Entry;
 use super::regions::CONCURRENT;
 use super::stamp::{draw_vector, scalar, vector_width};
-use crate::clocks::strings::{self, process_name};
+use crate::strings::{self, process_name};
 
 /// A part of a row.
 #[derive(Clone, Copy)]

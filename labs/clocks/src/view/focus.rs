@@ -1,11 +1,11 @@
 //! The choice of the two events that are compared.
 
-use faultscope_framework::lab::diagram::Diagram;
+use faultscope_lab::diagram::Diagram;
 use faultscope_protocol::clocks::logical::Comparison;
 
 use super::history::Entry;
 use super::layout::{Layout, Placed};
-use crate::clocks::strings::{property, setting};
+use crate::strings::{property, setting};
 
 /// Starts a selection that continues with the ids of the selected event and, optionally, the compared one.
 pub(super) const EVENTS: u32 = 0;

@@ -1,15 +1,15 @@
 //! Hotspots that select events, add events and send messages.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{EventKind, Vector};
 use faultscope_sim::LinkSelector;
 
 use super::focus::EVENTS;
 use super::history::{Entry, EventHistory};
 use super::layout::Layout;
-use crate::clocks::World;
-use crate::clocks::query::Event;
-use crate::clocks::strings::{self, command_name, process_name};
+use crate::World;
+use crate::query::Event;
+use crate::strings::{self, command_name, process_name};
 
 /// Starts a selection for sending a message. The sender's number and its slot's index follow once they are chosen.
 pub(super) const SENDING: u32 = 1;

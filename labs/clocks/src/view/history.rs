@@ -1,10 +1,10 @@
 //! The latest events of a run.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{MAX_PROCESSES, Note, Process, Timestamp, Vector, process_index};
 
-use crate::clocks::query::{Causality, Event};
-use crate::clocks::{Step, World, strings};
+use crate::query::{Causality, Event};
+use crate::{Step, World, strings};
 
 const MAX_ENTRIES: usize = 24;
 
@@ -52,7 +52,7 @@ impl Entry {
 }
 
 #[derive(Clone, Default)]
-pub(in crate::clocks) struct EventHistory {
+pub(crate) struct EventHistory {
     causality: Causality,
     clocks: [Option<Timestamp>; MAX_PROCESSES],
     /// The oldest is first.

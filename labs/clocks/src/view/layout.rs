@@ -3,7 +3,7 @@
 //! Events keep their order in time, but are spaced by the size of their timestamps, so neither a burst nor a pause
 //! hides any. An offset is a distance in pixels along the timelines.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Timestamp, Vector, process_index};
 
 use super::history::Entry;

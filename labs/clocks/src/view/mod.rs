@@ -10,8 +10,8 @@ mod regions;
 mod stamp;
 mod timelines;
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::DISABLED_RULES_KEY;
 use faultscope_protocol::clocks::logical::{ClockKind, Process, Rule};
 
 use self::focus::Focus;

@@ -1,9 +1,9 @@
 //! The past and future of the selected event, and the region that is concurrent with it.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::layout::{Layout, Placed};
-use crate::clocks::strings;
+use crate::strings;
 
 pub(super) const CONCURRENT: ColorToken = ColorToken::Owner(8);
 

@@ -1,6 +1,6 @@
 //! The drawing of one timestamp.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Timestamp, Vector};
 
 pub(super) const CELL_HEIGHT: f64 = 20.0;

@@ -1,13 +1,13 @@
 //! The processes' timelines, with their events and messages.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::logical::{EventKind, process_index};
 
 use super::focus::{Focus, is_violation};
 use super::layout::{Layout, Placed};
 use super::regions::CONCURRENT;
 use super::stamp::{CELL_HEIGHT, draw_vector, scalar, vector_width};
-use crate::clocks::{World, strings};
+use crate::{World, strings};
 
 /// Adds what `draw` draws to the part `timelines` if a lesson lights all of `processes`.
 fn on_timelines<'a>(diagram: &mut Diagram<'a>, processes: &[NodeId], draw: impl FnOnce(&mut Diagram<'a>)) {

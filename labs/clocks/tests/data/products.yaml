@@ -7,7 +7,7 @@
     lies between them.
   sources: [measured, findings/vectorclock-sort-puts-stale-version-first.sh]
   model: A comparison has four results, and a missing entry counts as zero.
-  tests: [labs/clocks/logical.rs::comparison_has_four_results_and_missing_entries_are_zero]
+  tests: [labs/clocks/tests/lab/logical.rs::comparison_has_four_results_and_missing_entries_are_zero]
   difference: The lesson mentions this sort, but does not run it.
 
 - items: [lesson timestamps-from-the-future]
@@ -15,7 +15,7 @@
   behavior: Its tie-break is cyclic, so any of three versions can win, depending on the order of arrival.
   sources: [measured, findings/python-vectorclock-tie-break-is-cyclic.sh]
   model: The total order of timestamps is transitive and respects causality.
-  tests: [labs/clocks/logical.rs::tie_break_is_transitive_and_respects_causality]
+  tests: [labs/clocks/tests/lab/logical.rs::tie_break_is_transitive_and_respects_causality]
   difference: No variant has a cyclic tie-break.
 
 - items: [setting future, setting max_offset_us, lesson timestamps-from-the-future]
@@ -25,7 +25,7 @@
     correcting the clock causes errors for 55 minutes.
   sources: [measured]
   model: Does the same with `future=refuse` and a maximum offset of 5 minutes.
-  tests: [labs/clocks/logical.rs::an_event_an_hour_ahead_causes_errors_for_55_minutes]
+  tests: [labs/clocks/tests/lab/logical.rs::an_event_an_hour_ahead_causes_errors_for_55_minutes]
   difference: The maximum offset is 500 ms by default, and 50 ms in the lesson.
 
 - items: [setting future, lesson timestamps-from-the-future]
@@ -36,7 +36,7 @@
     it rejects its own file, and saving overwrites it.
   sources: [measured, findings/tinybase-clock-correction-erases-saved-data.sh]
   model: With `future=ignore`, the sender keeps issuing such timestamps, and receivers drop its messages.
-  tests: [labs/clocks/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
+  tests: [labs/clocks/tests/lab/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
   difference: A process stores only its clock, so it has no data to lose in a restart.
 
 - items: [setting future, lesson timestamps-from-the-future]
@@ -44,7 +44,7 @@
   behavior: It accepts a timestamp that is an hour ahead, and later events keep that time.
   sources: [measured]
   model: Does the same with `future=accept`, the default.
-  tests: [labs/clocks/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
+  tests: [labs/clocks/tests/lab/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
   difference: Hybrid time is in milliseconds, not nanoseconds.
 
 - items: [setting max_counter, setting overflow]
@@ -53,7 +53,7 @@
     Actual and hlcpy raise an error when the counter would exceed 65,535. TinyBase's 24-bit counter carries into the time.
   sources: [measured]
   model: A full counter either carries or refuses the event, according to `overflow`.
-  tests: [labs/clocks/logical.rs::a_full_counter_carries_or_is_refused]
+  tests: [labs/clocks/tests/lab/logical.rs::a_full_counter_carries_or_is_refused]
   difference: The counter has at most 16 bits.
 
 - items: [variant ntp, setting step_threshold_us, setting panic_threshold_s, lesson clock-synchronization]
@@ -64,8 +64,8 @@
   sources: [https://www.rfc-editor.org/rfc/rfc5905.html]
   model: Uses the same estimate, and slews at 500 ppm, steps or refuses according to the two thresholds.
   tests:
-    - labs/clocks/ntp.rs::the_offset_decides_between_slewing_stepping_and_refusing
-    - labs/clocks/ntp.rs::unequal_latencies_leave_an_error_that_more_samples_do_not_remove
+    - labs/clocks/tests/lab/ntp.rs::the_offset_decides_between_slewing_stepping_and_refusing
+    - labs/clocks/tests/lab/ntp.rs::unequal_latencies_leave_an_error_that_more_samples_do_not_remove
   difference: >-
     A client acts on every sample from one server, with no clock filter, frequency correction or 900 s wait before a
     step. Beyond the panic threshold, it refuses the sample and keeps running.
@@ -77,7 +77,7 @@
     ε varies from about 1 to 7 ms between synchronisations (§3). Not verified against the service.
   sources: [https://research.google.com/archive/spanner-osdi2012.pdf]
   model: Two servers apply both rules, with ε = 4 ms by default.
-  tests: [labs/clocks/commit_wait.rs::post_at_108_is_followed_by_101_without_the_wait_and_109_with_it]
+  tests: [labs/clocks/tests/lab/commit_wait.rs::post_at_108_is_followed_by_101_without_the_wait_and_109_with_it]
   difference: >-
     ε is constant, and a server runs one transaction at a time. There are no reads, no two-phase commit, and no Paxos
     round for the wait to overlap.
@@ -94,8 +94,8 @@
     - https://github.com/twitter-archive/snowflake/blob/snowflake-2010/src/main/scala/com/twitter/service/snowflake/SnowflakeServer.scala
   model: The variant `volatile-timestamp` makes the same check in memory, and `snowflake` adds a bound on disk.
   tests:
-    - labs/clocks/snowflake.rs::each_safeguard_survives_one_more_fault
-    - labs/clocks/snowflake.rs::a_full_sequence_is_refused_or_wraps
+    - labs/clocks/tests/lab/snowflake.rs::each_safeguard_survives_one_more_fault
+    - labs/clocks/tests/lab/snowflake.rs::a_full_sequence_is_refused_or_wraps
   difference: >-
     One 10-bit field holds a fixed worker number, and time counts from the start of the run. A worker whose sequence is
     full refuses the request instead of spinning, and none compares clocks with its peers.
@@ -105,4 +105,4 @@
   behavior: Any change of the timestamp, even backwards, resets the sequence number, so ids repeat without an error.
   sources: [measured, findings/snowflake-id-duplicates-after-clock-rollback.sh]
   model: Does the same.
-  tests: [labs/clocks/snowflake.rs::each_safeguard_survives_one_more_fault]
+  tests: [labs/clocks/tests/lab/snowflake.rs::each_safeguard_survives_one_more_fault]

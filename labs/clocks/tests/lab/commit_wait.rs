@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{
+    observe, oracle_seeds, random_trial, session_at, texts_at, violated_properties,
+};
 use faultscope_framework::analysis::assumptions::{is_excused, violations};
-use faultscope_labs::clocks::LAB;
 use faultscope_protocol::clocks::commit_wait::Server;
-
-use crate::testing::{observe, oracle_seeds, random_trial, session_at, texts_at, violated_properties};
+use lab_clocks::LAB;
 
 /// The start or commit of a transaction.
 struct Event {
@@ -19,7 +20,7 @@ struct Event {
 /// the servers' states, whereas the monitor reads notes.
 fn record(spec: &str, until_us: u64) -> (Vec<Event>, Option<u64>) {
     let (mut events, mut counts) = (Vec::new(), BTreeMap::new());
-    let run = observe(spec, until_us, |state, step| {
+    let run = observe(&LAB, spec, until_us, |state, step| {
         for node in state.world.servers() {
             let server = node.machine::<Server>().cloned().unwrap_or_default();
             let starts = server.commits + u64::from(server.is_waiting);
@@ -63,7 +64,7 @@ fn post_at_108_is_followed_by_101_without_the_wait_and_109_with_it() {
 /// Returns the timestamps in a diagram of the post at 100 ms, from the top.
 fn drawn_stamps(variant: &str, changes: &str, width: f64) -> Vec<String> {
     let spec = format!("clocks:{variant};r1;s1;post_interval_us=100000{changes}");
-    let texts = texts_at(&session_at(&spec, 150_000), (width, 570.0));
+    let texts = texts_at(&session_at(&LAB, &spec, 150_000), (width, 570.0));
     texts.iter().filter_map(|text| text.strip_prefix("stamp ").map(str::to_owned)).collect()
 }
 
@@ -83,7 +84,7 @@ fn wide_diagram_adds_what_the_other_variant_does() {
 #[test]
 fn interval_slides_past_the_timestamp_during_the_wait() {
     for (at_us, interval) in [(104_000, "[104, 112]"), (150_000, "[108, 116]")] {
-        let mut session = session_at("clocks:commit-wait;r1;s1;post_interval_us=100000", 100_000);
+        let mut session = session_at(&LAB, "clocks:commit-wait;r1;s1;post_interval_us=100000", 100_000);
         session.advance(at_us, 1_000);
         let texts = texts_at(&session, (600.0, 570.0));
         assert!(texts.iter().any(|text| text == interval), "{texts:?}");
@@ -98,8 +99,8 @@ fn setting_the_clock_back_extends_the_wait() {
 #[test]
 fn equal_timestamps_are_a_violation_that_the_wait_prevents() {
     let tie = "clocks:no-commit-wait;r1;s1;latency_us=8000-8000";
-    assert_eq!(violated_properties(tie, 1), ["external-consistency"]);
-    assert!(violated_properties("clocks:commit-wait;r1;s1;latency_us=0-0", 1).is_empty());
+    assert_eq!(violated_properties(&LAB, tie, 1), ["external-consistency"]);
+    assert!(violated_properties(&LAB, "clocks:commit-wait;r1;s1;latency_us=0-0", 1).is_empty());
 }
 
 #[test]
@@ -111,7 +112,7 @@ fn clock_outside_the_bound_is_a_violated_assumption() {
         ("uncertainty_us=3000", true),
         ("@1000step.n2.-3000", true),
     ] {
-        let session = session_at(&format!("clocks:commit-wait;r1;s1;{change}"), 1_000_000);
+        let session = session_at(&LAB, &format!("clocks:commit-wait;r1;s1;{change}"), 1_000_000);
         assert_eq!(session.properties()[0].is_violated(), is_outside, "{change}");
         assert_eq!(
             is_excused(&violations(&session, u64::MAX), "external-consistency"),

@@ -1,8 +1,8 @@
 //! Tests of the space-time diagram's gestures and verdicts.
 
-use faultscope_framework::lab::interaction::Interaction;
-
-use crate::testing::Page;
+use faultscope_conformance::testing::Page;
+use faultscope_lab::interaction::Interaction;
+use lab_clocks::LAB;
 
 /// A has three events, of which the second sends to B. B then sends to C, which has had one event.
 const FIGURE: &str = "r1;s1;automatic=off;@10000do.n1.event;@20000do.n1.send.n2;@35000do.n3.event;\
@@ -10,7 +10,7 @@ const FIGURE: &str = "r1;s1;automatic=off;@10000do.n1.event;@20000do.n1.send.n2;
 const SIZES: [(f64, f64); 2] = [(870.0, 570.0), (390.0, 480.0)];
 
 fn figure(variant: &str, actions: &str, size: (f64, f64)) -> Page {
-    Page::open(&format!("clocks:{variant};{FIGURE}{actions}"), 100_000, size)
+    Page::open(&LAB, &format!("clocks:{variant};{FIGURE}{actions}"), 100_000, size)
 }
 
 /// Taps each hotspot in turn. Only those whose labels say so may act in the present.

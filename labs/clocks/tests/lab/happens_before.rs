@@ -2,12 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{observe, oracle_seeds, random_trial};
 use faultscope_core::NodeId;
-use faultscope_labs::clocks::LAB;
 use faultscope_protocol::clocks::logical::{Process, Timestamp};
 use faultscope_sim::{Step, StepKind, World};
-
-use crate::testing::{observe, oracle_seeds, random_trial};
+use lab_clocks::LAB;
 
 const UNTIL_US: u64 = 4_000_000;
 const WEAK: &str = "clock-condition";
@@ -90,7 +89,7 @@ fn is_less(first: Timestamp, second: Timestamp) -> bool {
 /// Asserts that each monitor fails at the same step as the oracle, and returns whether any does.
 fn is_violated(spec: &str) -> bool {
     let (mut graph, mut violations) = (Graph::default(), BTreeMap::new());
-    observe(spec, UNTIL_US, |state, step| {
+    observe(&LAB, spec, UNTIL_US, |state, step| {
         graph.observe(&state.world, step);
         for property in state.properties.iter().filter(|property| [WEAK, STRONG].contains(&property.id)) {
             let first: &mut Option<u64> = violations.entry(property.id).or_default();

@@ -1,10 +1,10 @@
 //! Tests of logical clocks against published examples, and of the comparison of timestamps.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_conformance::testing::{observe, play};
 use faultscope_framework::render::export;
+use faultscope_lab::i18n::Lang;
 use faultscope_protocol::clocks::logical::{Comparison, Note, Timestamp, Vector};
-
-use crate::testing::{observe, play};
+use lab_clocks::LAB;
 
 /// Applies one of the space-separated `actions` every 20 ms, and returns each process's timestamps and errors.
 fn timelines(variant: &str, settings: &str, actions: &str) -> Vec<String> {
@@ -13,7 +13,7 @@ fn timelines(variant: &str, settings: &str, actions: &str) -> Vec<String> {
         actions.split_whitespace().zip(1..).map(|(action, slot)| format!(";@{}{action}", slot * 20_000)),
     );
     let mut lines = vec![Vec::new(); 4];
-    observe(&spec, 4_000_000_000, |_, step| {
+    observe(&LAB, &spec, 4_000_000_000, |_, step| {
         for note in &step.notes {
             let process = step.node.expect("a note should have a node");
             lines[usize::from(process.number()) - 1].push(match note.get() {
@@ -63,7 +63,7 @@ fn timestamps_match_the_nine_message_exercise() {
 fn vector_clocks_also_keep_lamport_timestamps() {
     let [vector, lamport] = ["vector", "lamport"].map(|variant| {
         let mut values = Vec::new();
-        observe(&format!("clocks:{variant};r1;s1"), 1_000_000, |_, step| {
+        observe(&LAB, &format!("clocks:{variant};r1;s1"), 1_000_000, |_, step| {
             if let Some(Note::Event { timestamp, .. }) = step.notes.first().and_then(|note| note.get()) {
                 values.push(timestamp.lamport());
             }
@@ -102,7 +102,7 @@ fn an_event_an_hour_ahead_causes_errors_for_55_minutes() {
 fn a_clock_that_is_an_hour_behind_refuses_a_correct_message() {
     let run = "clocks:hybrid;r1;s1;automatic=off;future=refuse;max_offset_us=300000000;\
         @1000000step.n1.-3600000000;@1100000do.n2.send.n1";
-    let summary = export::summary(&play(run, 3_000_000), u64::MAX).format(Lang::En);
+    let summary = export::summary(&play(&LAB, run, 3_000_000), u64::MAX).format(Lang::En);
     assert!(summary.contains("\nevents refused: 1 of 2\n"), "{summary}");
     for step in ["step.n1.-3600000000", "step.n2.3600000000"] {
         let lines = timelines("hybrid", ";future=refuse", &format!("{step} do.n2.send.n1"));
@@ -125,7 +125,7 @@ fn timestamps_continue_below_zero() {
 #[test]
 fn summary_reports_the_distance_from_true_time() {
     let summarize =
-        |actions| export::summary(&play(&format!("clocks:hybrid;r1;s1{actions}"), 3_000_000), u64::MAX);
+        |actions| export::summary(&play(&LAB, &format!("clocks:hybrid;r1;s1{actions}"), 3_000_000), u64::MAX);
     let spread = summarize(";@500000step.n1.600000000;@600000step.n1.-600000000");
     let (text, json) = (spread.format(Lang::En), spread.to_json());
     for node in ["n1", "n2", "n3"] {
@@ -138,7 +138,7 @@ fn summary_reports_the_distance_from_true_time() {
 #[test]
 fn summary_says_why_ntp_leaves_a_clock_wrong() {
     for (step_s, is_refused) in [(-7_200, true), (-60, false)] {
-        let session = play(&format!("clocks:ntp;r1;s7;@1000000step.n2.{step_s}000000"), 3_000_000);
+        let session = play(&LAB, &format!("clocks:ntp;r1;s7;@1000000step.n2.{step_s}000000"), 3_000_000);
         let text = export::summary(&session, u64::MAX).format(Lang::En);
         assert_eq!(text.contains("corrections refused at the panic threshold"), is_refused, "{text}");
     }

@@ -5,4 +5,7 @@ mod diagram;
 mod happens_before;
 mod logical;
 mod ntp;
+mod skills;
 mod snowflake;
+
+faultscope_conformance::tests!(lab_clocks::LAB);

@@ -2,20 +2,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
+use faultscope_conformance::testing::{
+    counterexample, notes_of, observe, open, oracle_seeds, random_trial, violations_of,
+};
 use faultscope_framework::render::diagram::hotspots;
-use faultscope_labs::clocks::LAB;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::Interaction;
 use faultscope_protocol::clocks::ntp::{Correction, LAPTOP, Measurement, Note, NtpNode, Sample};
-
-use crate::testing::{counterexample, notes_of, observe, open, oracle_seeds, random_trial, violations_of};
+use lab_clocks::LAB;
 
 const MANUAL: &str = "clocks:ntp;r1;s1;polling=off;drift_ppm=0;latency_us=10000-10000";
 
 /// Returns the laptop's latest measurement at `at_us`, and how far ahead it is then.
 fn laptop(spec: &str, at_us: u64) -> (Option<Measurement>, i64) {
-    let run = observe(spec, at_us, |_, _| {});
+    let run = observe(&LAB, spec, at_us, |_, _| {});
     let node: &NtpNode =
         run.head().world.node(LAPTOP).and_then(|node| node.machine()).expect("it should be up");
     (node.latest, node.clock.wall_us(at_us as i64) - at_us as i64)
@@ -55,12 +56,13 @@ fn an_unsynchronized_clock_drifts() {
 #[test]
 fn a_clock_that_jumps_back_a_minute_is_corrected_by_one_step() {
     let spec = "clocks:ntp;r1;s1;@1000000step.n2.-60000000";
-    let steps = notes_of::<Note>(spec, 20_000_000).into_iter().filter_map(|(_, node, note)| match note {
-        Note::Measured(found) if node == LAPTOP && found.correction == Correction::Step => Some(found),
-        _ => None,
-    });
+    let steps =
+        notes_of::<Note>(&LAB, spec, 20_000_000).into_iter().filter_map(|(_, node, note)| match note {
+            Note::Measured(found) if node == LAPTOP && found.correction == Correction::Step => Some(found),
+            _ => None,
+        });
     assert_eq!(Vec::from_iter(steps.map(|found| found.offset_us / 1_000_000)), [60]);
-    assert_eq!(violations_of(&observe(spec, 20_000_000, |_, _| {})), BTreeSet::new());
+    assert_eq!(violations_of(&observe(&LAB, spec, 20_000_000, |_, _| {})), BTreeSet::new());
 }
 
 #[test]
@@ -71,7 +73,12 @@ fn setting_the_clock_abandons_the_exchange() {
 #[test]
 fn the_bound_allows_for_drift_but_not_for_a_jump_of_the_hardware_clock() {
     let violations = |rest| {
-        violations_of(&observe(&format!("clocks:ntp;r1;s1;poll_us=400000;{rest}"), 3_000_000, |_, _| {}))
+        violations_of(&observe(
+            &LAB,
+            &format!("clocks:ntp;r1;s1;poll_us=400000;{rest}"),
+            3_000_000,
+            |_, _| {},
+        ))
     };
     assert_eq!(violations("drift_ppm=100000;latency_us=0-0;processing_us=100000"), BTreeSet::new());
     assert!(violations("@105000step.n2.-80000").contains("offset-error"));
@@ -80,7 +87,7 @@ fn the_bound_allows_for_drift_but_not_for_a_jump_of_the_hardware_clock() {
 /// Judges a run from virtual times, compares that with the monitors after every step, and returns the violations.
 fn judge(spec: &str) -> BTreeSet<&'static str> {
     let (mut asked_us, mut found) = (BTreeMap::new(), BTreeSet::new());
-    observe(spec, 8_000_000, |state, step| {
+    observe(&LAB, spec, 8_000_000, |state, step| {
         asked_us.extend(step.sent.iter().map(|sent| (sent.from, step.at_us)));
         let reported = state.properties.iter().filter(|it| it.is_violated()).map(|it| it.id);
         let reported = BTreeSet::from_iter(reported);
@@ -125,7 +132,7 @@ fn monitors_agree_with_an_oracle_under_random_faults() {
 
 #[test]
 fn taps_set_a_clock_and_a_latency() {
-    let session = open(&format!("{MANUAL};t3"));
+    let session = open(&LAB, &format!("{MANUAL};t3"));
     for (width, height) in [(870.0, 570.0), (344.0, 320.0)] {
         let tap = |labels: &[&str]| {
             let (mut options, mut spec) = (

@@ -1,14 +1,15 @@
 //! The rules of physical and logical clocks.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
 use faultscope_practice::figure::Timeline;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_clocks::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_rules() {
     check_lab(
-        "clocks",
+        &LAB,
+        SKILLS,
         &[("lamport", lamport), ("concurrent", concurrent), ("ntp", ntp), ("hybrid", hybrid)],
     );
 }

@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_labs::clocks::LAB;
+use faultscope_conformance::testing::{
+    notes_of, observe, oracle_seeds, play, random_trial, sent_messages, verdict_on,
+};
 use faultscope_protocol::clocks::snowflake::{Id, Message, Note};
-
-use crate::testing::{notes_of, observe, oracle_seeds, play, random_trial, sent_messages, verdict_on};
+use lab_clocks::LAB;
 
 /// Returns the first worker's answers from 130 to 230 ms.
 fn answers(variant: &str, changes: &str) -> String {
-    let notes = notes_of::<Note>(&format!("clocks:{variant};r1;s1;{changes}"), 230_000).into_iter();
+    let notes = notes_of::<Note>(&LAB, &format!("clocks:{variant};r1;s1;{changes}"), 230_000).into_iter();
     let recent = notes.filter(|(at_ms, node, _)| *at_ms >= 130 && node.number() == 1);
     let answers = recent.filter_map(|(.., note)| match note {
         Note::Issued { id } => Some(id.to_string()),
@@ -49,7 +50,7 @@ fn a_full_sequence_is_refused_or_wraps() {
 
 #[test]
 fn a_step_beyond_the_remembered_ids_leaves_uniqueness_undecided() {
-    let session = play("clocks:trusted-clock;r1;s1;@4000000step.n1.-3000000", 5_000_000);
+    let session = play(&LAB, "clocks:trusted-clock;r1;s1;@4000000step.n1.-3000000", 5_000_000);
     assert!(verdict_on(&session, "unique-ids").is_undecided());
     assert!(verdict_on(&session, "increasing-ids").is_violated());
 }
@@ -63,7 +64,7 @@ fn monitors_agree_with_an_oracle_under_random_faults() {
             let trial = random_trial(&LAB, id, &[("latency_us", "1000-9000")], seed, 8_000_000);
             let spec = trial.spec().to_string();
             let (mut senders, mut first_us) = (BTreeMap::new(), [None; 2]);
-            let run = observe(&spec, trial.until_us, |_, step| {
+            let run = observe(&LAB, &spec, trial.until_us, |_, step| {
                 for message in sent_messages::<Message>(step) {
                     let Message::NewId { id } = message else { continue };
                     let is_late = senders.range(id.number()..).any(|(_, sender)| *sender == step.node);

@@ -14,8 +14,8 @@
 use std::io::Write;
 use std::sync::Arc;
 
-use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::cli_tool::{Arguments, Host, Tool};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, BeginRecipient, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params,
     TransactionId, TransferPart, Variant,
@@ -23,8 +23,8 @@ use faultscope_protocol::commit::{
 use faultscope_sim::{DiskConfig, LatencyDistribution, NetworkConfig, NodeSpec, SimConfig, SimState};
 use serde::Serialize;
 
-use crate::commit::strings::COSTS;
-use crate::commit::{Node, Step, World};
+use crate::strings::COSTS;
+use crate::{Node, Step, World};
 
 /// Maximum number of participants that [`costs`] accepts.
 pub(super) const PARTICIPANTS_MAX: u16 = 100;
@@ -353,7 +353,7 @@ fn parse_transfer(args: &[&str]) -> Result<Command, ParseCommandError> {
 }
 
 /// The `commit-costs` command-line tool.
-pub(in crate::commit) const TOOL: Tool =
+pub(crate) const TOOL: Tool =
     Tool { name: "commit-costs", about: COSTS, usage: "--participants N [--faults F] [--json]", run };
 
 fn run(args: &[String], _: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {

@@ -2,13 +2,13 @@
 
 pub(super) mod costs;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use strings::{experiment, setting};
 
 use self::costs::{CostLine, costs};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/commit/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 /// Reproduces the cost tables of Gray and Lamport and of textbooks.

@@ -3,7 +3,7 @@
 
 mod transaction_tracker;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     Commit, Decision, Note, Params, Participant, Rule, Stable, TransactionId, Variant,
 };

@@ -7,14 +7,14 @@
 //! stop the retries. Nor is losing a record in a crash: the coordinator decides ABORT only when it answers an
 //! inquiry.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     COORDINATOR, Decision, Log, Message, Note, ParticipantRecord, Record, Reply, Stable, TransactionId,
     Variant,
 };
 use serde::Serialize;
 
-use crate::commit::{Node, Step, World};
+use crate::{Node, Step, World};
 
 /// Number of tracked transactions above which old, finished ones are pruned.
 const PRUNE_THRESHOLD: usize = 96;

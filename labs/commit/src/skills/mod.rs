@@ -11,8 +11,8 @@ mod transfers;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Commit, TransactionId};
 
-pub(crate) const SKILLS: &[Skill] =
-    &[transfers::SKILL, cost::SKILL, restart::SKILL, outcome::SKILL, blocked::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[transfers::SKILL, cost::SKILL, restart::SKILL, outcome::SKILL, blocked::SKILL];
 
 type Run = Simulation<Commit>;
 

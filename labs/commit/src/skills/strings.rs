@@ -1,3 +1,3 @@
-//! The strings of `commit.i18n`.
+//! The strings of `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/commit/commit.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

@@ -1,14 +1,14 @@
 //! A bank: its money, its locks and pending change, its latest log record, and its vote or decision.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Decision};
 
 use super::MONEY;
 use super::history::Transfer;
 use super::money::Money;
-use crate::commit::Node;
-use crate::commit::query::{self, EntryKind, TransactionStatus};
-use crate::commit::strings::{self, bank_letter, dollars, signed_dollars};
+use crate::Node;
+use crate::query::{self, EntryKind, TransactionStatus};
+use crate::strings::{self, bank_letter, dollars, signed_dollars};
 
 /// Draws a bank whose accounts hold `balance` dollars together.
 pub(super) fn draw(

@@ -1,16 +1,16 @@
 //! The box of a coordinator or acceptor: the votes that it holds and its decision.
 
-use faultscope_framework::lab::diagram::Vote as TallyVote;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::Vote as TallyVote;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, State, TransactionId, Variant, Vote,
 };
 use faultscope_scene::{Identity, MarkRole, digest};
 
 use super::history::Transfer;
-use crate::commit::Node;
-use crate::commit::query::{self, EntryKind};
-use crate::commit::strings::{self, bank_letter};
+use crate::Node;
+use crate::query::{self, EntryKind};
+use crate::strings::{self, bank_letter};
 
 /// The least height of a box that has a row of votes below its name, in pixels.
 pub(super) const TWO_ROWS_HEIGHT: f64 = 42.0;

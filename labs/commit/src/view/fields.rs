@@ -6,14 +6,14 @@
 //! received from the coordinator is not forced, so a crash can revert it to `prepared`, after which the
 //! participant inquires again.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     self, AcceptorSlot, Client, Commit, Coordinator, CoordinatorTransaction, Params, Participant, Stable,
     TransactionId, Vote,
 };
 
-use crate::commit::Node;
-use crate::commit::query::{self, EntryKind};
+use crate::Node;
+use crate::query::{self, EntryKind};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let mut state = Map::new();

@@ -1,12 +1,12 @@
 //! The recent transfers that the diagram shows. Nodes discard finished transactions and lose state in crashes,
 //! so what was requested, voted and decided is taken from the run's steps.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     Commit, Decision, Message, NoVoteReason, Note, ParticipantTransaction, Reply, TransactionId, TransferPart,
 };
 
-use crate::commit::{Node, Step, World, query};
+use crate::{Node, Step, World, query};
 
 /// The number of transfers kept.
 const MAX_TRANSFERS: usize = 12;
@@ -120,7 +120,7 @@ impl Transfer {
 
 /// The recent transfers and their outcomes.
 #[derive(Clone, Debug, Default)]
-pub(in crate::commit) struct TransferHistory {
+pub(crate) struct TransferHistory {
     /// The latest transfers, oldest first.
     transfers: Vec<Transfer>,
     /// A transfer that violated atomicity. It stays in focus until the followed client starts another.

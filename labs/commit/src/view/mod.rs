@@ -7,8 +7,8 @@ mod fields;
 mod history;
 mod money;
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::units::format_time;
+use faultscope_lab::prelude::*;
+use faultscope_lab::units::format_time;
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
     TransactionId, Variant, Vote,

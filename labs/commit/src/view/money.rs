@@ -1,11 +1,11 @@
 //! The money in all banks: the scale of their coins and their total.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{Decision, PARTICIPANT};
 
 use super::history::TransferHistory;
-use crate::commit::strings::{self, dollars, setting};
-use crate::commit::{Node, World, query};
+use crate::strings::{self, dollars, setting};
+use crate::{Node, World, query};
 
 /// The money on the banks' disks. Amounts are in dollars.
 pub(super) struct Money {

@@ -7,7 +7,7 @@
     locked with `FOR UPDATE` but not written.
   sources: [https://www.postgresql.org/docs/15/sql-prepare-transaction.html, measured]
   model: A prepared participant keeps its locks until it learns the decision.
-  tests: [labs/commit/mod.rs::blocked_locks_are_counted, conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [labs/commit/tests/lab/main.rs::blocked_locks_are_counted, crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
 
 - items: [lesson coordinator-failure]
   product: MySQL 9.6.0 and MariaDB 10.11.19
@@ -33,7 +33,7 @@
     majority reads returned the old value at once. A transaction lifetime limit of 10 s did not abort the transaction.
   sources: [measured]
   model: A prepared participant keeps its locks until it learns the decision, however long that takes.
-  tests: [labs/commit/mod.rs::blocked_locks_are_counted]
+  tests: [labs/commit/tests/lab/main.rs::blocked_locks_are_counted]
   difference: There are no reads, so the lab does not show that some of them continue.
 
 - items: [omitted]
@@ -52,7 +52,7 @@
     stay committed.
   sources: [https://www.postgresql.org/docs/15/postgres-fdw.html, measured]
   model: Executes at every participant, then commits them in turn, and rolls back the rest on a failure.
-  tests: [labs/commit/mod.rs::one_phase_commit_is_partial_although_the_client_gets_an_error]
+  tests: [labs/commit/tests/lab/main.rs::one_phase_commit_is_partial_although_the_client_gets_an_error]
   difference: Timeouts stand in for broken connections, and there is no `parallel_commit`.
 
 - items: [variant rollback-on-error, lesson rollback-after-commit]
@@ -63,7 +63,7 @@
     runs. The order of the databases varied between runs.
   sources: [measured]
   model: Commits the prepared participants in turn, without a log, and rolls back the rest if one does not acknowledge.
-  tests: [labs/commit/mod.rs::rollback_on_error_splits_a_transfer_without_a_crash]
+  tests: [labs/commit/tests/lab/main.rs::rollback_on_error_splits_a_transfer_without_a_crash]
   difference: >-
     A timeout stands in for the broken connection, and the order is fixed. The prepared participant asks for the
     decision once it can, and aborts; PostgreSQL never asks, and waits for an operator.
@@ -76,5 +76,5 @@
   sources:
     - https://github.com/openjdk/jdk/blob/19740a220c2f/src/java.transaction.xa/share/classes/javax/transaction/xa/XAResource.java
   model: The participant reports its rollback, and the coordinator logs the heuristic outcome.
-  tests: [labs/commit/mod.rs::coordinator_reports_a_heuristic_rollback]
+  tests: [labs/commit/tests/lab/main.rs::coordinator_reports_a_heuristic_rollback]
   difference: The client already has its response, and is not told.

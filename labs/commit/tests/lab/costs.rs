@@ -1,9 +1,8 @@
 //! Tests the measured cost of a commit against the published formulas.
 
-use faultscope_labs::commit::LAB;
+use faultscope_conformance::testing::tool_output;
+use lab_commit::LAB;
 use serde_json::Value;
-
-use crate::testing::tool_output;
 
 /// Returns the lines that the `commit-costs` tool prints as JSON, or its error.
 fn costs(participants: u64, faults: u64) -> Result<Vec<Value>, String> {

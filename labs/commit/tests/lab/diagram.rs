@@ -1,16 +1,15 @@
 //! Tests that compare the diagram with the nodes' state.
 
+use faultscope_conformance::testing::{
+    any_contains, diagram_at, marks_of, node_labels, session_at, texts_of, visit_random_run,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::commit::LAB;
 use faultscope_protocol::commit::{Commit, PARTICIPANT, ParticipantTransaction, Stable};
 use faultscope_scene::{Scene, Shape};
 use faultscope_sim::Status;
-
-use crate::testing::{
-    any_contains, diagram_at, marks_of, node_labels, session_at, texts_of, visit_random_run,
-};
+use lab_commit::LAB;
 
 #[test]
 fn diagram_matches_the_banks_under_faults() {
@@ -57,7 +56,7 @@ fn diagram_matches_the_banks_under_faults() {
 fn diagram_marks_the_bank_that_violates_atomicity() {
     let spec = "commit:impatient;r1;s1;participants=3;clients=1;transfers=0;latency_us=10000-10000;\
                 disk_us=1000-1000;prepare_work_us=0;@10000do.c1.transfer.20.n2.n3.n4;@41500cut.n4";
-    let session = session_at(spec, 400_000);
+    let session = session_at(&LAB, spec, 400_000);
     let shared = node_labels(&session, None);
     assert!(
         any_contains(&shared, "Not atomic")
@@ -76,7 +75,7 @@ fn coins(scene: &Scene, number: u16) -> usize {
 
 #[test]
 fn overdraft_is_named_and_leaves_equal_balances_with_equal_stacks() {
-    let session = session_at("commit:2pc;r1;s1;participants=8;clients=3", 184_000);
+    let session = session_at(&LAB, "commit:2pc;r1;s1;participants=8;clients=3", 184_000);
     let shared = node_labels(&session, None).join(" ");
     assert!(shared.contains("H tries to pay $4M, more than it has"), "{shared}");
     let scene = diagram_at(&session, (1_000.0, 520.0));
@@ -97,7 +96,7 @@ fn phase_that_never_ran_is_drawn_as_skipped() {
         ("2pc", ";@11000do.n3.refuse", None),
         ("impatient", ";@35000crash.n1", Some("Decide (skipped)")),
     ] {
-        let shared = node_labels(&session_at(&format!("commit:{variant};{run}{fault}"), 900_000), None);
+        let shared = node_labels(&session_at(&LAB, &format!("commit:{variant};{run}{fault}"), 900_000), None);
         let is_shown = any_contains(&shared, skipped.unwrap_or("skipped"));
         assert_eq!(is_shown, skipped.is_some(), "{variant}{fault}: {shared:?}");
     }
@@ -109,7 +108,7 @@ fn crash_loses_only_votes_that_had_arrived() {
                prepare_work_us=0;@10000do.c1.transfer.20.n2.n3";
     for (crash_us, caption) in [(40_000, "no votes"), (47_000, "votes lost in the crash")] {
         let shown =
-            node_labels(&session_at(&format!("{run};@{crash_us}crash.n1"), 60_000), NodeId::server(1));
+            node_labels(&session_at(&LAB, &format!("{run};@{crash_us}crash.n1"), 60_000), NodeId::server(1));
         assert!(any_contains(&shown, caption), "{crash_us}: {shown:?}");
     }
 }
@@ -122,21 +121,22 @@ fn bank_that_aborts_when_asked_is_not_said_to_have_voted() {
     let spec = format!(
         "commit:2pc-cooperative;{TWO_BANKS};@5000cut.n1.n3;@10000do.c1.transfer.20.n2.n3;@35000crash.n1"
     );
-    let shown = node_labels(&session_at(&spec, 400_000), NodeId::server(3));
+    let shown = node_labels(&session_at(&LAB, &spec, 400_000), NodeId::server(3));
     assert!(any_contains(&shown, "aborted when asked"), "{shown:?}");
 }
 
 #[test]
 fn phases_announce_an_abort_only_once_it_is_decided() {
     let spec = format!("commit:2pc;{TWO_BANKS};disk_us=0-0;@5000do.n3.refuse;@10000do.c1.transfer.20.n2.n3");
-    let is_announced = |at_us| any_contains(&node_labels(&session_at(&spec, at_us), None), "2: abort");
+    let is_announced = |at_us| any_contains(&node_labels(&session_at(&LAB, &spec, at_us), None), "2: abort");
     assert_eq!([35_000, 45_000].map(is_announced), [false, true]);
 }
 
 #[test]
 fn coins_follow_the_balance_and_not_the_height() {
     let coins = |at_us, height| {
-        let session = session_at(&format!("commit:2pc;{TWO_BANKS};@10000do.c1.transfer.60.n2.n3"), at_us);
+        let session =
+            session_at(&LAB, &format!("commit:2pc;{TWO_BANKS};@10000do.c1.transfer.60.n2.n3"), at_us);
         coins(&diagram_at(&session, (760.0, height)), 3)
     };
     assert!(coins(500_000, 520.0) > coins(5_000, 520.0));
@@ -148,7 +148,7 @@ fn acceptor_shows_its_votes_and_decision_on_a_phone() {
     let run = format!("commit:paxos-commit;{TWO_BANKS};@10000do.c1.transfer.20.n2.n3;@38000crash.n1");
     for (width, height) in [(360.0, 330.0), (374.0, 314.0), (390.0, 354.0)] {
         for (now_us, label) in [(60_000, "B"), (400_000, "COMMIT")] {
-            let scene = diagram_at(&session_at(&run, now_us), (width, height));
+            let scene = diagram_at(&session_at(&LAB, &run, now_us), (width, height));
             let is_shown = texts_of(marks_of(&scene, NodeId::server(4))).contains(&label.to_owned());
             assert!(is_shown, "{width} × {height} lacks {label}");
         }
@@ -158,7 +158,7 @@ fn acceptor_shows_its_votes_and_decision_on_a_phone() {
 #[test]
 fn acceptors_name_each_phase_of_a_takeover() {
     let run = format!("commit:paxos-commit;{TWO_BANKS};@10000do.c1.transfer.20.n2.n3;@38000crash.n1");
-    let mut session = session_at(&run, 900_000);
+    let mut session = session_at(&LAB, &run, 900_000);
     let mut shown = Vec::new();
     for step in 0..session.len() {
         session.seek_step(step);
@@ -171,7 +171,11 @@ fn acceptors_name_each_phase_of_a_takeover() {
 
 /// A transfer whose banks write from 30 ms to 35 ms, and whose coordinator writes from 45 ms to 50 ms.
 fn timed_transfer_at(at_us: u64) -> Session {
-    session_at(&format!("commit:2pc;{TWO_BANKS};disk_us=5000-5000;@10000do.c1.transfer.20.n2.n3"), at_us)
+    session_at(
+        &LAB,
+        &format!("commit:2pc;{TWO_BANKS};disk_us=5000-5000;@10000do.c1.transfer.20.n2.n3"),
+        at_us,
+    )
 }
 
 #[test]
@@ -200,7 +204,7 @@ fn diagram_follows_the_users_transfer_while_the_workload_starts_another() {
                 @120000pause.n4;@120000do.c1.transfer.33.n2.n3.n4";
     let open_count = |session: &Session| session.world().live_commands().count();
     let overlapping: Vec<Session> = (13..25)
-        .map(|tick| session_at(spec, tick * 10_000))
+        .map(|tick| session_at(&LAB, spec, tick * 10_000))
         .filter(|session| open_count(session) == 2)
         .collect();
     assert!(!overlapping.is_empty());
@@ -216,7 +220,7 @@ fn diagram_turns_to_the_transfer_that_the_user_made_a_bank_refuse() {
     let spec = "commit:2pc;r1;s7;participants=3;clients=1;accounts=1;think_us=60000-80000;\
                 @120000pause.n4;@120000do.c1.transfer.33.n2.n3.n4;@150000do.n2.refuse;@150000do.n3.refuse";
     let shows_refusal = |tick: u64| {
-        let session = session_at(spec, tick * 2_000);
+        let session = session_at(&LAB, spec, tick * 2_000);
         let has_voted_no = |number| any_contains(&node_labels(&session, NodeId::server(number)), "voted NO");
         session.world().live_commands().count() == 2 && (has_voted_no(2) || has_voted_no(3))
     };
@@ -228,7 +232,7 @@ fn nodes_that_are_down_do_not_follow_later_transfers() {
     let labels = |actions: &str, number, at_us| {
         let settings = TWO_BANKS.replace("participants=2", "participants=3");
         let spec = format!("commit:2pc;{settings};disk_us=5000-5000;@10000do.c1.transfer.20.n2.n3;{actions}");
-        node_labels(&session_at(&spec, at_us), NodeId::server(number))
+        node_labels(&session_at(&LAB, &spec, at_us), NodeId::server(number))
     };
     let bank = labels("@38000crash.n2;@300000do.c1.transfer.7.n2.n3", 2, 330_000);
     assert!(any_contains(&bank, "PREPARED") && any_contains(&bank, "$20"), "{bank:?}");

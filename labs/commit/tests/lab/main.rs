@@ -3,23 +3,25 @@
 
 mod costs;
 mod diagram;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{
+    body_of, counterexample, notes_of, observe, open, oracle_trials, play, random_trial, step_notes,
+    violations_of,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{Trial, TrialResult};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::commit::LAB;
+use faultscope_lab::i18n::Lang;
 use faultscope_protocol::commit::{
     Decision, Message, Note, ParticipantRecord, Reply, Rule, Stable, TransactionId,
 };
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
+use lab_commit::LAB;
 use serde_json::Value;
 
-use crate::testing::{
-    body_of, counterexample, notes_of, observe, open, oracle_trials, play, random_trial, step_notes,
-    violations_of,
-};
+faultscope_conformance::tests!(lab_commit::LAB);
 
 /// Returns a trial with default settings and faults generated from `seed`.
 fn seeded_trial(variant: &str, seed: u64) -> Trial {
@@ -33,7 +35,7 @@ fn check_seed(variant: &str, seed: u64) -> TrialResult {
 /// Runs to `until_us` and returns the IDs of violated *always*, unmet *eventually* and observed *sometimes*
 /// properties.
 fn flagged_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
-    let session = play(spec, until_us);
+    let session = play(&LAB, spec, until_us);
     let properties = session.properties().iter();
     let flagged = properties.filter(|property| match property.kind {
         PropertyKind::Eventually => property.status == MonitorStatus::Undecided,
@@ -50,7 +52,7 @@ fn paxos_commit_shows_a_received_abort_only_once_it_is_durable() {
         @20000do.c1.transfer.10.n2.n3.n4";
     let variant = LAB.variant("paxos-commit").expect("the variant should exist");
     let mut seen = BTreeSet::new();
-    observe(spec, 500_000, |sim_state, _| {
+    observe(&LAB, spec, 500_000, |sim_state, _| {
         let state = variant.state(sim_state.world.node(NodeId::server(2)).expect("n2 should exist"));
         let log = state.get("log").and_then(Value::as_array).into_iter().flatten();
         for record in log.filter(|record| record["record"] == "aborted") {
@@ -133,7 +135,7 @@ fn blocked_locks_are_counted() {
             "commit:{variant};r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
              @30000do.c1.transfer.10.n2.n3.n4.n5;@62000crash.n1"
         );
-        let session = play(&spec, until_us);
+        let session = play(&LAB, &spec, until_us);
         let reason = session.variant().stall_reason(session.world(), session.settings());
         reason.map(|reason| reason.describe(Lang::En))
     };
@@ -178,7 +180,7 @@ fn short_timeout_violates_ac4_and_dead_coordinator_ac5() {
 #[test]
 fn trace_states_suffice_to_check_agreement() {
     let conflicts = |spec: &str| -> BTreeSet<String> {
-        let session = play(spec, 6_000_000);
+        let session = play(&LAB, spec, 6_000_000);
         let mut decisions: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         let variant = session.variant();
         session.run().replay(1, session.len(), |sim_state, step| {
@@ -222,7 +224,7 @@ impl DiskOracle {
     /// Returns the oracle and the invariants that the monitors report as violated.
     fn from_run(spec: &str, until_us: u64) -> (Self, BTreeSet<&'static str>) {
         let mut oracle = Self::default();
-        let run = observe(spec, until_us, |sim_state, step| {
+        let run = observe(&LAB, spec, until_us, |sim_state, step| {
             let Some(node) = step.node.and_then(|id| sim_state.world.node(id)) else { return };
             oracle.scan_disk(node);
             for note in step_notes::<Note>(step) {
@@ -349,7 +351,7 @@ fn rules_are_listed_in_protocol_order() {
 fn transaction_epoch_round_trips() {
     let variant = LAB.variant("2pc").expect("the variant should exist");
     let mut epochs = BTreeMap::new();
-    observe("commit:2pc;r1;s1;clients=3", 6_000_000, |state, step| {
+    observe(&LAB, "commit:2pc;r1;s1;clients=3", 6_000_000, |state, step| {
         let Some(client) = step.node.filter(|id| id.is_client()).and_then(|id| state.world.node(id)) else {
             return;
         };
@@ -372,7 +374,7 @@ fn restarted_coordinator_completes_partial_commit() {
     let run = "commit:2pc;r1;s1;participants=3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;\
                @10000do.c1.transfer.5.n2.n3.n4;@50000hold.n1-n4.2;@65000crash.n1";
     for (spec, state) in [(format!("{run};@900000restart.n1"), "committed"), (run.to_owned(), "blocked")] {
-        let session = play(&spec, 5_000_000);
+        let session = play(&LAB, &spec, 5_000_000);
         assert!(session.properties().iter().all(|property| !property.is_violated()), "{spec}");
         let fields = session.inspect(NodeId::server(4)).expect("n4 should exist").fields;
         let actual = fields.into_iter().find(|field| field.key == "state").map(|field| field.value);
@@ -403,7 +405,7 @@ fn one_phase_commit_is_partial_although_the_client_gets_an_error() {
 fn rollback_on_error_splits_a_transfer_without_a_crash() {
     assert_eq!(flagged_properties("commit:rollback-on-error;r1;s1", 3_000_000), [""; 0]);
     let last_records = |spec: &str| {
-        let session = play(spec, 3_000_000);
+        let session = play(&LAB, spec, 3_000_000);
         [2, 3, 4]
             .map(|number| {
                 let state = session.variant().state(session.world().node(NodeId::server(number))?);
@@ -431,7 +433,7 @@ fn coordinator_reports_a_heuristic_rollback() {
     for settings in ["transfers=1", "transfers=40;retry_us=3000000"] {
         let spec =
             format!("commit:impatient;r1;s1;participants=2;clients=1;{settings};@72000cut.n3;@1000000heal");
-        let notes = notes_of(&spec, 5_000_000).into_iter();
+        let notes = notes_of(&LAB, &spec, 5_000_000).into_iter();
         let reports = Vec::from_iter(notes.filter_map(|(.., note)| match note {
             Note::HeuristicOutcome { transaction, participant } => Some((transaction.serial, participant)),
             _ => None,
@@ -448,7 +450,7 @@ fn lost_coordinator_log_leaves_a_partial_transfer() {
                 @110000wipe.n1;@150000restart.n1";
     assert!(flagged_properties(spec, 3_000_000).contains(&"money-conserved"));
     assert_eq!(DiskOracle::from_run(&spec.replace("@110000wipe.n1;", ""), 3_000_000).0.change, 0);
-    let session = open(spec);
+    let session = open(&LAB, spec);
     assert_ne!(faultscope_framework::analysis::assumptions::violations(&session, u64::MAX), []);
 }
 
@@ -456,7 +458,7 @@ fn lost_coordinator_log_leaves_a_partial_transfer() {
 #[test]
 fn coordinator_with_an_empty_disk_commits_again() {
     let spec = "commit:2pc;r1;s1;@500000crash.n1;@600000restart.n1;@2000000crash.n1;@2000000wipe.n1;@2100000restart.n1";
-    let session = play(spec, 5_000_000);
+    let session = play(&LAB, spec, 5_000_000);
     let mut commits = 0;
     session.run().replay_world(session.len(), |_, step| {
         let outcome = step.body.as_ref().and_then(faultscope_sim::Payload::outcome);

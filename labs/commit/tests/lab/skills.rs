@@ -1,14 +1,15 @@
 //! The rules of two-phase commit with presumed abort.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
 use faultscope_practice::figure::{Item, Part};
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_commit::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_rules() {
     check_lab(
-        "commit",
+        &LAB,
+        SKILLS,
         &[
             ("transfers", transfers),
             ("cost", cost),

@@ -4,7 +4,7 @@
 
 mod specification;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{
     Character, Command, Data, REPLICAS, Replica, Rule, Tag, VersionVector, WINDOW,
 };

@@ -3,13 +3,13 @@
 //! Source: Burckhardt, Gotsman, Yang and Zawirski, "Replicated Data Types: Specification, Verification, Optimality"
 //! (2014).
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{
     Command, Item, Message, Operation, REPLICAS, Tag, Value, VersionVector, WINDOW, Write,
 };
 
-use crate::crdt::World;
-use crate::crdt::query::{current_state, durable_version, replica_index};
+use crate::World;
+use crate::query::{current_state, durable_version, replica_index};
 
 /// The least number of summaries at which unreachable ones are collected.
 const MIN_COLLECTION_SIZE: usize = 4 * WINDOW;

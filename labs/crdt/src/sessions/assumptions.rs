@@ -1,11 +1,11 @@
 //! What the guarantees assume: disks survive crashes. Only bounded staleness depends on time.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::sessions::Guarantee;
 
 use super::model::{SessionsModel, retry_us};
 use super::strings::{self, command_name, setting};
-use crate::crdt::strings::property;
+use crate::strings::property;
 
 pub(super) const ASSUMPTIONS: Assumptions =
     Assumptions { faults: &FaultKind::WITHOUT_CLIENTS, max_down_percent: 100, other: &[] };

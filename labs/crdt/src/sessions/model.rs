@@ -1,6 +1,6 @@
 //! The model: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{
     Command, Guarantee, Key, Operation, Params, REPLICAS, Rule, Sessions,
 };
@@ -8,12 +8,12 @@ use faultscope_protocol::crdt::sessions::{
 use super::strings::command::Parsed;
 use super::strings::{command, setting};
 use super::{CLIENT_ROLE, REPLICA_ROLE, properties};
-use crate::crdt::strings::property;
+use crate::strings::property;
 
 const MIN_RETRY_US: u64 = 200_000;
 
 /// The model of three replicas and three clients.
-pub(in crate::crdt) struct SessionsModel {
+pub(crate) struct SessionsModel {
     /// See [`Params::is_sticky`].
     pub(super) is_sticky: bool,
     pub(super) claims: &'static [PropertyId],

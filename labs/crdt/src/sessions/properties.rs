@@ -1,10 +1,10 @@
 //! The monitors of the four session guarantees, freshness and termination. They trust no vector that a client sends.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Key, Note, REPLICAS, Versions};
 
 use super::{Step, World, query};
-use crate::crdt::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 /// The least time that a request may take before it counts as an outstanding obligation.
 const MIN_OVERDUE_US: u64 = 500_000;

@@ -4,4 +4,4 @@ use faultscope_protocol::crdt::sessions::{
     Command, Guarantee, Key, Message, Note, Operation, Params, Reply, Versions,
 };
 
-include!(concat!(env!("OUT_DIR"), "/crdt/sessions/sessions.rs"));
+include!(concat!(env!("OUT_DIR"), "/sessions/sessions.rs"));

@@ -6,4 +6,5 @@ mod strings;
 
 use faultscope_practice::Skill;
 
-pub(crate) const SKILLS: &[Skill] = &[merge::SETS, merge::COUNTERS, baseball::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[merge::SETS, merge::COUNTERS, baseball::SKILL];

@@ -1,12 +1,12 @@
 //! The controls below the diagram, and the toggles within it.
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::DISABLED_RULES_KEY;
 use faultscope_protocol::crdt::{DataType, Kind, Message, REPLICAS, Rule};
 
 use super::frame::Frame;
-use crate::crdt::World;
-use crate::crdt::strings::{self, command_name, setting, variant, view as text};
+use crate::World;
+use crate::strings::{self, command_name, setting, variant, view as text};
 
 const KINDS: [(LocalizedText, &str, Kind); 4] = [
     (text::SET, variant::OR_SET.id, Kind::Set),

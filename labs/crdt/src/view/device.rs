@@ -4,7 +4,7 @@
 //! the tag of the character on its right, so that the cursor keeps its place when the text changes.
 
 use faultscope_core::Command as _;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{
     Character, Command, Data, DataType, Item, Kind, MAX_TEXT_LENGTH, Rule, State, Text, WINDOW,
 };
@@ -13,9 +13,9 @@ use super::frame::Frame;
 use super::label::short_command;
 use super::layout::Layout;
 use super::{controls, stored};
-use crate::crdt::Node;
-use crate::crdt::query::replica_index;
-use crate::crdt::strings::{self, view as text};
+use crate::Node;
+use crate::query::replica_index;
+use crate::strings::{self, view as text};
 
 /// The letters that each device can type. They spell different words, which makes interleaving easy to see.
 const KEYBOARDS: [&str; 3] = ["cat", "dog", "hen"];

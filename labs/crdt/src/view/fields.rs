@@ -1,10 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{self, Data, Item};
 
-use crate::crdt::Node;
-use crate::crdt::query::current_state;
+use crate::Node;
+use crate::query::current_state;
 
 /// Serialises a replica's state, from disk if it is down.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -1,11 +1,11 @@
 //! What all parts of one frame read from the run.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{Command, Params, REPLICAS, Replica, Tag};
 
 use super::history::Edits;
-use crate::crdt::World;
-use crate::crdt::query::{current_state, replica_index};
+use crate::World;
+use crate::query::{current_state, replica_index};
 
 pub(super) struct Frame<'a> {
     pub(super) world: World<'a>,

@@ -3,14 +3,14 @@
 use faultscope_protocol::crdt::{Command, Note, Replica, Tag};
 use faultscope_sim::History;
 
-use crate::crdt::{Step, World};
+use crate::{Step, World};
 
 /// The number of edits that are kept for each replica.
 const MAX_EDITS: u32 = 12;
 
 /// Recent edits, the oldest first.
 #[derive(Clone, Default)]
-pub(in crate::crdt) struct Edits(pub(super) Vec<(Tag, Command)>);
+pub(crate) struct Edits(pub(super) Vec<(Tag, Command)>);
 
 impl History<Replica> for Edits {
     fn record(&mut self, _: World<'_>, step: Step<'_>) {

@@ -1,11 +1,11 @@
 //! Short labels of edits, values and messages.
 
 use faultscope_core::Message as _;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{Command, Data, Message, State, Tag, Value};
 
-use crate::crdt::query::replica_index;
-use crate::crdt::{Node, World, strings};
+use crate::query::replica_index;
+use crate::{Node, World, strings};
 
 pub(super) fn short_command(command: Command, lang: Lang) -> String {
     match command {

@@ -1,6 +1,6 @@
 //! The positions of the devices and their links: side by side, or stacked on a narrow screen.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 /// The parts of the picture. One for which there is no room has no height.
 pub(super) struct Layout {

@@ -10,7 +10,7 @@ mod layout;
 mod stored;
 mod verdict;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{Data, Message, REPLICAS, Replica};
 
 use self::frame::Frame;

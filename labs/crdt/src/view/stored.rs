@@ -1,14 +1,14 @@
 //! What a replica stores behind its value: tags, tombstones, counts and timestamps.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{
     Character, Data, DataType, Item, POSITION_SCALE, REPLICAS, Rule, State, Tag, Timestamp, VersionVector,
 };
 
 use super::frame::Frame;
 use super::label::short_command;
-use crate::crdt::query::replica_index;
-use crate::crdt::strings::{self, view as text};
+use crate::query::replica_index;
+use crate::strings::{self, view as text};
 
 /// One stored datum.
 pub(super) struct Entry {

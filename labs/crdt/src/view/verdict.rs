@@ -1,13 +1,13 @@
 //! Whether the replicas agree, and a preview of their merge.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::{
     Command, Data, Item, Kind, REPLICAS, Replica, Rule, State, Tag, VersionVector,
 };
 
 use super::frame::Frame;
 use super::stored;
-use crate::crdt::strings::{self, property, replica_name, view as text};
+use crate::strings::{self, property, replica_name, view as text};
 
 /// Says how a merge has gone against the users' intent, which convergence does not rule out.
 pub(super) fn violated_intent(diagram: &Diagram<'_>) -> Option<&'static str> {

@@ -7,7 +7,7 @@
     a counter's increments.
   sources: [measured, crates/labs/tests/recordings/automerge-random.tsv]
   model: Gives the same reads in 100 random histories of three replicas.
-  tests: [labs/crdt/libraries.rs::random_histories_match_automerge_only_with_the_same_semantics]
+  tests: [labs/crdt/tests/lab/libraries.rs::random_histories_match_automerge_only_with_the_same_semantics]
   difference: A run has one object and keeps no full history. Registers and counters send states, not operations.
 
 - items: [lesson libraries]
@@ -19,8 +19,8 @@
   sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
   model: The text variant gives the same texts as Automerge.
   tests:
-    - labs/crdt/libraries.rs::each_scenario_matches_exactly_these_libraries
-    - labs/crdt/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
+    - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
+    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
   difference: The algorithms of Yjs and Loro are not modelled, and there is no move operation.
 
 - items: [lesson libraries]
@@ -32,8 +32,8 @@
   sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
   model: Chooses the same winner as Automerge and Loro.
   tests:
-    - labs/crdt/libraries.rs::each_scenario_matches_exactly_these_libraries
-    - labs/crdt/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
+    - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
+    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
   difference: >-
     There are no maps. The lesson asks about unrelated edits, nested maps and the missing key, but does not run them.
 
@@ -45,8 +45,8 @@
   sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
   model: An item is present when Automerge's key is, except that adding it again creates a tag, as in Yjs.
   tests:
-    - labs/crdt/libraries.rs::each_scenario_matches_exactly_these_libraries
-    - labs/crdt/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
+    - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
+    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
   difference: The libraries were measured on the keys of a map, whereas items here have no values.
 
 - items: [lesson libraries]
@@ -55,6 +55,6 @@
   sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
   model: As in Yjs, a reused id is not detected.
   tests:
-    - labs/crdt/libraries.rs::each_scenario_matches_exactly_these_libraries
-    - labs/crdt/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
+    - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
+    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
   difference: Ids are fixed, so a run reuses a tag only after a disk is wiped.

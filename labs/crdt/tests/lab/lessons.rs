@@ -1,12 +1,11 @@
 //! Tests that a switch which a lesson hands over has the effect that its text announces.
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::interaction::Interaction;
+use faultscope_conformance::testing::{machine_of, session_at, violations_of};
 use faultscope_framework::run::lesson::{Lesson, Player};
-use faultscope_labs::crdt::LAB;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::interaction::Interaction;
 use faultscope_protocol::crdt::{Item, REPLICAS, Replica, Value};
-
-use crate::testing::{machine_of, session_at, violations_of};
+use lab_crdt::LAB;
 
 #[test]
 fn turning_the_rule_off_shows_a_failed_merge_at_once() {
@@ -28,7 +27,7 @@ fn turning_the_rule_off_shows_a_failed_merge_at_once() {
         let Interaction::Set(key, value) = &options[1].interaction else { panic!("{id}: {options:?}") };
         let mut spec = session.spec_without_cursor();
         spec.settings.push(((*key).to_owned(), value.clone()));
-        let flawed = session_at(&spec.to_string(), session.now_us());
+        let flawed = session_at(&LAB, &spec.to_string(), session.now_us());
         assert!(violations_of(flawed.run()).contains(property), "{spec}");
         for (node, expected) in REPLICAS.into_iter().zip(alice_and_bob) {
             assert_eq!(machine_of::<Replica>(&flawed, node).state.value(), expected, "{spec}");

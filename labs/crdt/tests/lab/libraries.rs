@@ -1,9 +1,9 @@
 //! Compares the data types and the lessons' answers with recordings of Yjs, Automerge and Loro.
 //!
-//! `tests/recordings/record-crdt.cjs` made the recordings, and describes their notation.
+//! `tests/data/recordings/record-crdt.cjs` made the recordings, and describes their notation.
 
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::lesson::Lesson;
+use faultscope_lab::i18n::Lang;
 use faultscope_protocol::crdt::{Command, DataType, Item, Params, REPLICAS, Replica, Value};
 
 const YJS: usize = 0;
@@ -19,7 +19,7 @@ struct Row {
 
 /// Returns the header and the rows of a recording.
 fn recording(name: &str) -> (Row, Vec<Row>) {
-    let path = format!("{}/tests/recordings/{name}.tsv", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/tests/data/recordings/{name}.tsv", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(path).expect("the recording should be readable");
     let mut rows = text.lines().map(|line| {
         let mut cells = Vec::from_iter(line.split('\t').map(str::to_owned));
@@ -179,7 +179,7 @@ fn is_answer(answer: &str, key: &Key, rows: &[&Row]) -> bool {
 #[test]
 fn the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one() {
     let (header, rows) = recording("crdt-libraries");
-    let lab = &faultscope_labs::crdt::LAB;
+    let lab = &lab_crdt::LAB;
     let mut questions = Vec::new();
     for source in lab.lessons {
         let lesson = Lesson::parse(source.text).expect("the lesson should parse");

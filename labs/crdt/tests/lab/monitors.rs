@@ -2,16 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::crdt::LAB;
-use faultscope_protocol::crdt::{Command, Data, Note, Operation, REPLICAS, Replica, Tag, Value};
-use faultscope_sim::{MonitorStatus, Run, Step, World};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     counterexample, observe, oracle_seeds, oracle_trials, play, property_of, step_notes, violated_in,
     violated_invariants, violated_properties, violations_of,
 };
+use faultscope_core::NodeId;
+use faultscope_lab::i18n::Lang;
+use faultscope_protocol::crdt::{Command, Data, Note, Operation, REPLICAS, Replica, Tag, Value};
+use faultscope_sim::{MonitorStatus, Run, Step, World};
+use lab_crdt::LAB;
 
 const UNTIL_US: u64 = 4_000_000;
 
@@ -116,7 +115,7 @@ impl Trace {
 /// Plays a run, and asserts that each invariant fails at the same step as the oracle.
 fn audit(spec: &str) -> (Run, Trace) {
     let mut trace = Trace::default();
-    let run = observe(spec, UNTIL_US, |state, step| {
+    let run = observe(&LAB, spec, UNTIL_US, |state, step| {
         trace.observe(&state.world, step);
         for property in state.properties.iter().filter(|property| property.id != "eventual-delivery") {
             let expected = trace.violations.contains(property.id);
@@ -178,7 +177,7 @@ fn edit_counts_only_if_its_write_survives_a_crash() {
 #[test]
 fn reused_tag_loses_a_write_of_a_multi_value_register() {
     let spec = "crdt:mv-register;r1;s1;automatic=off;@1000do.n1.set.1;@15000crash.n1;@20000wipe.n1;@21000restart.n1;@22000do.n1.set.2";
-    assert!(violated_invariants(spec, 1).contains(&"keeps-concurrent-writes"));
+    assert!(violated_invariants(&LAB, spec, 1).contains(&"keeps-concurrent-writes"));
 }
 
 #[test]
@@ -203,7 +202,11 @@ fn eventual_delivery_agrees_with_the_final_replicas() {
                 );
                 let (_, trace) = audit(&spec);
                 let expected = REPLICAS.iter().any(|&id| trace.applied(id).len() < trace.edits.len());
-                assert_eq!(violated_properties(&spec, 10).contains(&"eventual-delivery"), expected, "{spec}");
+                assert_eq!(
+                    violated_properties(&LAB, &spec, 10).contains(&"eventual-delivery"),
+                    expected,
+                    "{spec}"
+                );
                 has_failed |= expected;
             }
             assert_eq!(has_failed, is_flawed, "{variant};{settings}");
@@ -230,7 +233,7 @@ fn intent_is_checked_when_a_very_stale_state_arrives() {
 fn evidence_names_items_in_each_language() {
     for (variant, names) in [("union", ["eggs", "鸡蛋"]), ("unordered-operations", ["milk", "牛奶"])] {
         let mut texts = [String::new(), String::new()];
-        observe(counterexample(&LAB, variant), UNTIL_US, |state, _| {
+        observe(&LAB, counterexample(&LAB, variant), UNTIL_US, |state, _| {
             for property in state.properties.iter().filter(|property| property.is_violated()) {
                 if let MonitorStatus::Triggered { evidence, .. } = &property.status {
                     texts = Lang::ALL.map(|lang| LAB.describe_evidence(property.id, evidence, lang));
@@ -253,7 +256,7 @@ fn edits_started_by_a_command_are_delivered_although_one_is_always_in_flight() {
         let spec = format!(
             "crdt:{variant};r1;s{seed};automatic=off;interval_us=20000-40000;{delay};@1000do.n3.automatic"
         );
-        let session = play(&spec, 10_000_000);
+        let session = play(&LAB, &spec, 10_000_000);
         assert_eq!(violated_in(&session), [""; 0], "{spec}");
         // Progress alone prevents a violation, even if the obligation never ends.
         assert!(property_of(&session, "eventual-delivery").held_us > 9_000_000, "{spec}");
@@ -264,19 +267,19 @@ fn edits_started_by_a_command_are_delivered_although_one_is_always_in_flight() {
 fn later_edits_do_not_hide_a_lost_operation() {
     let spec =
         "crdt:text;r1;s1;automatic=off;without=anti-entropy;@1000do.n3.automatic;@2000cut.n1;@2000000heal";
-    assert_eq!(violated_properties(spec, 10), ["eventual-delivery"]);
+    assert_eq!(violated_properties(&LAB, spec, 10), ["eventual-delivery"]);
 }
 
 #[test]
 fn clearing_a_backlog_of_writes_counts_as_progress() {
     let spec =
         "crdt:counter;r1;s1;interval_us=60000-60000;disk_us=10000-10000;@1000pause.n3;@60000000resume.n3";
-    assert_eq!(violated_properties(spec, 70), [""; 0]);
+    assert_eq!(violated_properties(&LAB, spec, 70), [""; 0]);
 }
 
 #[test]
 fn automatic_edits_do_not_overload_a_slow_disk() {
-    observe("crdt:or-set;r1;s1;interval_us=1000-2000;disk_us=50000-50000", UNTIL_US, |state, _| {
+    observe(&LAB, "crdt:or-set;r1;s1;interval_us=1000-2000;disk_us=50000-50000", UNTIL_US, |state, _| {
         for node in REPLICAS.iter().filter_map(|&id| state.world.node(id)) {
             assert!(node.pending_writes().len() <= REPLICAS.len());
         }

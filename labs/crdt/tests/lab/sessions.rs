@@ -2,18 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::render::diagram::hotspots;
-use faultscope_labs::crdt::LAB;
-use faultscope_protocol::crdt::sessions::{Guarantee, Note};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     any_contains, assert_shows, node_labels, observe, oracle_seeds, random_trial, session_at, step_notes,
     violated_properties, violations_of,
 };
+use faultscope_core::NodeId;
+use faultscope_framework::render::diagram::hotspots;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::Interaction;
+use faultscope_protocol::crdt::sessions::{Guarantee, Note};
+use lab_crdt::LAB;
 
 const BOUND_US: u64 = 700_000;
 
@@ -40,7 +39,7 @@ impl Oracle {
     /// Returns the oracle of a run, after asserting that the monitors agree with it.
     fn of(spec: &str, until_us: u64) -> Self {
         let mut oracle = Self::default();
-        let run = observe(spec, until_us, |_, step| {
+        let run = observe(&LAB, spec, until_us, |_, step| {
             for note in step_notes(step) {
                 oracle.add(step.node.expect("a note should have a node"), step.at_us, note);
             }
@@ -146,7 +145,7 @@ fn causal_reads_continue_during_a_partition_and_strong_reads_do_not() {
 #[test]
 fn bound_below_the_round_trip_starves_a_read() {
     let spec = "crdt:sessions;r1;s1;automatic=off;guarantee=bounded;staleness_us=1000;@1do.n6.read.n1";
-    assert_eq!(violated_properties(spec, 10), ["requests-finish"]);
+    assert_eq!(violated_properties(&LAB, spec, 10), ["requests-finish"]);
 }
 
 #[test]
@@ -157,6 +156,7 @@ fn taps_on_a_phone_reach_each_guarantee() {
     let mut tap = |label: &str| {
         let open = |setting: &str, actions: &str, at_us| {
             session_at(
+                &LAB,
                 &format!("crdt:sessions;r1;s1;automatic=off;scenario=baseball{setting}{actions}"),
                 at_us,
             )
@@ -213,7 +213,7 @@ fn axis_shows_true_scores_gaps_and_anomalies() {
         ("monotonic", &["Replica 2 refuses", "Allowed by monotonic reads", "1-4", "1-5"], "went backwards"),
         ("session", &["Replica 2 refuses", "Allowed by session guarantees"], "1-4"),
     ] {
-        let session = session_at(&format!("{game};@900000do.n6.get.{guarantee}.n2"), 1_200_000);
+        let session = session_at(&LAB, &format!("{game};@900000do.n6.get.{guarantee}.n2"), 1_200_000);
         let labels = node_labels(&session, None);
         assert!(labels.join(" ").contains("0-0 0-1 1-1 1-2 1-3 2-3 2-4 2-5"), "{labels:?}");
         assert!(shown.iter().all(|text| any_contains(&labels, text)), "{labels:?}");

@@ -1,11 +1,11 @@
 //! The textbook rules for CRDTs and consistency guarantees.
 
+use faultscope_conformance::skills::{Oracle, Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Oracle, Shown, check_lab, label, numbers};
+use lab_crdt::{LAB, SKILLS};
 
 fn check(sets: Oracle, counters: Oracle) {
-    check_lab("crdt", &[("merge-sets", sets), ("merge-counters", counters), ("baseball", baseball)]);
+    check_lab(&LAB, SKILLS, &[("merge-sets", sets), ("merge-counters", counters), ("baseball", baseball)]);
 }
 
 #[test]
@@ -66,7 +66,8 @@ fn possible_scores(shown: &Shown<'_>, needs_prefix: bool) -> Response {
 #[should_panic(expected = "disagree: crdt/baseball/")]
 fn expecting_only_real_scores_is_wrong() {
     check_lab(
-        "crdt",
+        &LAB,
+        SKILLS,
         &[
             ("merge-sets", observed_remove),
             ("merge-counters", |shown| counter(shown, u64::max)),

@@ -1,13 +1,13 @@
 //! Tests of what the devices show, and of their hotspots.
 
+use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, texts_of};
 use faultscope_protocol::crdt::REPLICAS;
 use faultscope_scene::HitTarget;
 use faultscope_sim::Action;
-
-use crate::testing::{LAPTOP_SCREEN, Page, texts_of};
+use lab_crdt::LAB;
 
 fn open(variant: &str, automatic: &str) -> Page {
-    Page::open(&format!("crdt:{variant};r1;s1;automatic={automatic}"), 1_000_000, LAPTOP_SCREEN)
+    Page::open(&LAB, &format!("crdt:{variant};r1;s1;automatic={automatic}"), 1_000_000, LAPTOP_SCREEN)
 }
 
 /// Taps the hotspots whose labels start with each of the comma-separated `labels`.

@@ -2,21 +2,21 @@
 
 mod products;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{Member, Message, Note, Rule};
 use faultscope_sim::Step;
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
 use super::{HEARTBEAT, PHI, SWIM};
-use crate::detector::strings::timer_name;
+use crate::strings::timer_name;
 
 pub(super) use products::{CORRELATED_FAILURE, MISSING_TARGET, PAGE_DELAY, PRODUCTS};
 
 mod strings {
     use faultscope_protocol::detector::Params;
 
-    include!(concat!(env!("OUT_DIR"), "/detector/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 const SECOND_US: u64 = 1_000_000;

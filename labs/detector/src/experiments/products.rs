@@ -1,7 +1,7 @@
 //! Experiments that compare measurements of serf, Prometheus and Alertmanager with simulations of their
 //! settings.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Alert, AlertKind, Message, MonitoringNode, Note as MonitorNote,
 };
@@ -10,10 +10,10 @@ use faultscope_sim::Step;
 
 use super::strings::{self, experiment, setting};
 use super::{SECOND_US, WARM_UP_US, crash_all, random_fault_time_us, time_until, with_base_settings};
-use crate::detector::SWIM;
-use crate::detector::monitor::SCRAPE;
-use crate::detector::monitor::strings::setting as monitor_setting;
-use crate::detector::strings::setting as lab_setting;
+use crate::SWIM;
+use crate::monitor::SCRAPE;
+use crate::monitor::strings::setting as monitor_setting;
+use crate::strings::setting as lab_setting;
 
 /// Default serf: memberlist's LAN config. It does not report restarts.
 const SERF: ProductPreset = ProductPreset {
@@ -53,7 +53,7 @@ const ALERTMANAGER: ProductPreset = ProductPreset {
     experiment_id: experiment::DETECTOR_NOTICE.id,
 };
 /// All product presets of this lab.
-pub(in crate::detector) const PRODUCTS: &[ProductPreset] =
+pub(crate) const PRODUCTS: &[ProductPreset] =
     &[SERF, SERF_30_MEMBERS, PROMETHEUS, PROMETHEUS_ABSENCE, ALERTMANAGER];
 
 /// Returns a preset's settings with `overrides` applied on top.
@@ -74,7 +74,7 @@ fn measured_zero(source: LocalizedText) -> ReportedStatistic {
 
 /// Measures the time to declare a member faulty by the number of simultaneous crashes, and whether short
 /// outages are reported.
-pub(in crate::detector) static CORRELATED_FAILURE: Experiment =
+pub(crate) static CORRELATED_FAILURE: Experiment =
     experiment::DETECTOR_ACCIDENT.build(60, || vec![setting::HELPERS.schema()], correlated_failure_series);
 
 fn correlated_failure_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
@@ -133,7 +133,7 @@ const SECOND_TARGET: NodeId = NodeId::server(4);
 const MONITOR: NodeId = NodeId::server(1);
 
 /// Measures how long the monitor takes to notice a target that crashed, hung or was removed.
-pub(in crate::detector) static MISSING_TARGET: Experiment =
+pub(crate) static MISSING_TARGET: Experiment =
     experiment::DETECTOR_ABSENCE.build(60, Vec::new, |_| Ok(missing_target_series()));
 
 fn missing_target_series() -> Vec<TrialSeries> {
@@ -181,7 +181,7 @@ fn missing_target_series() -> Vec<TrialSeries> {
 }
 
 /// Measures which pages the on-call engineer receives, and when.
-pub(in crate::detector) static PAGE_DELAY: Experiment =
+pub(crate) static PAGE_DELAY: Experiment =
     experiment::DETECTOR_NOTICE.build(30, Vec::new, |_| Ok(page_delay_series()));
 
 fn page_delay_series() -> Vec<TrialSeries> {

@@ -1,12 +1,12 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::MonitoringNode;
 
 use super::Node;
 use super::model::MonitorModel;
 use super::strings::{self, command_name, setting};
-use crate::detector::strings::property;
+use crate::strings::property;
 
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FaultKind::CRASH_RECOVERY,

@@ -6,7 +6,7 @@ mod properties;
 pub(super) mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{Localization, MonitoringNode, Rule};
 
 use self::assumptions::ASSUMPTIONS;

@@ -1,6 +1,6 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Command, MONITOR, MonitoringNode, NOTIFIER, Rule, SERVICE, SERVICE_COUNT,
 };
@@ -10,7 +10,7 @@ use super::strings::command::Parsed;
 use super::strings::{command, setting};
 
 /// The model of the monitoring protocol.
-pub(in crate::detector) struct MonitorModel;
+pub(crate) struct MonitorModel;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match command::parse_listed(tokens)? {

@@ -1,12 +1,12 @@
 //! Monitoring properties, checked against the global state.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{AlertKind, Localization, Message, MonitoringNode, Note};
 
 use super::super::properties::LastFault;
 use super::strings::{setting, timer_name};
 use super::{Node, Step, World};
-use crate::detector::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 /// Returns all properties of the monitoring variants.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {

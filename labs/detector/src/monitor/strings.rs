@@ -5,7 +5,7 @@ use faultscope_protocol::detector::monitor::{
     self as protocol, AlertKind, Command, Localization, Message, Note, Params, Reply, SpanStatus, Trace,
 };
 
-include!(concat!(env!("OUT_DIR"), "/detector/monitor/monitor.rs"));
+include!(concat!(env!("OUT_DIR"), "/monitor/monitor.rs"));
 
 /// Formats a trace, such as `n6 ✗ n4 ! n3 !`.
 fn format_trace(trace: &Trace) -> String {
@@ -25,7 +25,7 @@ pub(super) fn format_alerts(firing: &[(AlertKind, NodeId)]) -> String {
 }
 
 /// Returns an alert's display name.
-pub(super) const fn alert_title(cause: AlertKind) -> faultscope_framework::lab::i18n::LocalizedText {
+pub(super) const fn alert_title(cause: AlertKind) -> faultscope_lab::i18n::LocalizedText {
     match cause {
         AlertKind::Down => ALERT_DOWN,
         AlertKind::Errors => ALERT_ERRORS,

@@ -11,7 +11,8 @@ use faultscope_sim::TypedStep;
 
 type Simulation = faultscope_practice::Simulation<Member>;
 
-pub(crate) const SKILLS: &[Skill] = &[heartbeat_timeout::SKILL, indirect_probe::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[heartbeat_timeout::SKILL, indirect_probe::SKILL];
 
 /// The member whose view the lab's diagram shows.
 const OBSERVER: NodeId = NodeId::server(1);

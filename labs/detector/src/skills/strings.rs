@@ -1,3 +1,3 @@
-//! The strings of `detector.i18n`.
+//! The strings of `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/detector/detector.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

@@ -1,11 +1,11 @@
 //! The evidence on which the observer judges one peer: a heartbeat trace, ping results or a φ curve.
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::units::{format_millis, format_scaled};
+use faultscope_lab::prelude::*;
+use faultscope_lab::units::{format_millis, format_scaled};
 use faultscope_protocol::detector::{DetectionMethod, Params, Peer, PeerStatus};
 
 use super::history::{MAX_ARRIVALS, MAX_PHI_SAMPLES, OBSERVER, Observations, SECOND_OBSERVER};
-use crate::detector::{Node, World, strings};
+use crate::{Node, World, strings};
 
 /// The number of ping results that a member keeps.
 const PING_WINDOW: u64 = 10;

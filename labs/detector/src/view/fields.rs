@@ -1,10 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Peer, PeerStatus};
 
-use crate::detector::Node;
-use crate::detector::query::peers_with_status;
+use crate::Node;
+use crate::query::peers_with_status;
 
 /// Returns a member's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -2,11 +2,11 @@
 
 use std::collections::VecDeque;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{Member, Message};
 
-use crate::detector::strings::timer_name;
-use crate::detector::{Node, Step, World};
+use crate::strings::timer_name;
+use crate::{Node, Step, World};
 
 /// The member whose view the diagram shows.
 pub(super) const OBSERVER: NodeId = NodeId::server(1);
@@ -24,7 +24,7 @@ type PhiSample = (u64, [u8; MAX_LANE_MEMBERS]);
 
 /// The events that the observers have seen since they last booted.
 #[derive(Clone, Default)]
-pub(in crate::detector) struct Observations {
+pub(crate) struct Observations {
     /// The arrival times of each peer's recent heartbeats, in microseconds.
     arrivals_us: VecMap<NodeId, VecDeque<u64>>,
     /// The times at which each peer's heartbeat timeout was last started and expires, in microseconds.

@@ -1,13 +1,13 @@
 //! One lane per peer, with its actual state on the left and the observer's verdict on the right.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Params, Peer, PeerStatus, Rule};
 
 use super::evidence::PeerEvidence;
 use super::history::{MAX_LANE_MEMBERS, OBSERVER, Observations};
 use super::{host_fault, list_or_count};
-use crate::detector::strings::property;
-use crate::detector::{Node, World, query, strings};
+use crate::strings::property;
+use crate::{Node, World, query, strings};
 
 /// The height of a box's header and of its bottom padding, in pixels.
 const BOX_INSETS: (f64, f64) = (30.0, 6.0);

@@ -9,8 +9,8 @@ pub(super) mod history;
 mod lanes;
 mod swim;
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{Command, DetectionMethod, Member, Message, PeerStatus};
 
 use self::history::{OBSERVER, Observations};

@@ -2,13 +2,13 @@
 
 use std::cmp::Reverse;
 
-use faultscope_framework::lab::diagram::layout::CircleLabels;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::layout::CircleLabels;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{Message, PeerStatus};
 
 use super::host_fault;
-use crate::detector::strings::timer_name;
-use crate::detector::{Node, World, query, strings};
+use crate::strings::timer_name;
+use crate::{Node, World, query, strings};
 
 /// The largest cluster that is drawn as a circle with a full table.
 const MAX_TABLE_MEMBERS: usize = 9;

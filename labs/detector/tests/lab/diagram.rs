@@ -1,21 +1,21 @@
 //! Tests that the diagrams agree with the members' state.
 
+use faultscope_conformance::testing::{
+    body_of, diagram_at, machine_of, marks_of, node_labels, observe, play, session_at, texts_of,
+};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::units::format_duration;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::units::format_duration;
 use faultscope_protocol::detector::monitor::{self, MonitoringNode, SampleStatus};
 use faultscope_protocol::detector::{Member, Message, PeerStatus};
 use faultscope_sim::StepKind;
-
-use crate::testing::{
-    body_of, diagram_at, machine_of, marks_of, node_labels, observe, play, session_at, texts_of,
-};
+use lab_detector::LAB;
 
 const FAULTS: &str = "@700000crash.n3;@1300000cut.n4;@2500000restart.n3;@2900000heal";
 
 /// Plays a run, then calls `check` with the session and the texts that belong to n1 at several earlier times.
 fn check_backwards(spec: &str, mut check: impl FnMut(&Session, &[String])) {
-    let mut session = play(spec, 4_000_000);
+    let mut session = play(&LAB, spec, 4_000_000);
     for at_us in (1..=13).rev().map(|index| index * 290_000) {
         session.seek_time(at_us);
         check(&session, &texts_of(marks_of(&diagram_at(&session, (860.0, 520.0)), NodeId::server(1))));
@@ -90,7 +90,7 @@ fn monitor_table_matches_its_samples() {
 fn error_logs_match_the_failed_calls() {
     let spec = "detector:locate-by-trace;r1;s1;@500000do.n6.slow;@1000000crash.n3;@1100000restart.n3";
     let (mut counts, mut timeout_us) = ([0; 4], 0);
-    observe(spec, 1_500_000, |_, step| {
+    observe(&LAB, spec, 1_500_000, |_, step| {
         let response = body_of(step, StepKind::Deliver);
         let is_error = matches!(response, Some(monitor::Message::Response { trace, .. }) if trace[0].1 != monitor::SpanStatus::Ok);
         if let Some(id) = step.node.filter(|_| is_error || step.timer == Some("call timeout")) {
@@ -98,7 +98,7 @@ fn error_logs_match_the_failed_calls() {
             timeout_us = if id == NodeId::server(4) { step.at_us } else { timeout_us };
         }
     });
-    let texts = node_labels(&session_at(spec, 1_500_000), None);
+    let texts = node_labels(&session_at(&LAB, spec, 1_500_000), None);
     let shows = |pair: [&str; 2]| texts.windows(2).any(|shown| shown == pair);
     for (service, count) in ["Shop", "Cart", "Search", "Database"].into_iter().zip(counts) {
         assert!(shows([service, &count.to_string()]), "{service} has {count}: {texts:?}");

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use faultscope_conformance::testing::{
+    all_series, named_series, notes_of, observe, product_spec, trial_median,
+};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::experiment::{TrialSample, TrialSeries};
-use faultscope_labs::detector::LAB;
+use faultscope_lab::experiment::{TrialSample, TrialSeries};
 use faultscope_protocol::detector::Note;
 use faultscope_protocol::detector::monitor::{AlertKind, Message};
-
-use crate::testing::{all_series, named_series, notes_of, observe, product_spec, trial_median};
+use lab_detector::LAB;
 
 fn median_s(series: &TrialSeries) -> f64 {
     trial_median(series, 9) / 1e6
@@ -29,7 +30,7 @@ fn only_long_outages_are_reported() {
     ] {
         let series = named_series(&LAB, "detector-accident", &[], short_outage);
         assert_eq!((series.trial)(1), TrialSample::Value(0.0), "{short_outage}");
-        let notes = notes_of(&product_spec(&LAB, "serf 0.9.4", 1, long_outage), 40_000_000);
+        let notes = notes_of(&LAB, &product_spec(&LAB, "serf 0.9.4", 1, long_outage), 40_000_000);
         let is_reported =
             notes.iter().any(|(.., note)| matches!(note, Note::Buried { peer } if peer.number() == 5));
         assert!(is_reported, "{long_outage}");
@@ -48,7 +49,7 @@ fn swim_heals_after_a_long_partition_only_by_probing_faulty_members() {
                  suspicion_us=4000000;{without}@1000000cut.n1;@{heal_us}heal"
             );
             let mut pairs = BTreeSet::new();
-            for (_, node, note) in notes_of(&spec, at_us) {
+            for (_, node, note) in notes_of(&LAB, &spec, at_us) {
                 match note {
                     Note::Buried { peer } => pairs.insert((node, peer)),
                     Note::Trusts { peer, .. } => pairs.remove(&(node, peer)),
@@ -86,7 +87,7 @@ fn pages_follow_group_timer() {
 
     let recovery = "request_us=10000000;@10000000crash.n3;@100000000restart.n3";
     let mut is_paged_as_down = Vec::new();
-    observe(&product_spec(&LAB, "Alertmanager 0.25", 1, recovery), 350_000_000, |_, step| {
+    observe(&LAB, &product_spec(&LAB, "Alertmanager 0.25", 1, recovery), 350_000_000, |_, step| {
         for sent in &step.sent {
             if let Some(Message::Page { firing, is_watched: true, .. }) = sent.body.get() {
                 is_paged_as_down.push(firing.contains(&(AlertKind::Down, NodeId::server(3))));

@@ -3,21 +3,24 @@
 mod diagram;
 mod experiments;
 mod monitor;
+mod real_systems;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::NodeId;
-use faultscope_labs::detector::LAB;
-use faultscope_protocol::detector::{Message, Note};
-use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction, Status, Step, StepKind, World};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     body_of, observe, oracle_seeds, play, random_trial, step_notes, verdict_on, violated_invariants,
     violations_of,
 };
+use faultscope_core::NodeId;
+use faultscope_protocol::detector::{Message, Note};
+use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction, Status, Step, StepKind, World};
+use lab_detector::LAB;
+
+faultscope_conformance::tests!(lab_detector::LAB);
 
 fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
-    violated_invariants(spec, 12).into_iter().collect()
+    violated_invariants(&LAB, spec, 12).into_iter().collect()
 }
 
 /// The completeness deadline allows for a tolerant phi estimate and for an observer that has just resumed.
@@ -39,7 +42,7 @@ fn completeness_allows_for_slower_observers() {
 fn phi_accuracy_requires_margin_of_one_interval() {
     let evaluate = |overrides: &str| {
         let spec = format!("detector:phi;r1;s3{overrides};@3700000pause.n4;@13700000resume.n4");
-        let session = play(&spec, 60_000_000);
+        let session = play(&LAB, &spec, 60_000_000);
         let is_met = verdict_on(&session, "accuracy").is_satisfied();
         (is_met, faultscope_framework::analysis::assumptions::violations(&session, u64::MAX).is_empty())
     };
@@ -68,7 +71,7 @@ struct Oracle {
 impl Oracle {
     fn replay(spec: &RunSpec, until_us: u64) -> (Self, BTreeSet<&'static str>) {
         let mut oracle = Self::default();
-        let run = observe(&spec.to_string(), until_us, |_, step| oracle.observe(step));
+        let run = observe(&LAB, &spec.to_string(), until_us, |_, step| oracle.observe(step));
         oracle.finish(&run.head().world);
         (oracle, violations_of(&run))
     }

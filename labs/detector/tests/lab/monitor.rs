@@ -2,13 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{body_of, observe, oracle_seeds, random_trial};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::{SettingValue, Settings};
-use faultscope_labs::detector::LAB;
+use faultscope_lab::schema::{SettingValue, Settings};
 use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, Note};
 use faultscope_sim::{Action, Step, StepKind};
-
-use crate::testing::{body_of, observe, oracle_seeds, random_trial};
+use lab_detector::LAB;
 
 const MONITOR: NodeId = NodeId::server(1);
 const NOTIFIER: NodeId = NodeId::server(2);
@@ -139,7 +138,7 @@ fn alerts_and_pages_agree_with_oracle() {
         let mut spec = trial.spec();
         spec.actions.retain(|scheduled| !affects_timers(&scheduled.action));
         let mut oracle = Oracle::default();
-        observe(&spec.to_string(), 20_000_000, |_, step| oracle.observe(step, &trial.settings));
+        observe(&LAB, &spec.to_string(), 20_000_000, |_, step| oracle.observe(step, &trial.settings));
         counts = (counts.0 + oracle.counts.0, counts.1 + oracle.counts.1);
     }
     assert!(counts.0 > 4 && counts.1 > 4, "{counts:?}");

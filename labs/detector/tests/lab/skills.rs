@@ -1,8 +1,8 @@
 //! Oracles for the skills of failure detection.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_detector::{LAB, SKILLS};
 
 /// A peer is suspected when the time since its last heartbeat exceeds the timeout.
 fn heartbeat_timeout(shown: &Shown<'_>) -> Response {
@@ -34,5 +34,5 @@ fn indirect_probe(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("detector", &[("heartbeat-timeout", heartbeat_timeout), ("indirect-probe", indirect_probe)]);
+    check_lab(&LAB, SKILLS, &[("heartbeat-timeout", heartbeat_timeout), ("indirect-probe", indirect_probe)]);
 }

@@ -3,8 +3,8 @@
 
 pub(super) mod takeover;
 
-use faultscope_framework::lab::config_builder::after_boots;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::config_builder::after_boots;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::election::{RingOrder, StartMode};
 use strings::{experiment, setting};
 
@@ -14,7 +14,7 @@ use super::{BULLY, RANDOM_MAX, RING, query};
 mod strings {
     use faultscope_protocol::election::Params;
 
-    include!(concat!(env!("OUT_DIR"), "/election/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 /// The duration of a trial: long enough for any election, and shorter than the followers' timeouts.

@@ -1,16 +1,15 @@
 //! An experiment that measures ZooKeeper's failover time when its leader is killed or hangs.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::Note;
 
 use super::strings::{self, experiment};
-use crate::election::strings::setting as lab_setting;
-use crate::election::{Step, ZNODE};
+use crate::strings::setting as lab_setting;
+use crate::{Step, ZNODE};
 
 /// Measures the time from the fault until another server is established as leader.
-pub(in crate::election) static TAKEOVER: Experiment =
-    experiment::ELECTION_TAKEOVER.build(40, Vec::new, all_series);
+pub(crate) static TAKEOVER: Experiment = experiment::ELECTION_TAKEOVER.build(40, Vec::new, all_series);
 
 /// ZooKeeper's defaults: a 2 s tick, a leader ping every half tick, and a follower timeout (`syncLimit`) of 5
 /// ticks, followed by a 0.2 s wait for late votes. The remaining 0.2 s is specific to this lab, whose servers
@@ -22,7 +21,7 @@ const ZOOKEEPER: ProductPreset = ProductPreset {
     experiment_id: experiment::ELECTION_TAKEOVER.id,
 };
 /// The product presets of this lab.
-pub(in crate::election) const PRODUCTS: &[ProductPreset] = &[ZOOKEEPER];
+pub(crate) const PRODUCTS: &[ProductPreset] = &[ZOOKEEPER];
 
 /// Killing a process closes its connections, so followers notice immediately. The simulator has no
 /// connections and approximates this with frequent heartbeats and a short timeout.

@@ -7,7 +7,8 @@ mod strings;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::election::Election;
 
-pub(crate) const SKILLS: &[Skill] = &[bully_messages::SKILL, ring_messages::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[bully_messages::SKILL, ring_messages::SKILL];
 
 /// The time that every message takes, in microseconds.
 const LATENCY_US: u64 = 10_000;

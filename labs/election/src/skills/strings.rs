@@ -1,3 +1,3 @@
-//! The texts of `election.i18n`.
+//! The texts of `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/election/election.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

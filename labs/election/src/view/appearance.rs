@@ -1,14 +1,14 @@
 //! Summaries of nodes: each participant's role, and the leader that it follows or the event that it is
 //! waiting for.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::strings::timer_name as coordination_timer;
+use faultscope_lab_shared::coordination::view::znode_label;
 use faultscope_protocol::election::{Bully, Candidate, CandidatePhase, Phase};
 
-use crate::coordination::strings::timer_name as coordination_timer;
-use crate::coordination::view::znode_label;
-use crate::election::query::leader_view;
-use crate::election::strings::timer_name;
-use crate::election::{Node, strings};
+use crate::query::leader_view;
+use crate::strings::timer_name;
+use crate::{Node, strings};
 
 /// Returns the parts that all algorithms share: role, leader and epoch.
 pub(super) fn base_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {

@@ -1,13 +1,13 @@
 //! Draws each node as a column whose height is the value that the election compares: its id in the bully
 //! algorithm, or its random number, so that a tie is visible.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::election::Variant as Algorithm;
 
 use super::common;
 use super::history::History;
-use crate::election::query::{leader_view, participants};
-use crate::election::{Node, World, strings};
+use crate::query::{leader_view, participants};
+use crate::{Node, World, strings};
 
 /// The smallest distance between two columns, in pixels.
 const MIN_PITCH: f64 = 40.0;

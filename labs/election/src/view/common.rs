@@ -1,10 +1,10 @@
 //! Drawing helpers shared by all algorithms: colours, the leader's crown and timeout bars.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::view::time_left;
 
-use crate::coordination::view::time_left;
-use crate::election::query::{leader_view, participants};
-use crate::election::{Node, World};
+use crate::query::{leader_view, participants};
+use crate::{Node, World};
 
 /// Returns a participant's own colour. The highest ids, which lead most often, get the most distinct ones.
 pub(super) fn own_tint(world: World<'_>, id: NodeId) -> Tint {

@@ -1,13 +1,13 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::view::{client_state, server_state};
 use faultscope_protocol::election::{
     Bully, Candidate, CandidatePhase, Election, LeaderView, RandomMaxNode, Ring, Stable,
 };
 
-use crate::coordination::view::{client_state, server_state};
-use crate::election::Node;
-use crate::election::query::{leader_view, tie_ppm};
+use crate::Node;
+use crate::query::{leader_view, tie_ppm};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

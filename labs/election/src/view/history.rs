@@ -1,11 +1,11 @@
 //! Records the latest election for the diagram: its messages, how far each id has travelled around the ring,
 //! and which candidates the last znode deletion notified. It also counts the elections through the service.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination::{Note as ServiceNote, WatchedChange};
 use faultscope_protocol::election::{Election, Message, Note};
 
-use crate::election::{Step, World};
+use crate::{Step, World};
 
 /// The progress of one id around the ring.
 #[derive(Clone, Copy, Debug)]
@@ -20,7 +20,7 @@ pub(super) struct IdProgress {
 
 /// A summary of the latest election.
 #[derive(Clone, Debug, Default)]
-pub(in crate::election) struct History {
+pub(crate) struct History {
     /// The highest epoch in which an election message has been sent, or a candidate of the service has led.
     pub(super) epoch: u32,
     /// The number of `ELECTION` messages sent in that epoch.

@@ -11,7 +11,8 @@ mod history;
 mod ring;
 mod znodes;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::view::{message_style, server_appearance};
 use faultscope_protocol::election::{Election, Message, PARTICIPANT, Variant as Algorithm};
 
 use self::appearance::{base_appearance, bully_appearance, candidate_appearance};
@@ -21,7 +22,6 @@ use super::model::ElectionModel;
 use super::query::{leader_view, leaders, participants};
 use super::strings::{self, command, timer_name};
 use super::{Node, World};
-use crate::coordination::view::{message_style, server_appearance};
 
 impl LabView for ElectionModel {
     type History = History;

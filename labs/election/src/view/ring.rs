@@ -1,12 +1,12 @@
 //! The ring: nodes joined by one-way links, around arcs that show how far each id has travelled.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::election::{Election, Message};
 
 use super::common;
 use super::history::{History, IdProgress};
-use crate::election::query::participants;
-use crate::election::{Node, World, strings};
+use crate::query::participants;
+use crate::{Node, World, strings};
 
 /// The maximum number of nodes for which captions are drawn.
 const MAX_CAPTIONED_NODES: usize = 8;

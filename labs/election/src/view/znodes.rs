@@ -3,16 +3,16 @@
 //! A candidate that is not next in the queue is never notified of a new leader, so here a follower is not coloured
 //! by its leader. Each candidate keeps the colour of its own znode, and only a leader is filled with it.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::view::{Ensemble, ZOOKEEPER, queue, znode_label};
 use faultscope_protocol::coordination::{Server, Timer as ServiceTimer};
 use faultscope_protocol::election::{Candidate, Election, PARENT_PATH, PARTICIPANT, Timer};
 
 use super::common;
 use super::history::History;
-use crate::coordination::view::{Ensemble, ZOOKEEPER, queue, znode_label};
-use crate::election::query::{leader_view, participants};
-use crate::election::strings::property;
-use crate::election::{Node, World, strings};
+use crate::query::{leader_view, participants};
+use crate::strings::property;
+use crate::{Node, World, strings};
 
 /// The smallest distance between two candidates' boxes, in pixels.
 const MIN_PITCH: f64 = 52.0;

@@ -7,7 +7,7 @@
     five ticks of 2 s.
   sources: [https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html, measured]
   model: Followers notice a kill at once, and a hang when heartbeats have stopped for the election timeout.
-  tests: [labs/election/experiments.rs::hang_waits_for_sync_limit_but_crash_does_not]
+  tests: [labs/election/tests/lab/experiments.rs::hang_waits_for_sync_limit_but_crash_does_not]
   difference: Reconnecting and comparing data after a vote take no time here.
 
 - items: [setting service_election_us, setting service_servers]
@@ -30,8 +30,8 @@
   sources: [https://github.com/apache/zookeeper/blob/3677123f7557/zookeeper-docs/src/main/resources/markdown/recipes.md]
   model: Follows the recipe. A leader steps down when its own session timer expires, unless it is frozen.
   tests:
-    - labs/election/mod.rs::every_leader_owned_lowest_durable_znode
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/election/tests/lab/main.rs::every_leader_owned_lowest_durable_znode
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
 
 - items: [omitted]
   product: mongoelector 1.0.2 with MongoDB 8.3.7
@@ -49,8 +49,8 @@
   sources: [https://github.com/apache/zookeeper/blob/3677123f7557/zookeeper-docs/src/main/resources/markdown/recipes.md]
   model: Does what the recipe warns against.
   tests:
-    - labs/election/mod.rs::counterexamples_violate_only_flawed_variants
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/election/tests/lab/main.rs::counterexamples_violate_only_flawed_variants
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
 
 - items: [variant znode-same-word, lesson shared-znode]
   product: ZooKeeper at commit 3677123
@@ -58,8 +58,8 @@
   sources: [https://github.com/apache/zookeeper/blob/3677123f7557/zookeeper-docs/src/main/resources/markdown/recipes.md]
   model: Candidates share one znode and do not check its owner.
   tests:
-    - labs/election/mod.rs::counterexamples_violate_only_flawed_variants
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/election/tests/lab/main.rs::counterexamples_violate_only_flawed_variants
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
   difference: This is a deliberate misuse, and not a fault of ZooKeeper.
 
 - items: [variant lease-not-extended]
@@ -69,7 +69,7 @@
     two leaders for 1 to 2 s.
   sources: [measured]
   model: The service acknowledges renewals but keeps each session's first deadline. A leader finds out at its next renewal.
-  tests: [labs/election/mod.rs::unextended_lease_repeats_elections_and_overlaps_leaders_without_a_fault]
+  tests: [labs/election/tests/lab/main.rs::unextended_lease_repeats_elections_and_overlaps_leaders_without_a_fault]
   difference: >-
     The library's lease is one document, and its own update leaves the expiry time unchanged. Here the bug is in the
     service, leases last 1 s, and waiting candidates have leases too, which also expire.

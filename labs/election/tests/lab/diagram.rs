@@ -1,14 +1,14 @@
 //! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
 
+use faultscope_conformance::testing::{
+    DESKTOP, any_contains, assert_shows, session_at, texts_at, visit_forwards_and_backwards,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::election::{Election, PARTICIPANT};
 use faultscope_sim::Status;
 use faultscope_sim::TypedWorld;
-
-use crate::testing::{
-    DESKTOP, any_contains, assert_shows, session_at, texts_at, visit_forwards_and_backwards,
-};
+use lab_election::LAB;
 
 fn assert_matches_state(session: &Session) {
     let world: TypedWorld<'_, Election> = session.world().into();
@@ -58,14 +58,14 @@ fn labels_match_node_state() {
         "election:unique-max;r1;s1;@1000cut.n1_n2;@900000crash.n3",
         "election:znode;r1;s1;@900000pause.n3;@1900000resume.n3",
     ] {
-        visit_forwards_and_backwards(spec, 2_500_000, assert_matches_state);
+        visit_forwards_and_backwards(&LAB, spec, 2_500_000, assert_matches_state);
     }
 }
 
 #[test]
 fn leader_whose_renewed_lease_has_expired_is_marked() {
     let spec = "election:lease-not-extended;r1;s1";
-    let shows = |at_us, text| any_contains(&texts_at(&session_at(spec, at_us), DESKTOP), text);
+    let shows = |at_us, text| any_contains(&texts_at(&session_at(&LAB, spec, at_us), DESKTOP), text);
     for text in ["Split brain", "lease expired", "(elections: 2)"] {
         assert_eq!([1_000_000, 1_500_000].map(|at_us| shows(at_us, text)), [false, true], "{text}");
     }
@@ -78,7 +78,7 @@ fn message_counts_match_the_formulas() {
         (bully, &["ELECTION ×10", "OK ×6", "COORDINATOR ×3"][..]),
         ("election:ring;r1;s1;order=descending", &["ELECTION ×15", "ELECTED ×5"]),
     ] {
-        let texts = texts_at(&session_at(spec, 500_000), DESKTOP);
+        let texts = texts_at(&session_at(&LAB, spec, 500_000), DESKTOP);
         assert!(expected.iter().all(|count| texts.iter().any(|text| text == count)), "{spec}: {texts:?}");
     }
 }
@@ -86,8 +86,8 @@ fn message_counts_match_the_formulas() {
 #[test]
 fn pairwise_leader_shows_its_last_comparison() {
     let spec = "election:random-pairwise;r1;s2";
-    assert_shows(&session_at(spec, 5_200), NodeId::server(3), "9 ≥ 2");
-    assert_shows(&session_at(spec, 50_000), NodeId::server(3), "9 ≥ 9");
+    assert_shows(&session_at(&LAB, spec, 5_200), NodeId::server(3), "9 ≥ 2");
+    assert_shows(&session_at(&LAB, spec, 50_000), NodeId::server(3), "9 ≥ 9");
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn messages_between_neighboring_columns_are_labeled() {
     // The two messages of n3 share a label, and the only one of n4 goes to its neighbour.
     for candidate in ["n3", "n4"] {
         let spec = format!("election:bully;r1;s1;start=settled;@120000crash.n5;@120000do.{candidate}.elect");
-        let texts = texts_at(&session_at(&spec, 124_000), DESKTOP);
+        let texts = texts_at(&session_at(&LAB, &spec, 124_000), DESKTOP);
         assert_eq!(texts.iter().filter(|text| *text == "ELECTION").count(), 1, "{texts:?}");
     }
 }

@@ -1,9 +1,10 @@
 //! Tests the experiments against formulas and against measurements of ZooKeeper.
 
-use faultscope_framework::lab::experiment::{SampleUnit, TrialSample};
-use faultscope_labs::election::LAB;
-
-use crate::testing::{all_series, named_series, reference_value, trial_median, trial_values};
+use faultscope_conformance::testing::{
+    all_series, named_series, reference_value, trial_median, trial_values,
+};
+use faultscope_lab::experiment::{SampleUnit, TrialSample};
+use lab_election::LAB;
 
 #[test]
 fn tie_probability_matches_known_values() {

@@ -2,18 +2,20 @@
 
 mod diagram;
 mod experiments;
+mod skills;
 
 use std::collections::BTreeMap;
 
-use faultscope_labs::election::LAB;
+use faultscope_conformance::coordination::committed_by_disks;
+use faultscope_conformance::testing::{
+    counterexample, observe, play, sent_messages, session_at, step_notes, violated_invariants,
+};
 use faultscope_protocol::election::{Election, LeaderView};
 use faultscope_protocol::{coordination, election};
 use faultscope_sim::{Node, Payload, Property, World};
+use lab_election::LAB;
 
-use super::coordination::committed_by_disks;
-use crate::testing::{
-    counterexample, observe, play, sent_messages, session_at, step_notes, violated_invariants,
-};
+faultscope_conformance::tests!(lab_election::LAB);
 
 /// Returns what a running participant believes about the leader.
 fn leader_view(node: &Node) -> Option<LeaderView> {
@@ -21,12 +23,12 @@ fn leader_view(node: &Node) -> Option<LeaderView> {
 }
 
 fn violations(spec: &str) -> Vec<&'static str> {
-    violated_invariants(spec, 4)
+    violated_invariants(&LAB, spec, 4)
 }
 
 /// Returns the number of messages sent, by message name.
 fn sent_counts(spec: &str, until_us: u64) -> BTreeMap<String, u32> {
-    let session = play(spec, until_us);
+    let session = play(&LAB, spec, until_us);
     let mut counts = BTreeMap::new();
     session.run().replay(1, session.len(), |_, step| {
         for message in &step.sent {
@@ -60,7 +62,7 @@ fn counterexamples_violate_only_flawed_variants() {
 fn partition_breaks_bully_and_crash_stalls_ring() {
     let partitioned = "election:bully;r1;s1;@1000cut.n1_n2";
     assert!(violations(partitioned).contains(&"one-leader-an-epoch"), "{:?}", violations(partitioned));
-    let crash = play("election:ring;r1;s1;@1000crash.n4", 9_000_000);
+    let crash = play(&LAB, "election:ring;r1;s1;@1000crash.n4", 9_000_000);
     assert!(!crash.world().servers().filter_map(leader_view).any(|view| view.is_leader));
 }
 
@@ -93,7 +95,7 @@ fn ring_message_counts_match_formulas() {
 fn tie_probability_matches_formula() {
     let tie_ppm = |nodes: u16, numbers: u32| {
         let spec = format!("election:random-max;r1;s1;participants={nodes};numbers={numbers}");
-        let run = observe(&spec, 1, |_, _| {});
+        let run = observe(&LAB, &spec, 1, |_, _| {});
         let node = run.head().world.servers().next()?;
         LAB.variant("random-max")?.state(node)["tie_ppm"].as_u64()
     };
@@ -143,7 +145,7 @@ fn every_leader_owned_lowest_durable_znode() {
             let until_ms = from_ms + 700 + (seed * 7 + round) * 397 % 1_500;
             spec += &format!(";@{from_ms}000pause.n{node};@{until_ms}000resume.n{node}");
         }
-        let session = play(&spec, 11_000_000);
+        let session = play(&LAB, &spec, 11_000_000);
         let (mut lowest_owners, mut leaders) = (BTreeMap::new(), BTreeMap::new());
         session.run().replay(1, session.len(), |state, step| {
             lowest_owners.extend(lowest_durable_znode(&state.world));
@@ -175,7 +177,7 @@ fn every_leader_owned_lowest_durable_znode() {
 fn restarted_candidate_waits_behind_its_old_znode() {
     let spec = "election:znode;r1;s1;participants=1;@1000000crash.n1;@1050000restart.n1";
     let leads_at = |at_us| {
-        let session = session_at(spec, at_us);
+        let session = session_at(&LAB, spec, at_us);
         let candidate = session.world().servers().next().expect("the run should have a candidate");
         session.variant().state(candidate)["role"] == "leader"
     };
@@ -198,7 +200,7 @@ impl LeaseOracle {
     fn from_run(spec: &str) -> Self {
         let (mut oracle, mut renewed_us, mut previous) = (Self::default(), BTreeMap::new(), (0, 0));
         let mut reported = None;
-        observe(spec, 10_000_000, |state, step| {
+        observe(&LAB, spec, 10_000_000, |state, step| {
             for note in step_notes(step) {
                 oracle.elections += u32::from(matches!(note, election::Note::Leads { .. }));
                 if let election::Note::Service(coordination::Note::SessionExpired { session, .. }) = note

@@ -1,12 +1,12 @@
 //! Oracles for the leader election skills.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_election::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("election", &[("bully-messages", bully_messages), ("ring-messages", ring_messages)]);
+    check_lab(&LAB, SKILLS, &[("bully-messages", bully_messages), ("ring-messages", ring_messages)]);
 }
 
 fn bully_messages(shown: &Shown<'_>) -> Response {

@@ -9,7 +9,8 @@ use faultscope_protocol::failover::{Failover, SITES, Site};
 
 type Simulation = faultscope_practice::Simulation<Failover>;
 
-pub(crate) const SKILLS: &[Skill] = &[recovery_time::SKILL, data_loss::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[recovery_time::SKILL, data_loss::SKILL];
 
 const SECOND_US: u64 = 1_000_000;
 

@@ -1,10 +1,10 @@
 //! Names and summaries of nodes. The active site has a thick outline, which is dashed while it is starting.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{Client, Site, peer_of};
 
 use super::format_epoch;
-use crate::failover::{Node, World, query, strings};
+use crate::{Node, World, query, strings};
 
 /// Returns the name of a site, such as "Site 1".
 pub(super) fn site_name(site: NodeId, lang: Lang) -> String {

@@ -1,11 +1,11 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{Client, Failover, Site, Stable, View, WITNESS_ID, Witness};
 use faultscope_protocol::replication::{Log, Write};
 
-use crate::failover::Node;
-use crate::failover::query::{outage_phases, site_of};
+use crate::Node;
+use crate::query::{outage_phases, site_of};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

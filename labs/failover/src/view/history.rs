@@ -1,11 +1,11 @@
 //! The acknowledged writes and those of them that were lost, which no single node knows.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{Failover, View};
 use faultscope_protocol::replication::{Log, Write};
 
 use super::recovery::{Order, Recovery};
-use crate::failover::{Step, World, query};
+use crate::{Step, World, query};
 
 /// The number of ranges of consecutive acknowledged writes kept. A client starts a new range only after a crash.
 const MAX_RUNS: usize = 128;
@@ -14,7 +14,7 @@ const MAX_NAMED_LOSSES: usize = 64;
 
 /// The acknowledged writes, and those that the active site lacks.
 #[derive(Clone, Debug, Default)]
-pub(in crate::failover) struct History {
+pub(crate) struct History {
     /// The ranges of consecutive acknowledged writes, as `(first write, last serial number)`.
     acknowledged: Vec<(Write, u32)>,
     /// The latest view in which a site acted as the active one.

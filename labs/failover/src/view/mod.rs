@@ -10,7 +10,7 @@ mod recovery;
 mod site;
 mod timeline;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{Command, Failover, Message, Rule, SITES, WITNESS_ID};
 
 use self::appearance::site_name;

@@ -1,11 +1,11 @@
 //! The latest disaster in virtual time: its cause, the phases of the outage, and the orders around it.
 
 use faultscope_core::elapsed_us;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{FailoverMilestones, Note, Rule, SITES, Site, peer_of};
 use faultscope_protocol::replication::Write;
 
-use crate::failover::{Node, Step, World, query};
+use crate::{Node, Step, World, query};
 
 /// The number of orders kept from before a disaster, and also from after it.
 const MAX_ORDERS: usize = 48;

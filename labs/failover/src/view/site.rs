@@ -1,14 +1,14 @@
 //! A site with its log, in which the orders that a failover would lose or has lost are marked.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::peer_of;
 use faultscope_protocol::replication::{Log, Record, Write};
 
 use super::draw_timer;
 use super::history::History;
-use crate::failover::model::FailoverModel;
-use crate::failover::strings::{self, timer_name};
-use crate::failover::{Node, World, query};
+use crate::model::FailoverModel;
+use crate::strings::{self, timer_name};
+use crate::{Node, World, query};
 
 pub(super) fn draw_site(
     world: World<'_>,

@@ -3,13 +3,13 @@
 //! Both spans are measured. The RPO and RTO are limits on them, which the user can move. A replication lag is far
 //! shorter than an outage, so each side has its own scale. Until there is a disaster, the axis ends at the present.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::SITES;
 
 use super::appearance::site_name;
 use super::history::History;
 use super::recovery::{Cause, Disaster, Order, rounded_us};
-use crate::failover::{World, strings};
+use crate::{World, strings};
 
 /// The values of the RPO and of the RTO through which a tap cycles, in microseconds. The first is the default.
 const LIMITS_US: [[u64; 4]; 2] = [[100_000, 200_000, 0, 50_000], [2_000_000, 4_000_000, 500_000, 1_000_000]];

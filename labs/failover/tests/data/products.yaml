@@ -7,5 +7,5 @@
     Unreplicated writes were reconciled by hand.
   sources: [https://github.blog/2018-10-30-oct21-post-incident-analysis/]
   model: Two sites with asynchronous replication fail over during a partition.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: The old active site discards its unreplicated writes, and recovery takes seconds.

@@ -1,13 +1,12 @@
 //! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
 
-use faultscope_framework::run::session::Session;
-use faultscope_labs::failover::LAB;
-use faultscope_protocol::failover::{Failover, SITES};
-use faultscope_sim::TypedWorld;
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     any_contains, assert_shows, counterexample, node_labels, session_at, visit_forwards_and_backwards,
 };
+use faultscope_framework::run::session::Session;
+use faultscope_protocol::failover::{Failover, SITES};
+use faultscope_sim::TypedWorld;
+use lab_failover::LAB;
 
 fn assert_matches_state(session: &Session) {
     let world: TypedWorld<'_, Failover> = session.world().into();
@@ -35,13 +34,13 @@ fn assert_matches_state(session: &Session) {
 fn labels_match_node_state() {
     for variant in ["witness", "active-passive-async", "two-sites"] {
         let spec = format!("failover:{variant};r1;s1;@400000cut.n1_c1;@1900000heal;@2400000crash.z2");
-        visit_forwards_and_backwards(&spec, 3_000_000, assert_matches_state);
+        visit_forwards_and_backwards(&LAB, &spec, 3_000_000, assert_matches_state);
     }
 }
 
 #[test]
 fn lost_write_is_marked_on_both_sites_only_after_the_takeover() {
-    let mut session = session_at(counterexample(&LAB, "active-passive-async"), 2_000_000);
+    let mut session = session_at(&LAB, counterexample(&LAB, "active-passive-async"), 2_000_000);
     assert_shows(&session, SITES[0], "acknowledged, but lost");
     assert_shows(&session, SITES[1], "a1 missing");
     session.seek_time(390_000);
@@ -51,7 +50,7 @@ fn lost_write_is_marked_on_both_sites_only_after_the_takeover() {
 #[test]
 fn lost_writes_stay_in_view_while_the_new_active_site_moves_on() {
     let spec = "failover:active-passive-async;r1;s1;clients=1;@300000cut.n1.n2;@400000crash.z1";
-    let session = session_at(spec, 4_000_000);
+    let session = session_at(&LAB, spec, 4_000_000);
     assert_shows(&session, SITES[0], "a7");
     assert_shows(&session, SITES[0], "acknowledged, but lost");
     assert_shows(&session, SITES[1], "a7 missing");
@@ -64,7 +63,7 @@ fn phases_of(labels: &[String]) -> Option<&String> {
 
 #[test]
 fn measured_spans_are_compared_with_the_objectives() {
-    let labels = |spec: &str| node_labels(&session_at(spec, 5_000_000), None);
+    let labels = |spec: &str| node_labels(&session_at(&LAB, spec, 5_000_000), None);
     let slow_dns = labels("failover:witness;r1;s1;ttl_us=3000000;@500000crash.z1");
     for text in ["Site 1 fails", "No order lost", "RPO met", "RTO limit 2 s", "RTO missed"] {
         assert!(any_contains(&slow_dns, text), "{text}: {slow_dns:?}");
@@ -83,7 +82,7 @@ fn measured_spans_are_compared_with_the_objectives() {
 fn recovery_time_grows_until_a_client_is_served() {
     // Returns the duration shown for each phase so far, and whether the outage is over.
     let recovery_at = |variant: &str, site: &str, at_us: u64| {
-        let session = session_at(&format!("failover:{variant};r1;s1;@500000crash.{site}"), at_us);
+        let session = session_at(&LAB, &format!("failover:{variant};r1;s1;@500000crash.{site}"), at_us);
         let labels = node_labels(&session, None);
         let phases: Vec<String> = phases_of(&labels)?.split(" · ").map(str::to_owned).collect();
         Some((phases, !any_contains(&labels, "and counting")))
@@ -100,11 +99,11 @@ fn recovery_time_grows_until_a_client_is_served() {
 fn recovery_time_stays_when_the_former_active_site_rejoins() {
     let spec = "failover:two-sites;r1;s1;clients=2;operations=0;latency_us=5000-5000;disk_us=2000-2000;\
         @300000do.c1.write;@340000cut.n1_c1;@1130000do.c1.write;@1130000do.c2.write;@1160000heal";
-    let durations = |at_us| phases_of(&node_labels(&session_at(spec, at_us), None)).cloned();
+    let durations = |at_us| phases_of(&node_labels(&session_at(&LAB, spec, at_us), None)).cloned();
     assert_eq!(durations(1_159_000).map(|line| line.split(" · ").count()), Some(4));
     assert_eq!(durations(2_000_000), durations(1_159_000));
     for at_us in [1_159_000, 2_000_000] {
-        let labels = node_labels(&session_at(spec, at_us), None);
+        let labels = node_labels(&session_at(&LAB, spec, at_us), None);
         assert!(labels.iter().any(|label| label == "0.81 s of outage"), "{at_us} µs: {labels:?}");
     }
 }

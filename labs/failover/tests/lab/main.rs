@@ -1,26 +1,28 @@
 //! Tests of the lab's monitors and experiments.
 
 mod diagram;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::units::parse_duration_us;
-use faultscope_labs::failover::LAB;
-use faultscope_protocol::failover::{Message, Reply, Stable, View};
-use faultscope_protocol::replication::Write;
-use faultscope_sim::{MonitorStatus, Step, StepKind, World};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     all_series, assert_agrees, body_of, is_triggered, observe, oracle_trials, play, property_of,
     reference_value, sent_messages, state_of, trial_mean, violations_of,
 };
+use faultscope_core::NodeId;
+use faultscope_lab::units::parse_duration_us;
+use faultscope_protocol::failover::{Message, Reply, Stable, View};
+use faultscope_protocol::replication::Write;
+use faultscope_sim::{MonitorStatus, Step, StepKind, World};
+use lab_failover::LAB;
+
+faultscope_conformance::tests!(lab_failover::LAB);
 
 /// The phases that the new active site records on its own clock match those that the monitor observes.
 #[test]
 fn recorded_outage_phases_match_observed() {
     let spec = "failover:witness;r1;s1;clients=1;latency_us=1000-1000;disk_us=0-0;think_us=1000-1000;@1000000crash.z1";
-    let session = play(spec, 6_000_000);
+    let session = play(&LAB, spec, 6_000_000);
     let state = state_of(&session, NodeId::server(2));
     let phases = state["outage"].as_object().expect("n2 should be a running site").values();
     let recorded: Vec<u64> =
@@ -50,7 +52,7 @@ fn outage_requires_a_blocked_write() {
     for seed in 1..=12 {
         for (variant, has_outage) in [("witness", true), ("active-passive-async", false)] {
             let spec = format!("failover:{variant};r1;s{seed};@3000000crash.z2");
-            assert_eq!(is_triggered(&play(&spec, 8_000_000), "service-back"), has_outage, "{spec}");
+            assert_eq!(is_triggered(&play(&LAB, &spec, 8_000_000), "service-back"), has_outage, "{spec}");
         }
     }
 }
@@ -105,7 +107,7 @@ fn monitors_agree_with_oracle() {
     for trial in oracle_trials(&LAB, &[], 8, 8_000_000) {
         let spec = trial.spec().to_string();
         let mut oracle = Oracle::default();
-        let run = observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
+        let run = observe(&LAB, &spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
         assert!(oracle.acknowledged.len() > 10, "{spec}");
         // A second active site that acknowledges nothing is invisible to clients, and so to the oracle.
         let ids = ["acknowledged-survive", "one-active"];

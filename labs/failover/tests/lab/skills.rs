@@ -1,8 +1,8 @@
 //! Oracles for the skills of disaster recovery.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_failover::{LAB, SKILLS};
 
 /// Returns the time of the earliest event with this label, in seconds.
 fn time_s(shown: &Shown<'_>, event: &str) -> u64 {
@@ -32,5 +32,5 @@ fn recovery_time(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("failover", &[("recovery-time", recovery_time), ("data-loss", data_loss)]);
+    check_lab(&LAB, SKILLS, &[("recovery-time", recovery_time), ("data-loss", data_loss)]);
 }

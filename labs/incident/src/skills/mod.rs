@@ -9,7 +9,8 @@ use faultscope_protocol::incident::{IncidentNode, Message, Note, Service};
 
 type Simulation = faultscope_practice::Simulation<IncidentNode>;
 
-pub(crate) const SKILLS: &[Skill] = &[root_cause::SKILL, failure_domains::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[root_cause::SKILL, failure_domains::SKILL];
 
 const SERVICES: [Service; 2] = [Service::Shop, Service::Stock];
 

@@ -1,12 +1,12 @@
 //! The names and one-line summaries of the nodes.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER, CONSOLE, Console, ConsoleEvent, HOST, Host, HostFault, IncidentNode, MONITOR, Monitor, Params,
     Replica, ReplicaPhase, ServiceVersion,
 };
 
-use crate::incident::{Node, World, strings};
+use crate::{Node, World, strings};
 
 /// Returns a node's constant name. A host has none and is known by its id, because the service on it can change.
 pub(super) fn name(node: Node<'_>, lang: Lang) -> &'static str {

@@ -3,12 +3,12 @@
 //! Its log says that a call failed, but not to which host. Finding that out from the metrics is the exercise.
 
 use faultscope_core::{elapsed_us, signed_us};
-use faultscope_framework::lab::on_call_console::MetricReading;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::on_call_console::MetricReading;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{self, ConsoleEvent, IncidentNode, Replica, ReplicaPhase};
 
 use super::appearance::caller_name;
-use crate::incident::{World, strings};
+use crate::{World, strings};
 
 /// The time for which a logged call failure counts as current, in microseconds.
 pub(super) const FAILURE_WINDOW_US: u64 = 2_000_000;

@@ -4,8 +4,8 @@
 //! read, so the dashboard cannot reveal a fault that the operator could not observe.
 
 use faultscope_core::{elapsed_us, signed_us};
-use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, Console, ConsoleEvent, HealthReport, OperatorAction, Params, Service, hosts,
 };
@@ -13,7 +13,7 @@ use faultscope_protocol::incident::{
 use super::TRAFFIC;
 use super::console::{self, FAILURE_WINDOW_US};
 use super::history::{IncidentHistory, MAX_SAMPLES};
-use crate::incident::{World, strings};
+use crate::{World, strings};
 
 pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory, diagram: &mut Diagram<'_>) {
     let (lang, now_us, mut map) = (diagram.lang(), diagram.now_us(), diagram.area());

@@ -1,14 +1,14 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER, CONSOLE, HOST, Host, IncidentMilestones, IncidentNode, MONITOR, Monitor, Service,
     ServiceVersion, Stable,
 };
 
 use super::timeline::Timeline;
-use crate::incident::query::{purchases, responsive_replicas, stage_durations};
-use crate::incident::{Node, World};
+use crate::query::{purchases, responsive_replicas, stage_durations};
+use crate::{Node, World};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -1,12 +1,12 @@
 //! Recent traffic for the diagram, and the telemetry that has reached the on-call console for the dashboard.
 
-use faultscope_framework::lab::diagram::RecentOutcomes;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::RecentOutcomes;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::SpanStatus;
 use faultscope_protocol::incident::{BALANCER_ID, ConsoleEvent, HealthReport, IncidentNode, Message, Note};
 
 use super::timeline::Timeline;
-use crate::incident::{Step, World};
+use crate::{Step, World};
 
 /// The period over which requests are counted for the chart, in microseconds.
 pub(super) const BUCKET_US: u64 = 250_000;
@@ -40,7 +40,7 @@ pub(super) struct ReportSample {
 
 /// The recent calls, request outcomes and console telemetry of a run.
 #[derive(Clone, Default)]
-pub(in crate::incident) struct IncidentHistory {
+pub(crate) struct IncidentHistory {
     /// The calls for each caller and callee.
     pub(super) calls: VecMap<(NodeId, NodeId), RecentCalls>,
     /// The latest calls, oldest first, as `(time in microseconds, (caller, callee))`.

@@ -1,14 +1,14 @@
 //! The machines and their hosts, each with the actual state of its replica and the monitor's diagnosis.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::Params;
 
 use super::appearance::role;
 use super::history::IncidentHistory;
 use super::layout::Layout;
 use super::{TRAFFIC, linger_us};
-use crate::incident::strings::{evidence, timer_name};
-use crate::incident::{Node, World, query, strings};
+use crate::strings::{evidence, timer_name};
+use crate::{Node, World, query, strings};
 
 pub(super) fn draw_machines(
     world: World<'_>,

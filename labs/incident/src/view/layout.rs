@@ -3,7 +3,7 @@
 //! Any host can run either service, so any two can exchange requests. The two machines therefore face each other
 //! across an empty channel, which starts at the balancer. Every stream stays in it, and so never passes behind a box.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{BALANCER_ID, MONITOR_ID, hosts, machine_of};
 
 /// The width from which requests flow from left to right rather than downwards, in pixels.

@@ -1,11 +1,11 @@
 //! The presentation of messages. Purchases are a background stream of dots. The foreground is the first symptoms of
 //! a fault, the checks that detect it, and the remedy.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::Message;
 
 use super::{RETRY, TRAFFIC};
-use crate::incident::{World, query, strings};
+use crate::{World, query, strings};
 
 pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
     let to = sent.to;

@@ -14,8 +14,8 @@ mod panels;
 mod postmortem;
 mod timeline;
 
-use faultscope_framework::lab::on_call_console::{OnCallConsole, OnCallLogEntry};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::on_call_console::{OnCallConsole, OnCallLogEntry};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, IncidentNode, MACHINE_COUNT, Message, Params, Rule, Service, machine_of,
 };

@@ -2,14 +2,14 @@
 //! chart.
 
 use faultscope_core::elapsed_us;
-use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{CONSOLE, IncidentMilestones, MONITOR_ID, Monitor, Params, Service};
 
 use super::history::{BUCKET_US, IncidentHistory};
 use super::layout::Layout;
 use super::{RETRY, TRAFFIC, postmortem};
-use crate::incident::{World, query, strings};
+use crate::{World, query, strings};
 
 /// The time that the request chart spans, in microseconds.
 const CHART_US: u64 = 5_000_000;

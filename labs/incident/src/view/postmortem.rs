@@ -2,14 +2,14 @@
 //!
 //! It takes the place of the diagram when the user opens it, or when a lesson lights one of its parts.
 
-use faultscope_framework::lab::i18n::describe_action;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::i18n::describe_action;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{BALANCER_ID, Command, HostFault, MONITOR_ID, Note, hosts, machine_of};
 
 use super::TRAFFIC;
 use super::appearance::caller_name;
 use super::timeline::{Event, Figures, Incident, Timeline};
-use crate::incident::{World, strings};
+use crate::{World, strings};
 
 /// The width of the buttons that open and close the postmortem, in pixels.
 pub(super) const BUTTON_WIDTH: f64 = 96.0;

@@ -3,10 +3,10 @@
 //! The monitor's record begins at its last healthy check, and is lost when it crashes. This one is taken from the
 //! steps of the run, so it also has the fault itself, and incidents that the monitor never noticed.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{BALANCER_ID, Command, Note, OperatorAction, Service};
 
-use crate::incident::{Step, World, query};
+use crate::{Step, World, query};
 
 /// The number of events kept for one incident.
 const MAX_EVENTS: usize = 24;

@@ -8,7 +8,7 @@
   sources:
     - https://github.com/kubernetes/website/blob/00aacfad13ad/content/en/docs/concepts/workloads/pods/pod-lifecycle.md
   model: Doubles the delay after each crash, up to 30 times the initial one.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: The first restart is delayed too.
 
 - items: [setting check_us]

@@ -1,14 +1,14 @@
 //! Tests that the diagram agrees with the nodes' state, and that the dashboard reveals only what was observed.
 
+use faultscope_conformance::testing::{node_labels, render_options, session_at, texts_of};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::Lang;
 use faultscope_protocol::incident::{IncidentNode, ReplicaPhase, Service};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Scene, Segment, Shape, out_of_view};
-
-use crate::testing::{node_labels, render_options, session_at, texts_of};
+use lab_incident::LAB;
 
 fn draw(session: &Session, is_dashboard: bool, size: (f64, f64), lang: Lang) -> Scene {
     render(session, &RenderOptions { lang, is_dashboard, ..render_options(session, size) })
@@ -17,7 +17,7 @@ fn draw(session: &Session, is_dashboard: bool, size: (f64, f64), lang: Lang) -> 
 #[test]
 fn counts_match_the_nodes() {
     let spec = "incident:whole;r1;s1;without=retry;@500000crash.n3;@2500000do.n4.hang;@3000000restart.n3";
-    let mut session = session_at(spec, 5_000_000);
+    let mut session = session_at(&LAB, spec, 5_000_000);
     for at_us in (1..=16).rev().map(|index| index * 300_000) {
         session.seek_time(at_us);
         let scene = draw(&session, false, (860.0, 520.0), Lang::En);
@@ -49,7 +49,7 @@ fn streams_never_pass_behind_a_node() {
         let spec = format!(
             "incident:whole;r1;s1;clients=3{settings};@300000crash.n3;@2000000crash.n7;@2100000restart.n3"
         );
-        let mut session = session_at(&spec, 4_000_000);
+        let mut session = session_at(&LAB, &spec, 4_000_000);
         for at_us in [3_900_000, 1_900_000, 290_000] {
             session.seek_time(at_us);
             for size in [(860.0, 520.0), (870.0, 400.0), (656.0, 330.0), (390.0, 400.0), (344.0, 320.0)] {
@@ -79,7 +79,7 @@ fn streams_never_pass_behind_a_node() {
 #[test]
 fn only_calls_to_the_crashed_host_are_marked_as_failing() {
     let spec = "incident:whole;r1;s1;clients=3;think_us=1000-8000;latency_us=7000-9000;@600000crash.n3";
-    let scene = draw(&session_at(spec, 900_000), false, (860.0, 520.0), Lang::En);
+    let scene = draw(&session_at(&LAB, spec, 900_000), false, (860.0, 520.0), Lang::En);
     let failing =
         scene.layer(Layer::Links).iter().filter(|mark| mark.style.stroke == Some(ColorToken::Danger));
     let [balancer, shop] = [1, 3].map(|number| NodeId::server(number).code());
@@ -91,7 +91,7 @@ fn only_calls_to_the_crashed_host_are_marked_as_failing() {
 fn dashboard_shows_only_what_reached_the_console() {
     let dashboard = |fault: &str| {
         let session =
-            session_at(&format!("incident:whole;r1;s1;healer=person;@1000000cut.c2{fault}"), 3_000_000);
+            session_at(&LAB, &format!("incident:whole;r1;s1;healer=person;@1000000cut.c2{fault}"), 3_000_000);
         draw(&session, true, (860.0, 520.0), Lang::En)
     };
     let healthy = dashboard("");
@@ -103,7 +103,7 @@ fn dashboard_shows_only_what_reached_the_console() {
 
 #[test]
 fn dashboard_is_complete_and_full_size_on_a_phone() {
-    let session = session_at("incident:whole;r1;s1;healer=person", 2_000_000);
+    let session = session_at(&LAB, "incident:whole;r1;s1;healer=person", 2_000_000);
     let scene = draw(&session, true, (360.0, 220.0), Lang::En);
     let texts = texts_of(scene.marks());
     assert_eq!(texts.iter().filter(|text| **text == "check passes").count(), 4, "{texts:?}");
@@ -115,7 +115,7 @@ fn dashboard_is_complete_and_full_size_on_a_phone() {
 #[test]
 fn commands_appear_on_the_dashboard_and_in_the_log() {
     let spec = "incident:whole;r1;s1;healer=person;@500000do.n2.scenario.monday;@2000000do.c2.drain.n5";
-    let session = session_at(spec, 2_500_000);
+    let session = session_at(&LAB, spec, 2_500_000);
     for size in [(1_200.0, 520.0), (570.0, 300.0), (344.0, 320.0), (344.0, 220.0)] {
         assert!(
             texts_of(draw(&session, true, size, Lang::En).marks()).contains(&"drain n5".into()),
@@ -138,7 +138,8 @@ fn commands_appear_on_the_dashboard_and_in_the_log() {
 /// A host's service changes, so text and buttons use the id that its box shows. Other nodes show no id.
 #[test]
 fn nodes_have_one_name() {
-    let session = session_at("incident:whole;r1;s1;healer=person;@500000do.n2.scenario.friday", 2_500_000);
+    let session =
+        session_at(&LAB, "incident:whole;r1;s1;healer=person;@500000do.n2.scenario.friday", 2_500_000);
     assert_eq!(session.node_name(NodeId::server(3), Lang::En), "n3");
     for is_dashboard in [false, true] {
         let scene = draw(&session, is_dashboard, (860.0, 520.0), Lang::En);
@@ -155,7 +156,7 @@ fn nodes_have_one_name() {
 fn dashboard_explains_red_arrows_only_if_it_draws_one() {
     for (scenario, has_arrow) in [("monday", true), ("friday", false)] {
         let spec = format!("incident:whole;r1;s1;healer=person;@500000do.n2.scenario.{scenario}");
-        let scene = draw(&session_at(&spec, 2_500_000), true, (860.0, 520.0), Lang::En);
+        let scene = draw(&session_at(&LAB, &spec, 2_500_000), true, (860.0, 520.0), Lang::En);
         assert_eq!(
             texts_of(scene.marks()).iter().any(|text| text.starts_with("Red arrows")),
             has_arrow,
@@ -169,7 +170,7 @@ fn repaired_replica_is_no_longer_called_the_root_cause() {
     let spec = "incident:whole;r1;s1;clients=3;think_us=1000-8000;latency_us=7000-9000;disk_us=0-900;\
                 @600000do.n4.hang";
     let is_blamed = |at_us| {
-        node_labels(&session_at(spec, at_us), NodeId::server(4))
+        node_labels(&session_at(&LAB, spec, at_us), NodeId::server(4))
             .iter()
             .any(|label| label.contains("root cause"))
     };

@@ -2,24 +2,26 @@
 
 mod diagram;
 mod postmortem;
+mod skills;
 
 use std::collections::BTreeSet;
 
+use faultscope_conformance::testing::{
+    all_series, body_of, machine_of, mean_and_error, observe, oracle_trials, reference_value, render_options,
+    session_at, trial_values, violated_properties,
+};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::incident::LAB;
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_protocol::incident::{
     Console, ConsoleEvent, Customer, IncidentNode, MONITOR_ID, OperatorAction, Reply, Service, hosts,
 };
 use faultscope_scene::Theme;
 use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
+use lab_incident::LAB;
 
-use crate::testing::{
-    all_series, body_of, machine_of, mean_and_error, observe, oracle_trials, reference_value, render_options,
-    session_at, trial_values, violated_properties,
-};
+faultscope_conformance::tests!(lab_incident::LAB);
 
 /// An oracle that classifies failed requests from a run's actions and replies. It shares no code with the
 /// monitors.
@@ -36,7 +38,7 @@ struct Oracle {
 impl Oracle {
     fn from_run_spec(spec: &str, needed_us: u64) -> Self {
         let mut oracle = Self::default();
-        observe(spec, TRIAL_US, |state, step| {
+        observe(&LAB, spec, TRIAL_US, |state, step| {
             if step.action.is_some() && oracle.action_times_us.last() != Some(&step.at_us) {
                 oracle.action_times_us.push(step.at_us);
             }
@@ -68,7 +70,7 @@ fn monitors_agree_with_oracle() {
         let single_crash =
             format!("incident:{};r1;s{seed};@{}crash.n3", variant.info().id, 1_000_000 + seed * 997);
         for spec in [trial.spec().to_string(), single_crash] {
-            let is_violated = violated_properties(&spec, TRIAL_US / 1_000_000).contains(&"masked");
+            let is_violated = violated_properties(&LAB, &spec, TRIAL_US / 1_000_000).contains(&"masked");
             let oracle = Oracle::from_run_spec(&spec, needed_us);
             assert!(!oracle.must_be_violated || is_violated, "the monitor missed a violation: {spec}");
             assert!(
@@ -277,7 +279,7 @@ fn informed_operator_beats_random_actions() {
 #[test]
 fn diagram_shows_monitor_role_and_detection_bound() {
     let render = |run: &str, until_us, (class, width, height)| {
-        let session = session_at(run, until_us);
+        let session = session_at(&LAB, run, until_us);
         let frame = RenderOptions { class, ..render_options(&session, (width, height)) };
         faultscope_framework::render::export::diagram_svg(&session, &frame, Theme::Light)
     };

@@ -2,21 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_duration;
+use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, body_of, observe, render_options, step_notes};
 use faultscope_framework::run::lesson::{Lesson, Player};
-use faultscope_labs::incident::LAB;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::units::format_duration;
 use faultscope_protocol::incident::{Note, Reply};
 use faultscope_scene::out_of_view;
 use faultscope_sim::StepKind;
-
-use crate::testing::{LAPTOP_SCREEN, Page, body_of, observe, render_options, step_notes};
+use lab_incident::LAB;
 
 const UNTIL_US: u64 = 5_000_000;
 
 /// Opens the postmortem at the end of a run.
 fn open_postmortem(spec: &str, until_us: u64) -> Page {
-    let mut page = Page::open(spec, until_us, LAPTOP_SCREEN);
+    let mut page = Page::open(&LAB, spec, until_us, LAPTOP_SCREEN);
     page.tap("Postmortem", 0);
     page
 }
@@ -39,7 +38,7 @@ fn postmortem_agrees_with_the_trace() {
     ] {
         let spec = format!("incident:whole;r1;s1;{fields}");
         let (mut moves_us, mut alerts_us, mut sold_us, mut failed_us) = (vec![], vec![], vec![], vec![]);
-        observe(&spec, UNTIL_US, |_, step| match body_of(step, StepKind::Reply) {
+        observe(&LAB, &spec, UNTIL_US, |_, step| match body_of(step, StepKind::Reply) {
             Some(Reply::Bought) => sold_us.push(step.at_us),
             Some(Reply::Failed | Reply::Unanswered) => failed_us.push(step.at_us),
             _ if step.action.is_some() => moves_us.push(step.at_us),
@@ -71,7 +70,7 @@ fn postmortem_agrees_with_the_trace() {
 #[test]
 fn next_incident_closes_the_postmortem_and_is_compared_with_it() {
     let spec = "incident:whole;r1;s1;stocks=1;@200000crash.n8;@500000crash.n4;@3500000crash.n3";
-    assert!(Page::open(spec, 1_000_000, LAPTOP_SCREEN).hotspots().is_empty());
+    assert!(Page::open(&LAB, spec, 1_000_000, LAPTOP_SCREEN).hotspots().is_empty());
     let mut page = open_postmortem(spec, 3_400_000);
     assert!(page.shows("incident 1") && !page.shows("n8 crashes"), "{:?}", page.texts());
     let failed = page.texts().into_iter().skip_while(|text| text != "Failed purchases").nth(1);

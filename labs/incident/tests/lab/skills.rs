@@ -1,8 +1,8 @@
 //! Oracles for the skills of incident response.
 
+use faultscope_conformance::skills::{Shown, check_lab, label};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label};
+use lab_incident::{LAB, SKILLS};
 
 /// A single point of failure contains every running replica of some service.
 fn failure_domains(shown: &Shown<'_>) -> Response {
@@ -32,5 +32,5 @@ fn root_cause(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("incident", &[("root-cause", root_cause), ("failure-domains", failure_domains)]);
+    check_lab(&LAB, SKILLS, &[("root-cause", root_cause), ("failure-domains", failure_domains)]);
 }

@@ -1,6 +1,6 @@
 //! What Percolator assumes: disks survive crashes. No property depends on the lock timeout being long enough.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::PercolatorModel;
 use super::properties::MAX_TRANSFER_REQUESTS;

@@ -1,6 +1,6 @@
 //! The model: settings, cluster and commands.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{Params, Percolator, Rule};
 
 use super::strings::{command, setting};
@@ -9,7 +9,7 @@ use super::{CLIENT_ROLE, ORACLE_ROLE, ROW_ROLE, properties};
 const MIN_RETRY_US: u64 = 200_000;
 
 /// The model of two row servers, a timestamp oracle and two clients.
-pub(in crate::isolation) struct PercolatorModel;
+pub(crate) struct PercolatorModel;
 
 impl LabModel for PercolatorModel {
     type Machine = Percolator;

@@ -1,11 +1,11 @@
 //! The monitors of snapshots, atomicity, write conflicts and termination.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{CLIENTS, Client, Note, ROWS};
 
 use super::query::{self, TOTAL, row_key};
 use super::{Node, Step, World};
-use crate::isolation::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 /// The least time for which a client may be busy before it counts as an outstanding obligation.
 const MIN_OVERDUE_US: u64 = 500_000;

@@ -6,4 +6,4 @@ use faultscope_protocol::isolation::percolator::{
 
 use super::query::row_key;
 
-include!(concat!(env!("OUT_DIR"), "/isolation/percolator/percolator.rs"));
+include!(concat!(env!("OUT_DIR"), "/percolator/percolator.rs"));

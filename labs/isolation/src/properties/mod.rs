@@ -3,7 +3,7 @@
 pub(super) mod schedule;
 mod tracker;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{Engine, Key, Note, TxnId};
 
 use self::tracker::Tracker;

@@ -3,16 +3,16 @@
 
 use faultscope_protocol::isolation::{AbortReason, Key, Note, Operation, Schedule, Statement, TxnId};
 
-use crate::isolation::World;
-use crate::isolation::checker::{Dependency, Edge, Graph, History, TransactionId};
-use crate::isolation::query::{self, checker_id, txn_id};
+use crate::World;
+use crate::checker::{Dependency, Edge, Graph, History, TransactionId};
+use crate::query::{self, checker_id, txn_id};
 
 /// Returns a conflict-equivalent serial order of the schedule as written, or else a cycle of its precedence graph,
 /// whose steps are positions in the schedule, starting at 1.
 ///
 /// Transactions that abort are left out, and unfinished ones are assumed to commit. See Bernstein et al., *Concurrency
 /// Control and Recovery in Database Systems* (1987), §2.3.
-pub(in crate::isolation) fn judge_as_written(schedule: &Schedule) -> Result<Vec<TransactionId>, Vec<Edge>> {
+pub(crate) fn judge_as_written(schedule: &Schedule) -> Result<Vec<TransactionId>, Vec<Edge>> {
     let id = |operation: &Operation| checker_id(TxnId::first(operation.session));
     let is_kept =
         |operation: &Operation| schedule.statements(operation.session).last() != Some(&Statement::Abort);
@@ -47,22 +47,22 @@ fn conflict(first: &Statement, second: &Statement) -> Option<(Dependency, Key)> 
 }
 
 /// Lists transactions, such as `T2, T1`.
-pub(in crate::isolation) fn format_order(order: &[TransactionId]) -> String {
+pub(crate) fn format_order(order: &[TransactionId]) -> String {
     Vec::from_iter(order.iter().map(|&id| txn_id(id).to_string())).join(", ")
 }
 
 /// What happens if every unfinished transaction runs its remaining statements and then tries to commit.
-pub(in crate::isolation) struct Completion {
+pub(crate) struct Completion {
     /// What the database would do, in order.
     notes: Vec<Note>,
     /// The transactions that would wait for ever, because nothing resolves their deadlock.
-    pub(in crate::isolation) blocked: Vec<TxnId>,
+    pub(crate) blocked: Vec<TxnId>,
 }
 
 impl Completion {
     /// Plays the rest on a copy of the database, as if the missing commits were appended in the order of their numbers.
     /// Returns `None` if no transaction is unfinished, or the schedule can still advance by itself.
-    pub(in crate::isolation) fn new(world: World<'_>) -> Option<Self> {
+    pub(crate) fn new(world: World<'_>) -> Option<Self> {
         let (schedule, engine) = (&world.params()?.schedule, query::engine(world)?);
         if schedule.operations.is_empty() || engine.active.is_empty() {
             return None;
@@ -88,7 +88,7 @@ impl Completion {
     }
 
     /// Returns the transactions that the database would abort, and why.
-    pub(in crate::isolation) fn failures(&self) -> impl Iterator<Item = (TxnId, AbortReason)> {
+    pub(crate) fn failures(&self) -> impl Iterator<Item = (TxnId, AbortReason)> {
         self.notes.iter().filter_map(|note| match *note {
             Note::Aborted { txn, reason, .. } if reason != AbortReason::Rollback => Some((txn, reason)),
             _ => None,
@@ -96,7 +96,7 @@ impl Completion {
     }
 
     /// Appends the operations to `history`, whose last step is `step`.
-    pub(in crate::isolation) fn extend_history(&self, history: &mut History, mut step: u64) {
+    pub(crate) fn extend_history(&self, history: &mut History, mut step: u64) {
         for note in &self.notes {
             record(history, note, &mut step);
         }
@@ -104,7 +104,7 @@ impl Completion {
 }
 
 /// Adds a note to `history`, and advances `step` if it is the outcome of a statement.
-pub(in crate::isolation) fn record(history: &mut History, note: &Note, step: &mut u64) {
+pub(crate) fn record(history: &mut History, note: &Note, step: &mut u64) {
     *step += u64::from(note.response().is_some());
     match *note {
         Note::Read { txn, ref versions } => {

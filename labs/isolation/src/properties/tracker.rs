@@ -3,8 +3,8 @@
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::isolation::Note;
 
-use crate::isolation::checker::{Finding, History, Scope, Status, TransactionId};
-use crate::isolation::query::checker_id;
+use crate::checker::{Finding, History, Scope, Status, TransactionId};
+use crate::query::checker_id;
 
 /// The recent history of the database.
 #[derive(Clone, Default, Hash)]

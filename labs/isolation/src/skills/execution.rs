@@ -1,6 +1,6 @@
 //! Runs schedules on the database's engine. Most are unsuitable, so only the chosen one gets a whole simulation.
 
-use faultscope_framework::lab::text_setting;
+use faultscope_lab::text_setting;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::isolation::{
     DATABASE, Engine, Isolation, Key, Level, Note, Params, Response, Scenario, Statement, TxnId,

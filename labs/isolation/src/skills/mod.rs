@@ -8,5 +8,6 @@ mod strings;
 
 use faultscope_practice::Skill;
 
-pub(crate) const SKILLS: &[Skill] =
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] =
     &[reads::SKILL, serializability::ANOMALY, serializability::SERIAL_ORDER, locking::SKILL];

@@ -1,11 +1,11 @@
 //! Which anomaly does a schedule show, and to which serial orders is it equivalent?
 
-use faultscope_labs::isolation::checker::{Anomaly, Dependency, Edge, Graph, History, Scope};
 use faultscope_practice::prelude::*;
 use faultscope_protocol::isolation::{Key, Level, Note, Statement};
 
 use super::execution::{Execution, access, interleave};
 use super::strings;
+use crate::checker::{Anomaly, Dependency, Edge, Graph, History, Scope};
 
 pub(super) const ANOMALY: Skill =
     Skill { id: "anomaly", title: strings::ANOMALY, lesson: "write-skew", propose: anomaly };

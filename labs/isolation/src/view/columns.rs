@@ -1,15 +1,15 @@
 //! One column per session, with its statements in execution order.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::stepping::StepList;
 use faultscope_protocol::isolation::{AbortReason, DATABASE, TxnId};
 
 use super::controls;
 use super::frame::Frame;
 use super::history::{Entry, Outcome};
 use super::story::{self, Story};
-use crate::isolation::strings::view as text;
-use crate::isolation::{Node, query};
-use crate::stepping::StepList;
+use crate::strings::view as text;
+use crate::{Node, query};
 
 /// The number of steps in a story without waits.
 const MIN_ROWS: usize = 6;

@@ -1,15 +1,15 @@
 //! The buttons within the diagram, and the controls below it.
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::text_setting;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::prelude::*;
+use faultscope_lab::text_setting;
+use faultscope_lab_shared::stepping::Stepping;
 use faultscope_protocol::isolation::{Command, DATABASE, Level, Message, Params, Scenario};
 
 use super::frame::Frame;
 use super::story;
-use crate::isolation::strings::{self, setting, variant, view as text};
-use crate::isolation::{Node, World, query};
-use crate::stepping::Stepping;
+use crate::strings::{self, setting, variant, view as text};
+use crate::{Node, World, query};
 
 pub(super) fn below_diagram(world: World<'_>, settings: &Settings) -> Vec<Control> {
     let Some(params) = world.params() else { return Vec::new() };

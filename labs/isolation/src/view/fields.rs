@@ -1,9 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{Engine, Isolation, Key, Params, Response, Session};
 
-use crate::isolation::Node;
+use crate::Node;
 
 /// Serialises a node's state, from disk if it is down.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -4,7 +4,7 @@ use faultscope_protocol::isolation::{Engine, Params};
 
 use super::history::Round;
 use super::story::Story;
-use crate::isolation::World;
+use crate::World;
 
 #[derive(Clone, Copy)]
 pub(super) struct Frame<'a> {

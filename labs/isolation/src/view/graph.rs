@@ -1,13 +1,13 @@
 //! The dependency or wait-for graph. Whatever involves an uncommitted transaction is dashed.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::TxnId;
 
 use super::frame::Frame;
 use super::history::Outcome;
 use super::story::tint;
 use super::verdict::{Arrow, Verdict};
-use crate::isolation::query;
+use crate::query;
 
 pub(super) struct Graph<'a> {
     pub(super) frame: &'a Frame<'a>,

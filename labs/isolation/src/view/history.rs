@@ -5,8 +5,8 @@
 use faultscope_protocol::isolation::{AbortReason, Command, Isolation, Note, Statement, TxnId, Version};
 use faultscope_sim::History;
 
-use crate::isolation::query::{self, checker_id};
-use crate::isolation::{Step, World, checker};
+use crate::query::{self, checker_id};
+use crate::{Step, World, checker};
 
 /// Enough for the longest schedule, even if every statement waits.
 const MAX_ENTRIES: usize = 128;
@@ -49,7 +49,7 @@ impl Numbering {
 }
 
 #[derive(Clone, Default)]
-pub(in crate::isolation) struct Round {
+pub(crate) struct Round {
     pub(super) numbering: Numbering,
     pub(super) entries: Vec<Entry>,
     /// The transactions, in the order in which they began.

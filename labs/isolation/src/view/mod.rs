@@ -11,7 +11,7 @@ mod story;
 mod table;
 mod verdict;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{
     Command, DATABASE, Isolation, Message, Response, Scenario, Schedule, TxnId,
 };

@@ -1,10 +1,10 @@
 //! The wording of each scenario: the names of its rows and values, its SQL, and its invariant.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{AbortReason, Engine, Key, Scenario, Statement, TxnId};
 
 use super::history::{Numbering, Outcome, Round};
-use crate::isolation::strings::{self, view as text};
+use crate::strings::{self, view as text};
 
 /// Returns the colour of a session and of everything that it writes.
 pub(super) fn tint(session: u16) -> Tint {

@@ -1,11 +1,11 @@
 //! The database's table: the latest versions of each row, who read them, and the row's locks.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{DATABASE, Engine, Key, LockMode, Version};
 
 use super::frame::Frame;
 use super::story::tint;
-use crate::isolation::strings::view as text;
+use crate::strings::view as text;
 
 const VERSION_GAP: f64 = 14.0;
 const MIN_ROW_HEIGHT: f64 = 18.0;

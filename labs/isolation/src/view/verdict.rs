@@ -1,13 +1,13 @@
 //! What the graph shows and what follows from it: dependencies and serializability, or waits and deadlock.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{Level, Note, Statement, TxnId};
 
 use super::frame::Frame;
-use crate::isolation::checker::{Dependency, Edge, Scope};
-use crate::isolation::properties::schedule::Completion;
-use crate::isolation::query::{self, checker_id, txn_id};
-use crate::isolation::strings::{self, view as text};
+use crate::checker::{Dependency, Edge, Scope};
+use crate::properties::schedule::Completion;
+use crate::query::{self, checker_id, txn_id};
+use crate::strings::{self, view as text};
 
 pub(super) struct Arrow {
     pub(super) from: TxnId,

@@ -8,7 +8,7 @@
     and fails an update of a row that has changed since. Reads never wait for row locks.
   sources: [measured, https://www.postgresql.org/docs/18/transaction-iso.html]
   model: Gives the same values, waits and errors for every recorded schedule.
-  tests: [labs/isolation/schedules.rs::every_postgres_row_matches]
+  tests: [labs/isolation/tests/lab/schedules.rs::every_postgres_row_matches]
   difference: >-
     A deadlock at once aborts the transaction that closes the cycle. PostgreSQL checks after `deadlock_timeout`, so it may
     abort an earlier waiter. Waiters here resume in order, whereas at read committed they race. PostgreSQL treats read
@@ -21,7 +21,7 @@
     victim is the middle one, unless it has committed.
   sources: [measured, https://www.postgresql.org/docs/18/transaction-iso.html]
   model: Fails the same statement in every recorded schedule.
-  tests: [labs/isolation/schedules.rs::every_postgres_row_matches]
+  tests: [labs/isolation/tests/lab/schedules.rs::every_postgres_row_matches]
   difference: >-
     Predicate locks always cover one row. PostgreSQL locks a whole table for a sequential scan, and merges row locks into
     page locks, so it can abort more transactions. There are no `READ ONLY` or `DEFERRABLE` transactions.
@@ -60,7 +60,7 @@
     aborts the smallest transaction, and a released lock goes to the waiter that blocks the most others.
   sources: [measured, findings/mysql-binlog-settings-change-what-a-read-returns.sh]
   model: Gives the same values, waits and errors for every recorded schedule.
-  tests: [labs/isolation/schedules.rs::every_mysql_row_matches]
+  tests: [labs/isolation/tests/lab/schedules.rs::every_mysql_row_matches]
   difference: >-
     There are no locking reads, gap locks or lock wait timeout. An update that changes nothing is invisible to its own
     transaction, as with the default binary log settings, but counts as a write in the dependency graph.
@@ -73,8 +73,8 @@
   sources: [https://www.usenix.org/legacy/event/osdi10/tech/full_papers/Peng.pdf]
   model: Reproduces the transfer of Figure 4, with a client crash after any step.
   tests:
-    - labs/isolation/percolator.rs::transfer_matches_figure_4_with_two_timestamps_and_four_row_updates
-    - labs/isolation/percolator.rs::crash_after_each_message_rolls_back_before_the_commit_point_and_forward_after_it
+    - labs/isolation/tests/lab/percolator.rs::transfer_matches_figure_4_with_two_timestamps_and_four_row_updates
+    - labs/isolation/tests/lab/percolator.rs::crash_after_each_message_rolls_back_before_the_commit_point_and_forward_after_it
   difference: >-
     A lock counts as abandoned after a timeout alone, and rows remember rollbacks because requests are retried. Rows are
     not replicated, and there are no observers.

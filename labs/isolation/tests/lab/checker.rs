@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_labs::isolation::checker::{Anomaly, History, Scope};
+use lab_isolation::checker::{Anomaly, History, Scope};
 
 use super::oracle::{Log, Operation};
 

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_conformance::testing::{
+    observe, oracle_seeds, random_trial, session_at, step_notes, violated_properties,
+};
 use faultscope_framework::render::export;
-use faultscope_labs::isolation::LAB;
-use faultscope_labs::isolation::checker::{Anomaly, Scope};
+use faultscope_lab::i18n::Lang;
 use faultscope_protocol::isolation::{Note, TxnId};
 use faultscope_sim::{MonitorStatus, SimState, Step};
+use lab_isolation::LAB;
+use lab_isolation::checker::{Anomaly, Scope};
 
 use super::checker::history;
 use super::oracle::{Log, Operation};
-use crate::testing::{observe, oracle_seeds, random_trial, session_at, step_notes, violated_properties};
 
 /// Variants, each with a rule to disable.
 const CASES: [(&str, Option<&str>); 9] = [
@@ -72,7 +74,7 @@ fn compare(seeds: u64, until_us: u64, holds: fn(&Log, &str) -> Option<bool>) -> 
     let mut violated = BTreeSet::new();
     for spec in random_runs(seeds, until_us) {
         let (mut log, mut is_over) = (Log::default(), false);
-        observe(&spec, until_us, |state: &SimState, step| {
+        observe(&LAB, &spec, until_us, |state: &SimState, step| {
             if is_over || !record(&mut log, step) {
                 return;
             }
@@ -121,14 +123,14 @@ fn a_cycle_may_include_a_transaction_that_overlaps_no_active_one() {
     let schedule = [("schedule", "r1(y) w2(y=1) c2 r3(y) w1(x=1) c1 r4(z) c4 r3(x) c3")];
     let mut spec = random_trial(&LAB, "write-skew", &schedule, 1, 1).spec();
     spec.actions.clear();
-    assert_eq!(violated_properties(&spec.to_string(), 2), ["serializable"]);
+    assert_eq!(violated_properties(&LAB, &spec.to_string(), 2), ["serializable"]);
 }
 
 #[test]
 fn an_abandoned_transaction_does_not_exhaust_the_monitor() {
     let spec =
         "isolation:serializable;r1;s1;scenario=counter;think_us=1000;idle_timeout_us=600000000;@4000crash.c1";
-    let run = observe(spec, 15_000_000, |_, _| {});
+    let run = observe(&LAB, spec, 15_000_000, |_, _| {});
     let property = &run.head().properties[0];
     assert!(property.premise_count > 250 && !matches!(property.status, MonitorStatus::LimitExceeded { .. }));
 }
@@ -137,14 +139,14 @@ fn an_abandoned_transaction_does_not_exhaust_the_monitor() {
 fn waiting_for_the_user_is_not_a_stall() {
     let spec =
         "isolation:two-phase-locking;r1;s1;automatic=off;@10000do.c1.next;@30000do.c2.next;@50000do.c1.next";
-    assert_eq!(violated_properties(spec, 20), [""; 0]);
+    assert_eq!(violated_properties(&LAB, spec, 20), [""; 0]);
 }
 
 #[test]
 fn a_commit_survives_a_crash_but_not_the_loss_of_the_disk() {
     for (wipe, violated) in [("", &[][..]), ("@210000wipe.n1;", &["durable"])] {
         let spec = format!("isolation:serializable;r1;s1;@200000crash.n1;{wipe}@220000restart.n1");
-        assert_eq!(violated_properties(&spec, 2), violated);
+        assert_eq!(violated_properties(&LAB, &spec, 2), violated);
     }
 }
 
@@ -155,7 +157,7 @@ fn an_exhausted_monitor_is_undecided() {
     for round in 1..=201 {
         spec += &format!(";@{0}000do.c2.abort;@{0}500do.c2.retry", 30 * round);
     }
-    let session = session_at(&spec, 7_000_000);
+    let session = session_at(&LAB, &spec, 7_000_000);
     let summary = export::summary(&session, session.run().head().world.steps()).format(Lang::En);
     assert!(summary.contains("not yet decided: serializable"), "{summary}");
 }

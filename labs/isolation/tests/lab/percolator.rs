@@ -2,15 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::NodeId;
-use faultscope_labs::isolation::LAB;
-use faultscope_protocol::isolation::percolator::{Ending, Note, Percolator, ROWS, Row};
-use faultscope_sim::{SimState, Step, TypedWorld};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     assert_shows, counterexample, observe, oracle_seeds, random_trial, session_at, violated_properties,
     violations_of,
 };
+use faultscope_core::NodeId;
+use faultscope_protocol::isolation::percolator::{Ending, Note, Percolator, ROWS, Row};
+use faultscope_sim::{SimState, Step, TypedWorld};
+use lab_isolation::LAB;
 
 /// The whole history of a run, without garbage collection.
 #[derive(Default)]
@@ -34,7 +33,7 @@ impl Record {
         for (index, id) in ROWS.into_iter().enumerate() {
             record.add_row(index, &Row::initial(id));
         }
-        let run = observe(spec, until_us, |state, step| record.add_step(state, step));
+        let run = observe(&LAB, spec, until_us, |state, step| record.add_step(state, step));
         Self { reported: violations_of(&run), ..record }
     }
 
@@ -155,8 +154,8 @@ fn flawed_variants_read_half_of_the_transfer() {
         ("unchecked-commit", "atomic-commit", [3, 2]),
     ] {
         let spec = format!("{};@1000000do.n5.read", counterexample(&LAB, variant));
-        assert!(violated_properties(&spec, 2).contains(&property), "{spec}");
-        assert_eq!(violated_properties(&spec.replace(variant, "percolator"), 2), [""; 0], "{spec}");
+        assert!(violated_properties(&LAB, &spec, 2).contains(&property), "{spec}");
+        assert_eq!(violated_properties(&LAB, &spec.replace(variant, "percolator"), 2), [""; 0], "{spec}");
         let record = Record::of(&spec, 2_000_000);
         assert_eq!(record.snapshots[&10], balances, "{variant}");
         assert!(!record.is_exact(), "{variant}");
@@ -171,7 +170,7 @@ fn retries_do_not_overload_a_slow_disk() {
 
 #[test]
 fn diagram_shows_the_columns_at_the_commit_point() {
-    let session = session_at(&transfer(4), 500_000);
+    let session = session_at(&LAB, &transfer(4), 500_000);
     for (number, label) in [(1, "$3"), (1, "data @ 7"), (2, "$9"), (2, "primary @ Bob"), (4, "commit 8")] {
         assert_shows(&session, NodeId::server(number), label);
     }

@@ -1,10 +1,9 @@
 //! Tests of `faultscope schedule`, including every schedule recorded on PostgreSQL and MySQL.
 
-use faultscope_labs::isolation::LAB;
+use faultscope_conformance::testing::{session_at, tool_output, violated_invariants};
 use faultscope_protocol::isolation::{Schedule, Statement};
 use faultscope_sim::stable_hash;
-
-use crate::testing::{session_at, tool_output, violated_invariants};
+use lab_isolation::LAB;
 
 const WRITE_SKEW: &str = "r1(x,y) r2(x,y) w1(x=11) w2(y=21) c1 c2";
 const LOST_UPDATE: &str = "r1(x) r2(x) w1(x=11) w2(x=11) c1 c2";
@@ -19,7 +18,7 @@ fn play(level_and_options: &str, schedule: &str) -> String {
 }
 
 fn recording(name: &str) -> String {
-    let path = format!("{}/tests/recordings/{name}.tsv", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/tests/data/recordings/{name}.tsv", env!("CARGO_MANIFEST_DIR"));
     std::fs::read_to_string(path).expect("the recording should exist")
 }
 
@@ -156,7 +155,7 @@ fn textbook_notations_are_equivalent() {
 fn an_old_link_without_commits_replays_identically() {
     let spec = "isolation:read-committed;r1;s1;schedule=r1_0028_x_0029_+r2_0028_x_0029_+w1_0028_x_003d_11_0029_\
         +w2_0028_x_003d_12_0029_+r3_0028_z_002c_y_0029_";
-    assert_eq!(session_at(spec, 3_000_000).world().fingerprint(), 0x34d9_b6eb_5483_4d28);
+    assert_eq!(session_at(&LAB, spec, 3_000_000).world().fingerprint(), 0x34d9_b6eb_5483_4d28);
 }
 
 /// Returns three to nine operations by three transactions on four rows. One transaction may then end.
@@ -234,7 +233,7 @@ fn the_printed_run_spec_replays_the_schedule() {
     for (schedule, expected) in [(WRITE_SKEW, &["serializable"][..]), (LOST_UPDATE, &[])] {
         let output = play("write-skew", schedule);
         let spec = output.split('\'').nth(1).expect("the run spec should be quoted");
-        assert_eq!(violated_invariants(spec, 2), expected);
+        assert_eq!(violated_invariants(&LAB, spec, 2), expected);
     }
 }
 

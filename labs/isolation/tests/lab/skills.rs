@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
+use faultscope_conformance::skills::{Oracle, Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Oracle, Shown, check_lab, label, numbers};
+use lab_isolation::{LAB, SKILLS};
 
 const ORACLES: [(&str, Oracle); 4] =
     [("reads", reads), ("anomaly", anomaly), ("serial-order", serial_order), ("locking", locking)];
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("isolation", &ORACLES);
+    check_lab(&LAB, SKILLS, &ORACLES);
 }
 
 #[test]
@@ -21,7 +21,7 @@ fn mysql_does_not_take_its_snapshot_at_the_first_statement() {
     oracles[0].1 = |shown| {
         reads(&Shown { prompt: &shown.prompt.replace("MySQL", "snapshot"), choices: vec![], ..*shown })
     };
-    check_lab("isolation", &oracles);
+    check_lab(&LAB, SKILLS, &oracles);
 }
 
 #[test]
@@ -35,7 +35,7 @@ fn wait_die_is_not_wound_wait() {
             ..*shown
         })
     };
-    check_lab("isolation", &oracles);
+    check_lab(&LAB, SKILLS, &oracles);
 }
 
 #[derive(Clone, Copy)]

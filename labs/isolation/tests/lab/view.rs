@@ -1,12 +1,12 @@
 //! Operates the diagram through its buttons, and reads the result from its text.
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::text_setting;
+use faultscope_conformance::testing::{LAPTOP_SCREEN, Page};
 use faultscope_framework::render::export;
-
-use crate::testing::{LAPTOP_SCREEN, Page};
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::Interaction;
+use faultscope_lab::text_setting;
+use lab_isolation::LAB;
 
 const OPENING: &str = "isolation:repeatable-read;r1;s1";
 
@@ -14,7 +14,7 @@ const OPENING: &str = "isolation:repeatable-read;r1;s1";
 const PAUSE_US: u64 = 600_000;
 
 fn open(spec: &str, at_us: u64) -> Page {
-    Page::open(spec, at_us, LAPTOP_SCREEN)
+    Page::open(&LAB, spec, at_us, LAPTOP_SCREEN)
 }
 
 fn assert_shows(page: &Page, part: &str) {

@@ -9,11 +9,11 @@
 //! Until then the service must not grant the lock again. Deletion by another client does not end a grant,
 //! because the holder is unaware of it. A grant with no expiry ends when its holder crashes.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination::{SessionId, State, Zxid};
 use faultscope_protocol::lock::{LockAttemptId, Message, Note, Params, Phase, Variant};
 
-use crate::lock::{Step, World, query};
+use crate::{Step, World, query};
 
 const HISTORY_PER_CLIENT: usize = 4;
 

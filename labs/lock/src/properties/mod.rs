@@ -2,7 +2,7 @@
 
 mod grant_tracker;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::lock::{LockAttemptId, Message, Note, Phase, Rule, Stable, Variant};
 
 use self::grant_tracker::{GrantTracker, LockEvent};

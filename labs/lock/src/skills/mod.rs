@@ -7,7 +7,8 @@ mod strings;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::lock::Lock;
 
-pub(crate) const SKILLS: &[Skill] = &[lease::SKILL, fencing::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[lease::SKILL, fencing::SKILL];
 
 type Run = Simulation<Lock>;
 

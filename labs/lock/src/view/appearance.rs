@@ -1,9 +1,9 @@
 //! Colours and summaries of nodes.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::lock::{Client, Phase, RecipeStep, Resource, Variant};
 
-use crate::lock::{Node, World, query, strings};
+use crate::{Node, World, query, strings};
 
 /// Returns the timeline epoch that represents a client, which is its number.
 pub(super) fn client_epoch(client: NodeId) -> u64 {

@@ -1,12 +1,12 @@
 //! Chubby's terms for the coordination service that models it. Its diagram mentions no znodes or ZooKeeper calls.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::view::Terms;
 use faultscope_protocol::coordination::{ClientOperation, Message, OpResult};
 use faultscope_protocol::lock::RecipeStep;
 
 use super::appearance::client_tint;
-use crate::coordination::view::Terms;
-use crate::lock::{World, query, strings};
+use crate::{World, query, strings};
 
 pub(super) const TERMS: Terms = Terms {
     product: "Chubby",

@@ -1,13 +1,13 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::view::server_state;
 use faultscope_protocol::lock::{
     Client, LocalMutex, Lock, LockKey, MUTEX, RESOURCE, Resource, SERVICE, Stable, Store, Variant,
 };
 
-use crate::coordination::view::server_state;
-use crate::lock::Node;
-use crate::lock::query::{as_store, lock_variant, queued_clients, znode_holder};
+use crate::Node;
+use crate::query::{as_store, lock_variant, queued_clients, znode_holder};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let value = match (node.machine(), node.durable()) {
@@ -102,7 +102,9 @@ fn client_state(id: NodeId, client: &Client) -> Value {
         "primary": client.primary,
     });
     if let Some(service) = &client.service {
-        state = merge_fields([state, crate::coordination::view::client_state(&service.client)]).into();
+        state =
+            merge_fields([state, faultscope_lab_shared::coordination::view::client_state(&service.client)])
+                .into();
         state["service_step"] = json!(service.step);
         state["znode"] = json!(service.znode);
         state["watching"] = json!(service.watching);

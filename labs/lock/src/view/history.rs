@@ -3,11 +3,11 @@
 
 use std::collections::VecDeque;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination::Zxid;
 use faultscope_protocol::lock::{Lock, Note, RESOURCE, SERVICE};
 
-use crate::lock::{Step, World, query};
+use crate::{Step, World, query};
 
 /// The number of finished spans kept.
 const MAX_FINISHED_SPANS: usize = 128;
@@ -45,7 +45,7 @@ pub(super) struct Rejection {
 
 /// Recent spans and the counter's last rejection.
 #[derive(Clone, Debug, Default)]
-pub(in crate::lock) struct History {
+pub(crate) struct History {
     finished: VecDeque<TimelineInterval>,
     open: Vec<TimelineInterval>,
     /// The start of the first span, in microseconds.

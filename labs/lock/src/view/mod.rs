@@ -10,7 +10,8 @@ mod history;
 mod service;
 mod timeline;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::view::{message_style, server_appearance, time_left};
 use faultscope_protocol::lock::{
     Client, Command, Lock, LockAttemptId, MUTEX, Message, Params, Phase, RESOURCE, RecipeStep, SERVICE,
     StoreCommand, Variant,
@@ -23,7 +24,6 @@ use self::history::{History, Rejection};
 use super::model::LockModel;
 use super::strings::{self, command, timer_name};
 use super::{Node, World, query};
-use crate::coordination::view::{message_style, server_appearance, time_left};
 
 /// The smallest height of the timeline, in pixels.
 const MIN_TIMELINE_HEIGHT: f64 = 62.0;

@@ -2,14 +2,14 @@
 //! service with its queue of znodes.
 
 use faultscope_core::elapsed_us;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::coordination::view::{Ensemble, ZOOKEEPER};
 use faultscope_protocol::coordination::Timer as ServiceTimer;
 use faultscope_protocol::lock::{LOCK_ROOT, Lock, Params, RESOURCE, Timer, Variant};
 
 use super::appearance::client_tint;
 use super::chubby;
-use crate::coordination::view::{Ensemble, ZOOKEEPER};
-use crate::lock::{Node, World, query, strings};
+use crate::{Node, World, query, strings};
 
 pub(super) fn draw(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: Rect) {
     let servers: Vec<Node<'_>> = world.servers().filter(|node| node.role() != RESOURCE).collect();

@@ -1,11 +1,11 @@
 //! The timeline: one row for the service's grants, and one per client for when it believed that it held the lock.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::lock::Params;
 
 use super::appearance::client_tint;
 use super::history::{History, SpanKind, TimelineInterval};
-use crate::lock::{World, strings};
+use crate::{World, strings};
 
 /// The shortest time that the axis covers, in microseconds.
 const MIN_WINDOW_US: u64 = 50_000;

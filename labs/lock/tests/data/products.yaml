@@ -7,7 +7,7 @@
     4.0 to 6.0 s.
   sources: [https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html, measured]
   model: Has the same minimum and tick.
-  tests: [labs/lock/experiments.rs::handover_takes_min_session_timeout_plus_rest_of_tick]
+  tests: [labs/lock/tests/lab/experiments.rs::handover_takes_min_session_timeout_plus_rest_of_tick]
   difference: The maximum of 20 ticks is omitted.
 
 - items: ['preset ZooKeeper 3.8.0, 10 s']
@@ -18,7 +18,7 @@
     - https://github.com/apache/zookeeper/blob/065939ac9434/zookeeper-server/src/main/java/org/apache/zookeeper/server/SessionTrackerImpl.java
     - measured
   model: Does the same.
-  tests: [labs/lock/experiments.rs::new_leader_restarts_session_timeout]
+  tests: [labs/lock/tests/lab/experiments.rs::new_leader_restarts_session_timeout]
 
 - items: ['preset etcd 3.4.23, 1 s']
   product: etcd 3.4.23
@@ -30,7 +30,7 @@
     - https://github.com/etcd-io/etcd/blob/v3.4.23/etcdserver/server.go
     - measured
   model: Runs the ZooKeeper model with etcd's minimum and tick.
-  tests: [labs/lock/experiments.rs::handover_takes_min_session_timeout_plus_rest_of_tick]
+  tests: [labs/lock/tests/lab/experiments.rs::handover_takes_min_session_timeout_plus_rest_of_tick]
   difference: >-
     Only the minimum and the tick are etcd's, and a new leader adds no time. A woken old leader of etcd also revoked
     leases that were being renewed, which is omitted.
@@ -42,7 +42,7 @@
     clients.
   sources: [https://github.com/redis/docs/blob/104faa4a1d40/content/commands/expire.md, measured]
   model: Each server expires keys by its own wall clock.
-  tests: [labs/lock/experiments.rs::skewed_replica_grants_lock_twice]
+  tests: [labs/lock/tests/lab/experiments.rs::skewed_replica_grants_lock_twice]
 
 - items: [setting replicas, lesson redis-failover]
   product: Redis 7.0.15
@@ -52,8 +52,8 @@
     - measured
   model: Does the same.
   tests:
-    - labs/lock/mod.rs::tokens_repeat_after_a_failover_that_lost_them
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/lock/tests/lab/main.rs::tokens_repeat_after_a_failover_that_lost_them
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
   difference: The user promotes the replica. Sentinel's elections and WAIT are omitted.
 
 - items: [lesson redis-failover]
@@ -61,14 +61,14 @@
   behavior: Needs a majority of its servers to accept a change.
   sources: [https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html]
   model: Cites it as a contrast. The ZooKeeper variants store each grant on a majority.
-  tests: [labs/lock/mod.rs::tracked_grants_match_disk_oracle]
+  tests: [labs/lock/tests/lab/main.rs::tracked_grants_match_disk_oracle]
 
 - items: [variant setnx, lesson setnx-without-expiry]
   product: Redis, documentation at commit 095cf30
   behavior: The lock pattern gives the key an expiry time, so that it is released even if its holder crashes.
   sources: [https://github.com/redis/docs/blob/095cf30fa341/content/develop/clients/patterns/distributed-locks.md]
   model: Omits the expiry, so a crashed holder keeps the lock.
-  tests: [labs/lock/mod.rs::lock_without_expiry_is_stuck_after_holder_crash]
+  tests: [labs/lock/tests/lab/main.rs::lock_without_expiry_is_stuck_after_holder_crash]
 
 - items: [variant setex-first, lesson setex-before-setnx]
   product: Redis, documentation at commit 095cf30
@@ -77,7 +77,7 @@
     exist.
   sources: [https://github.com/redis/docs/blob/095cf30fa341/content/develop/clients/patterns/distributed-locks.md]
   model: Reproduces a tutorial whose SETEX creates the key before its SETNX.
-  tests: [labs/lock/mod.rs::setex_first_starves_a_single_client]
+  tests: [labs/lock/tests/lab/main.rs::setex_first_starves_a_single_client]
 
 - items: [variant ttl-plain-del, variant ttl]
   product: Redis, documentation at commit 095cf30
@@ -86,7 +86,7 @@
     another client's lock.
   sources: [https://github.com/redis/docs/blob/095cf30fa341/content/develop/clients/patterns/distributed-locks.md]
   model: Has one variant for each kind of release.
-  tests: [labs/lock/mod.rs::tracked_grants_match_disk_oracle]
+  tests: [labs/lock/tests/lab/main.rs::tracked_grants_match_disk_oracle]
 
 - items: [variant redlock, setting masters, lesson redlock-clock-jump]
   product: Redis, documentation at commit 095cf30
@@ -96,8 +96,8 @@
   sources: [https://github.com/redis/docs/blob/095cf30fa341/content/develop/clients/patterns/distributed-locks.md]
   model: Follows these steps, and lets a clock jump.
   tests:
-    - labs/lock/mod.rs::redlock_double_grants_after_clock_jump_or_lost_write
-    - labs/lock/mod.rs::expired_redlock_votes_are_ignored
+    - labs/lock/tests/lab/main.rs::redlock_double_grants_after_clock_jump_or_lost_write
+    - labs/lock/tests/lab/main.rs::expired_redlock_votes_are_ignored
   difference: A client never extends its lock.
 
 - items: [lesson redlock-restart]
@@ -108,8 +108,8 @@
   sources: [https://github.com/redis/docs/blob/095cf30fa341/content/develop/clients/patterns/distributed-locks.md]
   model: A crash loses the keys that have not been flushed.
   tests:
-    - labs/lock/mod.rs::redlock_double_grants_after_clock_jump_or_lost_write
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/lock/tests/lab/main.rs::redlock_double_grants_after_clock_jump_or_lost_write
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
   difference: A crash here is a power failure. Killing only the process would not lose writes that the kernel holds.
 
 - items: [variant znode, lesson zookeeper-lock, lesson ephemeral-znodes, lesson herd-effect]
@@ -120,8 +120,8 @@
   sources: [https://github.com/apache/zookeeper/blob/3677123f7557/zookeeper-docs/src/main/resources/markdown/recipes.md]
   model: Follows the recipe, and uses the sequence number as a fencing token.
   tests:
-    - labs/lock/mod.rs::short_partition_preserves_queue_order
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/lock/tests/lab/main.rs::short_partition_preserves_queue_order
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
   difference: The recipe has no fencing. Sequence numbers never overflow here.
 
 - items: [variant znode-persistent, lesson persistent-znode]
@@ -130,7 +130,7 @@
     The recipe needs the ephemeral and sequence flags, and notes that a lock can be broken by deleting its znode.
   sources: [https://github.com/apache/zookeeper/blob/3677123f7557/zookeeper-docs/src/main/resources/markdown/recipes.md]
   model: Uses one persistent znode, which outlives its creator.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: This is a deliberate misuse. Access control lists are omitted.
 
 - items: [variant chubby, lesson chubby-failover, lesson lock-delay, lesson fencing-token]
@@ -141,6 +141,6 @@
   sources: [https://static.googleusercontent.com/media/research.google.com/en//archive/chubby-osdi06.pdf]
   model: Models sessions, jeopardy, sequencers and the lock-delay.
   tests:
-    - labs/lock/mod.rs::lock_released_in_jeopardy_is_not_resumed
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/lock/tests/lab/main.rs::lock_released_in_jeopardy_is_not_resumed
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
   difference: Files, caches and shared locks are omitted. Chubby is not public, so nothing was measured.

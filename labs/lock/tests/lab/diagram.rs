@@ -1,13 +1,13 @@
 //! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
 
+use faultscope_conformance::testing::{
+    DESKTOP, assert_shows, node_labels, session_at, texts_at, visit_forwards_and_backwards,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::lock::Lock;
 use faultscope_sim::TypedWorld;
-
-use crate::testing::{
-    DESKTOP, assert_shows, node_labels, session_at, texts_at, visit_forwards_and_backwards,
-};
+use lab_lock::LAB;
 
 fn assert_matches_state(session: &Session) {
     let world: TypedWorld<'_, Lock> = session.world().into();
@@ -40,7 +40,7 @@ fn assert_matches_state(session: &Session) {
 fn labels_match_node_state() {
     for variant in ["ttl-fenced", "ttl", "redlock", "znode", "local-mutex"] {
         let spec = format!("lock:{variant};r1;s1;clients=2;work_us=150000;@600000pause.c1;@1500000resume.c1");
-        visit_forwards_and_backwards(&spec, 2_000_000, assert_matches_state);
+        visit_forwards_and_backwards(&LAB, &spec, 2_000_000, assert_matches_state);
     }
 }
 
@@ -48,27 +48,27 @@ fn labels_match_node_state() {
 fn stale_holder_and_its_rejected_write_are_marked() {
     let spec = "lock:ttl-fenced;r1;s1;clients=2;increments=0;work_us=100000;\
         @10000do.c1.increment;@60000pause.c1;@400000do.c2.increment;@600000resume.c1";
-    assert_shows(&session_at(spec, 450_000), NodeId::client(1), "lock lost, unaware");
-    assert_shows(&session_at(spec, 620_000), NodeId::server(1), "rejected: 33 < 34");
+    assert_shows(&session_at(&LAB, spec, 450_000), NodeId::client(1), "lock lost, unaware");
+    assert_shows(&session_at(&LAB, spec, 620_000), NodeId::server(1), "rejected: 33 < 34");
 }
 
 #[test]
 fn rejection_is_never_compared_with_a_later_token() {
     let spec = "lock:ttl-fenced;r1;s1;clients=2;increments=0;work_us=100000;\
         @10000do.c1.increment;@60000pause.c1;@400000do.c2.increment;@600000resume.c1";
-    assert_shows(&session_at(spec, 700_000), NodeId::server(1), "accepts token ≥ 35");
+    assert_shows(&session_at(&LAB, spec, 700_000), NodeId::server(1), "accepts token ≥ 35");
 }
 
 #[test]
 fn key_set_by_setex_is_not_held() {
     let spec = "lock:setex-first;r1;s3;increments=0;@20000do.c1.increment";
-    assert_shows(&session_at(spec, 28_000), NodeId::server(2), "key set by c1");
+    assert_shows(&session_at(&LAB, spec, 28_000), NodeId::server(2), "key set by c1");
 }
 
 #[test]
 fn holder_keeps_its_lock_while_the_only_store_is_down() {
     let spec = "lock:ttl;r1;s1;increments=0;work_us=100000;@10000do.c1.increment;@60000crash.n2";
-    assert_shows(&session_at(spec, 70_000), NodeId::client(1), "read 0, will write 1");
+    assert_shows(&session_at(&LAB, spec, 70_000), NodeId::client(1), "read 0, will write 1");
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn chubby_is_drawn_in_its_own_terms() {
     let spec = "lock:chubby;r1;s1;clients=2;increments=0;@1000000do.c1.increment;@1010000do.c2.increment";
     let mut seen = std::collections::BTreeSet::new();
     for at_us in (999_000..1_080_000).step_by(2_000) {
-        seen.extend(texts_at(&session_at(spec, at_us), DESKTOP));
+        seen.extend(texts_at(&session_at(&LAB, spec, at_us), DESKTOP));
     }
     for term in ["master", "no holder", "c1's session", "Acquire", "Release"] {
         assert!(seen.contains(term), "{term}: {seen:?}");

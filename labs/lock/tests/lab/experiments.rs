@@ -1,9 +1,8 @@
 //! Tests that the experiments reproduce the measurements of real lock services.
 
-use faultscope_framework::lab::experiment::TrialSample;
-use faultscope_labs::lock::LAB;
-
-use crate::testing::{named_series, trial_value};
+use faultscope_conformance::testing::{named_series, trial_value};
+use faultscope_lab::experiment::TrialSample;
+use lab_lock::LAB;
 
 #[test]
 fn handover_takes_min_session_timeout_plus_rest_of_tick() {

@@ -2,18 +2,21 @@
 
 mod diagram;
 mod experiments;
+mod skills;
 
+use faultscope_conformance::coordination::committed_by_disks;
+use faultscope_conformance::open_at_start;
+use faultscope_conformance::testing::{
+    counterexample, is_triggered, play, random_trial, state_of, step_notes, violated_in, violations_of,
+};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::lock::LAB;
 use faultscope_protocol::coordination::{State, Zxid};
 use faultscope_protocol::lock;
 use faultscope_sim::World;
+use lab_lock::LAB;
 use serde_json::Value;
 
-use super::coordination::committed_by_disks;
-use crate::testing::{
-    counterexample, is_triggered, play, random_trial, state_of, step_notes, violated_in, violations_of,
-};
+faultscope_conformance::tests!(lab_lock::LAB);
 
 /// Returns one field of a node's state at the session's current step.
 fn field(session: &Session, node: &str, key: &str) -> Value {
@@ -22,14 +25,18 @@ fn field(session: &Session, node: &str, key: &str) -> Value {
 
 #[test]
 fn lock_without_expiry_is_stuck_after_holder_crash() {
-    assert_eq!(violated_in(&play(counterexample(&LAB, "setnx"), 12_000_000)), ["lock-granted", "answered"]);
+    assert_eq!(
+        violated_in(&play(&LAB, counterexample(&LAB, "setnx"), 12_000_000)),
+        ["lock-granted", "answered"]
+    );
     let leased = counterexample(&LAB, "setnx").replace("setnx", "ttl-fenced");
-    assert_eq!(violated_in(&play(&leased, 12_000_000)), Vec::<&str>::new());
+    assert_eq!(violated_in(&play(&LAB, &leased, 12_000_000)), Vec::<&str>::new());
     assert!(
-        violated_in(&play(counterexample(&LAB, "znode-persistent"), 12_000_000)).contains(&"lock-granted")
+        violated_in(&play(&LAB, counterexample(&LAB, "znode-persistent"), 12_000_000))
+            .contains(&"lock-granted")
     );
     let ephemeral = counterexample(&LAB, "znode-persistent").replace("znode-persistent", "znode");
-    assert_eq!(violated_in(&play(&ephemeral, 12_000_000)), Vec::<&str>::new());
+    assert_eq!(violated_in(&play(&LAB, &ephemeral, 12_000_000)), Vec::<&str>::new());
 }
 
 /// c1 locks n2, n3 and n4. The clock of n4 then jumps, letting c2 lock n4, n5 and n6.
@@ -39,7 +46,7 @@ const CLOCK_JUMP: &str = "lock:redlock;r1;s1;increments=0;clients=2;latency_us=2
 
 #[test]
 fn redlock_double_grants_after_clock_jump_or_lost_write() {
-    let grants_twice = |spec: &str| violated_in(&play(spec, 2_000_000)).contains(&"service-exclusive");
+    let grants_twice = |spec: &str| violated_in(&play(&LAB, spec, 2_000_000)).contains(&"service-exclusive");
     assert!(grants_twice(CLOCK_JUMP));
     assert!(!grants_twice(&CLOCK_JUMP.replace("@20000step.n4.2000000;", "")));
     let restart = CLOCK_JUMP.replace("@20000step.n4.2000000;", "@20000crash.n4;@21000restart.n4;");
@@ -52,7 +59,7 @@ fn redlock_double_grants_after_clock_jump_or_lost_write() {
 fn denial_from_old_primary_is_ignored() {
     let spec = "lock:ttl;r1;s1;clients=2;increments=0;replicas=1;ttl_us=3000000;work_us=1000000;@20000cut.n2.n3;\
                 @20000do.c1.increment;@100000do.c2.increment;@100000do.n3.promote";
-    let mut session = play(spec, 200_000);
+    let mut session = play(&LAB, spec, 200_000);
     // Opening a run simulates past the end of the work, so seek back.
     session.seek_time(200_000);
     assert_eq!(field(&session, "c2", "phase"), "working");
@@ -63,26 +70,26 @@ fn denial_from_old_primary_is_ignored() {
 fn tokens_repeat_after_a_failover_that_lost_them() {
     let spec = "lock:ttl-fenced;r1;s1;increments=0;clients=2;replicas=1;latency_us=2000-2000;work_us=100000;\
                 @20000cut.n2.n3;@21000do.c1.increment;@40000crash.n2;@41000do.n3.promote;@50000do.c2.increment";
-    let session = play(spec, 300_000);
+    let session = play(&LAB, spec, 300_000);
     assert!(violated_in(&session).contains(&"tokens-rise"), "{:?}", violated_in(&session));
     assert!(violated_in(&session).contains(&"service-exclusive"));
     let replicated = spec.replace("@20000cut.n2.n3;", "");
-    assert_eq!(violated_in(&play(&replicated, 300_000)), Vec::<&str>::new());
+    assert_eq!(violated_in(&play(&LAB, &replicated, 300_000)), Vec::<&str>::new());
 }
 
 #[test]
 fn setex_first_starves_a_single_client() {
-    let alone = play("lock:setex-first;r1;s1;clients=1", 10_000_000);
+    let alone = play(&LAB, "lock:setex-first;r1;s1;clients=1", 10_000_000);
     assert!(violated_in(&alone).contains(&"lock-granted"), "{:?}", violated_in(&alone));
     assert_eq!(field(&alone, "n1", "counter"), 0);
 }
 
 #[test]
 fn local_mutex_is_correct_only_on_one_machine() {
-    let one = play("lock:local-mutex;r1;s1;machines=1;increments=50", 20_000_000);
+    let one = play(&LAB, "lock:local-mutex;r1;s1;machines=1;increments=50", 20_000_000);
     assert_eq!(violated_in(&one), Vec::<&str>::new());
     assert_eq!((field(&one, "n1", "counter"), field(&one, "n1", "lost_updates")), (150.into(), 0.into()));
-    let two = play("lock:local-mutex;r1;s1;machines=2;increments=50", 20_000_000);
+    let two = play(&LAB, "lock:local-mutex;r1;s1;machines=2;increments=50", 20_000_000);
     assert!(violated_in(&two).contains(&"service-exclusive"));
 }
 
@@ -99,7 +106,7 @@ fn locks_prevent_lost_increments_without_faults() {
         ("znode", true),
         ("chubby", true),
     ] {
-        let session = play(&format!("lock:{variant};r1;s1;clients=10;increments=5"), 30_000_000);
+        let session = play(&LAB, &format!("lock:{variant};r1;s1;clients=10;increments=5"), 30_000_000);
         assert_eq!(field(&session, "n1", "acknowledged"), 50, "{variant}");
         assert_eq!(field(&session, "n1", "counter") == 50, is_exact, "{variant}");
         assert!(variant == "none" || !is_triggered(&session, "two-believe"), "{variant}");
@@ -128,7 +135,7 @@ fn stale_response_does_not_grant_lock() {
             [(840, 1_540), (845, 1_700), (900, 1_600), (1_200, 2_000), (1_205, 1_900)]
         {
             let spec = format!("lock:{variant};r1;s1;@{pause_ms}000pause.c2;@{resume_ms}000resume.c2");
-            assert_eq!(violated_in(&play(&spec, 3_000_000)), Vec::<&str>::new(), "{spec}");
+            assert_eq!(violated_in(&play(&LAB, &spec, 3_000_000)), Vec::<&str>::new(), "{spec}");
         }
     }
 }
@@ -139,14 +146,14 @@ fn expired_redlock_votes_are_ignored() {
     let spec = "lock:redlock;r1;s1;clients=2;increments=0;latency_us=2000-2000;work_us=100000;\
                 @10000do.c1.increment;@13000pause.c1;@400000do.c2.increment;@450000resume.c1";
     // Stop before c2 finishes and c1 legitimately acquires the lock.
-    let mut session = faultscope_labs::catalogue::open_at_start(spec).expect("the run spec should parse");
+    let mut session = open_at_start(&LAB, spec).expect("the run spec should parse");
     session.play_ahead(480_000, u64::MAX);
     session.seek_step(session.len());
     assert_eq!(acquisition_order(&session), ["c2"], "c1 should ignore its expired votes");
     for master in ["n2", "n3", "n4", "n5", "n6"] {
         assert_eq!(field(&session, master, "holder"), "c2", "c1 should delete only its own keys");
     }
-    let session = play(spec, 3_000_000);
+    let session = play(&LAB, spec, 3_000_000);
     assert_eq!((violated_in(&session), field(&session, "n1", "counter")), (Vec::new(), 2.into()));
     assert!(!is_triggered(&session, "two-believe"));
 }
@@ -155,9 +162,9 @@ fn expired_redlock_votes_are_ignored() {
 #[test]
 fn lock_released_in_jeopardy_is_not_resumed() {
     let spec = "lock:chubby;r1;s3;clients=2;@236000cut.c2;@420000heal";
-    let session = play(spec, 700_000);
+    let session = play(&LAB, spec, 700_000);
     assert_eq!(violated_in(&session), Vec::<&str>::new());
-    let session = play(spec, 20_000_000);
+    let session = play(&LAB, spec, 20_000_000);
     assert_eq!(violated_in(&session), Vec::<&str>::new());
     assert!(!is_triggered(&session, "two-believe"));
 }
@@ -168,7 +175,7 @@ fn lock_released_in_jeopardy_is_not_resumed() {
 fn short_partition_preserves_queue_order() {
     let spec = "lock:znode;r1;s1;clients=3;increments=0;work_us=400000;latency_us=2000-2000;disk_us=1000-1000;\
                 @800000do.c1.increment;@850000do.c2.increment;@858000cut.c2;@1150000heal;@1300000do.c3.increment";
-    let session = play(spec, 4_000_000);
+    let session = play(&LAB, spec, 4_000_000);
     assert_eq!(acquisition_order(&session), ["c1", "c2", "c2", "c3"]);
     assert_eq!((violated_in(&session), field(&session, "n1", "counter")), (Vec::new(), 3.into()));
 }
@@ -214,7 +221,7 @@ fn tracked_grants_match_disk_oracle() {
         for seed in 0..12 {
             let trial = random_trial(&LAB, id, &[], seed, 8_000_000);
             let spec = if seed % 2 == 0 { trial.spec().to_string() } else { long_pauses(id, seed) };
-            let session = play(&spec, 8_000_000);
+            let session = play(&LAB, &spec, 8_000_000);
             let (mut known, mut owners) = (Zxid::default(), Vec::new());
             session.run().replay(1, session.len(), |state, _| {
                 let owner = granted_by_disks(&state.world, &mut known);
@@ -237,7 +244,7 @@ fn tracked_grants_match_disk_oracle() {
 
 #[test]
 fn only_locks_with_a_queue_claim_to_answer_every_client() {
-    let starving = play("lock:chubby;r1;s2;clients=10;work_us=300000", 20_000_000);
+    let starving = play(&LAB, "lock:chubby;r1;s2;clients=10;work_us=300000", 20_000_000);
     assert_eq!(violated_in(&starving), ["answered"]);
     let fair = LAB.variants.iter().filter(|variant| variant.claims("answered"));
     let fair: Vec<&str> = fair.map(|variant| variant.info().id).collect();

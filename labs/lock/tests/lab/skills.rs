@@ -1,12 +1,12 @@
 //! The rules of leases and fencing tokens.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_lock::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("lock", &[("lease", lease), ("fencing", fencing)]);
+    check_lab(&LAB, SKILLS, &[("lease", lease), ("fencing", fencing)]);
 }
 
 fn lease(shown: &Shown<'_>) -> Response {

@@ -2,18 +2,18 @@
 
 use std::io::Write;
 
-use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool};
-use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::SettingValue;
-use faultscope_framework::lab::text_setting;
+use faultscope_lab::cli_tool::{Arguments, Host, Tool};
+use faultscope_lab::config_builder::{build_config, nemesis};
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::SettingValue;
+use faultscope_lab::text_setting;
 
-use crate::mapreduce::properties::sequential_counts;
-use crate::mapreduce::query::{master, output_lines, parse_counts};
-use crate::mapreduce::strings::{self, setting};
-use crate::mapreduce::{MAPREDUCE, World};
+use crate::properties::sequential_counts;
+use crate::query::{master, output_lines, parse_counts};
+use crate::strings::{self, setting};
+use crate::{MAPREDUCE, World};
 
-pub(in crate::mapreduce) const TOOL: Tool = Tool {
+pub(crate) const TOOL: Tool = Tool {
     name: "mapreduce",
     about: strings::COUNTS_WORDS,
     usage: "--text FILE [--faults SEED] [--top N] [--json]",

@@ -3,7 +3,7 @@
 
 pub(super) mod cli_tool;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Params, Rule, Stable};
 use strings::experiment;
 
@@ -13,7 +13,7 @@ use super::strings::setting as lab_setting;
 use super::{LINEAGE, MAPREDUCE, World};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/mapreduce/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 const WORKERS: u64 = 6;

@@ -8,7 +8,8 @@ use faultscope_practice::prelude::*;
 use faultscope_protocol::mapreduce::{MapReduce, Master};
 use faultscope_sim::TypedWorld;
 
-pub(crate) const SKILLS: &[Skill] = &[
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[
     Skill { id: "shuffle", title: strings::SHUFFLE_TITLE, lesson: "word-count", propose: shuffle::propose },
     Skill {
         id: "worker-failure",

@@ -1,3 +1,3 @@
-//! The texts of the questions, compiled from `mapreduce.i18n`.
+//! The texts of the questions, compiled from `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/mapreduce/mapreduce.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

@@ -1,9 +1,9 @@
 //! The one-line summaries of the master and the workers.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Master, TaskState};
 
-use crate::mapreduce::strings;
+use crate::strings;
 
 /// Returns a label such as `J2`, or an empty string before the first job.
 pub(super) fn job_label(job: u64) -> String {

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::diagram::elide;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::elide;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, OutputDestination, Task, part_name};
 use faultscope_scene::HitTarget;
 
 use super::tasks::{Job, TaskProgress, TaskView};
-use crate::mapreduce::properties::sequential_counts;
-use crate::mapreduce::query::{as_worker, parse_counts};
-use crate::mapreduce::strings::property;
-use crate::mapreduce::{Node, strings};
+use crate::properties::sequential_counts;
+use crate::query::{as_worker, parse_counts};
+use crate::strings::property;
+use crate::{Node, strings};
 
 const LINE_HEIGHT: f64 = 16.0;
 const GAP: f64 = 3.0;

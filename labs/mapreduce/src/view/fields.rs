@@ -1,12 +1,12 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{
     BlockId, MapReduce, Master, Stable, Task, TaskState, Worker, part_name,
 };
 
-use crate::mapreduce::Node;
-use crate::mapreduce::query::{MASTER, task_list};
+use crate::Node;
+use crate::query::{MASTER, task_list};
 
 /// Returns a node's state as JSON, or its durable state if it is down.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -1,11 +1,11 @@
 //! The master and the workers, in their racks.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Task, part_name};
 
 use super::tasks::Job;
-use crate::mapreduce::query::{MASTER, as_worker, running_tasks};
-use crate::mapreduce::{Node, strings};
+use crate::query::{MASTER, as_worker, running_tasks};
+use crate::{Node, strings};
 
 /// The width of the master's box relative to a worker's.
 const MASTER_WEIGHT: f64 = 1.5;

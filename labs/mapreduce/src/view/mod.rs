@@ -8,8 +8,8 @@ mod machines;
 mod shuffle;
 mod tasks;
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, MapReduce, Message, OutputDestination, Rule};
 
 use self::appearance::master_appearance;

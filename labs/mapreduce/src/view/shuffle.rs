@@ -1,6 +1,6 @@
 //! The shuffle: a band from each map task to each reduce task, along which the words travel.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::Message;
 
 use super::tasks::{Job, TaskProgress};

@@ -4,14 +4,14 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{
     Lines, MapReduce, Master, Message, Note, OutputDestination, Params, Rule, Task, TaskState, Worker,
     partition_for,
 };
 
-use crate::mapreduce::query::{as_worker, block_on_disks, master};
-use crate::mapreduce::{Step, World};
+use crate::query::{as_worker, block_on_disks, master};
+use crate::{Step, World};
 
 /// The latest completed attempt of a task.
 #[derive(Clone)]
@@ -25,7 +25,7 @@ struct CompletedAttempt {
 
 /// The latest output of each task.
 #[derive(Clone, Default)]
-pub(in crate::mapreduce) struct TaskHistory(VecMap<Task, CompletedAttempt>);
+pub(crate) struct TaskHistory(VecMap<Task, CompletedAttempt>);
 
 impl History<MapReduce> for TaskHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {

@@ -7,7 +7,7 @@
     failed it regardless.
   sources: [https://github.com/apache/spark/pull/14287, measured]
   model: Aborts the job at the same counts.
-  tests: [labs/mapreduce/mod.rs::spark_presets_match_measurements]
+  tests: [labs/mapreduce/tests/lab/main.rs::spark_presets_match_measurements]
   difference: A reducer retries a failed fetch for ever, whereas Spark reruns the map stage.
 
 - items: ['preset PySpark 4.3.0, reduceByKey(words)', lesson map-versus-flatmap]
@@ -16,7 +16,7 @@
     Without `(word, 1)`, it unpacked two-letter words as pairs and returned wrong counts. Other words raised an error.
   sources: [https://github.com/apache/spark/blob/04403ab54247/python/pyspark/shuffle.py, measured]
   model: Does the same.
-  tests: [labs/mapreduce/mod.rs::spark_presets_match_measurements]
+  tests: [labs/mapreduce/tests/lab/main.rs::spark_presets_match_measurements]
   difference: A whole line is a valid key here, whereas PySpark rejects a list.
 
 - items: [variant lineage, lesson lazy-evaluation, lesson lineage-recovery]
@@ -24,7 +24,7 @@
   behavior: 'Transformations are lazy: they are recorded, and computed when an action needs their result.'
   sources: [https://github.com/apache/spark/blob/00bb4ad46e37/docs/rdd-programming-guide.md]
   model: Runs nothing before an action, and recomputes only lost partitions.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: Results are always cached in memory, which a Spark program must request.
 
 - items: [setting heartbeat_us, setting dead_us]
@@ -43,5 +43,5 @@
   behavior: Without backup tasks, the sort took 1,283 s, which is 44% longer (§5.4).
   sources: [https://research.google.com/archive/mapreduce-osdi04.pdf]
   model: Starts a backup copy of a slow task.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: The job counts the words of a short text, so the percentage is not reproduced.

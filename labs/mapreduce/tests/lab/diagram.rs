@@ -1,15 +1,15 @@
 //! Tests that the diagram shows the data that the nodes hold.
 
+use faultscope_conformance::testing::{play, session_at, texts_at};
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::mapreduce::MapReduce;
+use lab_mapreduce::LAB;
 use serde_json::Value;
-
-use crate::testing::{play, session_at, texts_at};
 
 fn with_crash(variant: &str) -> Session {
     let spec = format!("mapreduce:{variant};r1;s1;jobs=1;latency_us=5000-5000;@255000crash.n3");
-    play(&spec, 1_500_000)
+    play(&LAB, &spec, 1_500_000)
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn map_output_is_lost_from_the_crash_until_it_is_recomputed() {
 fn reassigned_task_shows_its_new_worker() {
     // n3 is cut off after its map task, and still holds the output when the task runs again elsewhere.
     let spec = "mapreduce:mapreduce;r1;s1;jobs=1;latency_us=5000-5000;@255000cut.n3";
-    let (mut session, mut checked) = (session_at(spec, 255_000), 0);
+    let (mut session, mut checked) = (session_at(&LAB, spec, 255_000), 0);
     for at_us in (260_000..1_500_000).step_by(10_000) {
         session.advance(at_us, 100_000);
         let master = session.world().node(NodeId::server(1)).and_then(|node| node.machine());
@@ -72,7 +72,7 @@ fn reassigned_task_shows_its_new_worker() {
 fn card_shows_a_backup_and_then_the_ignored_duplicate() {
     let spec = "mapreduce:mapreduce;r1;s1;jobs=1;latency_us=5000-5000;disk_us=1000-1000;dead_us=2000000;\
         @195000processor.n2.150000-150000";
-    let mut session = session_at(spec, 2_000_000);
+    let mut session = session_at(&LAB, spec, 2_000_000);
     let (mut has_backup, mut has_ignored) = (false, false);
     for at_us in (20..200).map(|index| index * 10_000) {
         session.seek_time(at_us);
@@ -99,7 +99,7 @@ fn worker_is_marked_only_once_the_master_presumes_it_dead() {
 #[test]
 fn master_names_every_missing_block() {
     let session =
-        session_at("mapreduce:one-rack;r1;s1;jobs=1;latency_us=5000-5000;@100000crash.z2", 1_000_000);
+        session_at(&LAB, "mapreduce:one-rack;r1;s1;jobs=1;latency_us=5000-5000;@100000crash.z2", 1_000_000);
     let texts = texts_at(&session, (870.0, 511.0));
     assert!(texts.iter().any(|text| text == "missing: 2, 4"), "{texts:?}");
 }

@@ -1,21 +1,24 @@
 //! Tests of the lab's monitors, command-line tool and experiments.
 
 mod diagram;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_labs::mapreduce::LAB;
-use faultscope_protocol::mapreduce::{BlockId, Message, Params, Stable};
-use faultscope_sim::{Step, StepKind, World};
-
-use crate::testing::{
+use faultscope_conformance::open_link;
+use faultscope_conformance::testing::{
     all_series, body_of, observe, oracle_seeds, play, random_trial, reference_value, sent_messages,
     tool_output, trial_mean, trial_values, violated_properties, violations_of,
 };
+use faultscope_protocol::mapreduce::{BlockId, Message, Params, Stable};
+use faultscope_sim::{Step, StepKind, World};
+use lab_mapreduce::LAB;
+
+faultscope_conformance::tests!(lab_mapreduce::LAB);
 
 /// Returns the properties that a run violates within `seconds`.
 fn violations(spec: &str, seconds: u64) -> BTreeSet<&'static str> {
-    violated_properties(spec, seconds).into_iter().collect()
+    violated_properties(&LAB, spec, seconds).into_iter().collect()
 }
 
 #[test]
@@ -41,20 +44,17 @@ fn stale_heartbeats_from_dead_workers_are_ignored() {
 fn counts_are_correct_for_edge_case_texts() {
     for text in ["-", "a", "床前明月光，疑是地上霜。", &"the cat ".repeat(100)] {
         for blocks in [1, 3, 8] {
-            let encoded = faultscope_framework::lab::text_setting::encode(
-                &faultscope_framework::lab::text_setting::normalize(text),
-            );
+            let encoded =
+                faultscope_lab::text_setting::encode(&faultscope_lab::text_setting::normalize(text));
             let run = format!("mapreduce:mapreduce;r1;s1;text={encoded};blocks={blocks}");
-            let session = play(&run, 3_000_000);
+            let session = play(&LAB, &run, 3_000_000);
             let held = session.properties().iter().filter(|it| it.premise_count > 0 && !it.is_violated());
             let held: BTreeSet<&str> = held.map(|it| it.id).collect();
             assert!(held.is_superset(&["sequential", "counted-once", "finishes"].into()), "{run}: {held:?}");
         }
     }
     let long = format!("mapreduce:mapreduce;r1;s1;text={}", ["a"; 201].join("+"));
-    let rejection = faultscope_labs::open(&long)
-        .err()
-        .map(|error| error.message(faultscope_framework::lab::i18n::Lang::En));
+    let rejection = open_link(&LAB, &long).err().map(|error| error.message(faultscope_lab::i18n::Lang::En));
     assert!(
         rejection.is_some_and(|output| output.contains("0..200 words, not 201")),
         "the error should state the word limit"
@@ -148,7 +148,7 @@ fn verdicts_match_disk_oracle() {
             let trial = random_trial(&LAB, id, &[], seed, 8_000_000);
             let text = trial.spec().to_string();
             let mut oracle = DiskOracle::default();
-            let run = observe(&text, 8_000_000, |state, step| oracle.observe(&state.world, step));
+            let run = observe(&LAB, &text, 8_000_000, |state, step| oracle.observe(&state.world, step));
             assert!(run.head().properties.iter().any(|property| property.id == "sequential"));
             assert_eq!(violations_of(&run).contains("sequential"), oracle.is_wrong, "{text}");
             jobs += oracle.checked_jobs.len();

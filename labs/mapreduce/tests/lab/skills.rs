@@ -1,8 +1,8 @@
 //! The rules of the `MapReduce` paper, applied to the figures.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_mapreduce::{LAB, SKILLS};
 
 /// Each occurrence of a word goes to the partition hash mod R.
 fn shuffle(shown: &Shown<'_>) -> Response {
@@ -22,5 +22,5 @@ fn worker_failure(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("mapreduce", &[("shuffle", shuffle), ("worker-failure", worker_failure)]);
+    check_lab(&LAB, SKILLS, &[("shuffle", shuffle), ("worker-failure", worker_failure)]);
 }

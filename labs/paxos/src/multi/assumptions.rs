@@ -1,12 +1,12 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::MultiPaxosModel;
 use super::properties::progress_timeout_us;
 use super::strings::setting;
-use crate::paxos::assumptions::PHASE_TIMEOUT;
-use crate::paxos::strings::{FREQUENT_HEARTBEATS, property};
+use crate::assumptions::PHASE_TIMEOUT;
+use crate::strings::{FREQUENT_HEARTBEATS, property};
 
 impl LabAssumptions for MultiPaxosModel {
     /// Allows twice the progress timeout, because a request made before the faults healed may already be

@@ -9,7 +9,7 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::multi::MultiPaxosNode;
 
 use self::model::MultiPaxosModel;

@@ -1,16 +1,16 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::multi::{Command, MultiPaxosNode, Params, Rule};
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
 
 use super::properties::all;
 use super::strings::{command, setting};
 use super::{KEYS, World};
-use crate::paxos::model::stall_reason;
+use crate::model::stall_reason;
 
 /// The model of Multi-Paxos.
-pub(in crate::paxos) struct MultiPaxosModel;
+pub(crate) struct MultiPaxosModel;
 
 /// Generates the workload: two writes per read on average, each with a unique value.
 fn next_command(_: &Params, client: NodeId, number: u64, env: &mut dyn Environment) -> Command {

@@ -3,10 +3,10 @@
 use faultscope_protocol::paxos::Backoff;
 use faultscope_protocol::paxos::multi::{Command, Entry, Message, Note, Params, Reply, Value, key_name};
 
-include!(concat!(env!("OUT_DIR"), "/paxos/multi/multi.rs"));
+include!(concat!(env!("OUT_DIR"), "/multi/multi.rs"));
 
 /// Formats a command, identically in every language.
-pub(super) fn command(command: &Command, _: faultscope_framework::lab::i18n::Lang) -> String {
+pub(super) fn command(command: &Command, _: faultscope_lab::i18n::Lang) -> String {
     format_command(command)
 }
 

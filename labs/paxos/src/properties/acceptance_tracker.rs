@@ -4,11 +4,11 @@
 //! crash leaves it on disk without sending the message. It counts permanently, even if a flawed acceptor
 //! later forgets it: a value is chosen once a majority has accepted it in one ballot.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{Message, Paxos, Vote};
 
 use super::vote_tracker::{self, VoteTracker};
-use crate::paxos::{Step, World};
+use crate::{Step, World};
 
 /// The votes and chosen values of a run, by instance.
 #[derive(Clone, Default, Hash)]
@@ -52,7 +52,7 @@ pub(super) fn delivered_message(step: Step<'_>) -> Option<&Message> {
 }
 
 /// Returns the proposal that a proposer or learner has learned for `instance`.
-pub(in crate::paxos) fn learned_vote(machine: &Paxos, instance: u64) -> Option<Vote> {
+pub(crate) fn learned_vote(machine: &Paxos, instance: u64) -> Option<Vote> {
     match machine {
         Paxos::Proposer(proposer) => proposer.learned.get(&instance).copied(),
         Paxos::Learner(learner) => learner.learned.get(&instance).copied(),

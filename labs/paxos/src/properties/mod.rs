@@ -3,7 +3,7 @@
 pub(super) mod acceptance_tracker;
 pub(super) mod vote_tracker;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{
     Acceptor, Ballot, ByInstance, Command, InstanceState, Message, Note, Paxos, Reply,
 };

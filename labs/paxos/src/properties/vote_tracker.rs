@@ -2,12 +2,12 @@
 
 use std::hash::Hash;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 /// The votes and chosen values of a run, by instance or log slot. Clones share structure, because monitors
 /// are cloned into every snapshot.
 #[derive(Clone, Hash)]
-pub(in crate::paxos) struct VoteTracker<V: Ord, C> {
+pub(crate) struct VoteTracker<V: Ord, C> {
     /// The acceptors of each vote, as a bit set indexed by node number. Votes for a chosen value can change
     /// nothing, so they are not counted further.
     votes: PersistentMap<(u64, V), u64>,
@@ -22,24 +22,24 @@ impl<V: Ord, C> Default for VoteTracker<V, C> {
 }
 
 /// A vote that has a majority as of the current step.
-pub(in crate::paxos) struct ChosenVote<V, C> {
+pub(crate) struct ChosenVote<V, C> {
     /// The instance or log slot.
-    pub(in crate::paxos) instance: u64,
+    pub(crate) instance: u64,
     /// The vote that has the majority.
-    pub(in crate::paxos) vote: V,
+    pub(crate) vote: V,
     /// The different value that was chosen earlier in this instance, if any.
-    pub(in crate::paxos) previous: Option<C>,
+    pub(crate) previous: Option<C>,
 }
 
 impl<V: Ord + Copy, C: Copy + PartialEq> VoteTracker<V, C> {
     /// Returns the first value chosen in an instance.
-    pub(in crate::paxos) fn chosen(&self, instance: u64) -> Option<C> {
+    pub(crate) fn chosen(&self, instance: u64) -> Option<C> {
         self.chosen.get(&instance).copied()
     }
 
     /// Records an acceptor's `(instance, vote, value)` acceptances. Returns one that has a majority,
     /// preferring one that conflicts with an earlier choice.
-    pub(in crate::paxos) fn record(
+    pub(crate) fn record(
         &mut self,
         votes: impl Iterator<Item = (u64, V, C)>,
         acceptor: NodeId,

@@ -1,3 +1,3 @@
-//! The texts of `paxos.i18n`.
+//! The texts of `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/paxos/paxos.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

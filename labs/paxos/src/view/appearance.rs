@@ -1,13 +1,13 @@
 //! The summary of each node in single-decree Paxos: its role, its ballot and its latest value.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Ballot, PROPOSER, Phase, Proposer};
 
 use super::ballot_epoch;
-use crate::paxos::strings;
+use crate::strings;
 
 /// Returns a node's role, in either variant of Paxos.
-pub(in crate::paxos) fn role_name(node: &faultscope_sim::Node, lang: Lang) -> String {
+pub(crate) fn role_name(node: &faultscope_sim::Node, lang: Lang) -> String {
     let name = match node.role() {
         _ if node.id.is_client() => strings::CLIENT,
         PROPOSER => strings::PROPOSER,
@@ -18,7 +18,7 @@ pub(in crate::paxos) fn role_name(node: &faultscope_sim::Node, lang: Lang) -> St
 }
 
 /// Returns an appearance that shows only a ballot.
-pub(in crate::paxos) fn ballot_appearance(ballot: Ballot) -> NodeAppearance {
+pub(crate) fn ballot_appearance(ballot: Ballot) -> NodeAppearance {
     NodeAppearance {
         epoch: ballot_epoch(ballot),
         epoch_label: ballot.to_string(),
@@ -27,7 +27,7 @@ pub(in crate::paxos) fn ballot_appearance(ballot: Ballot) -> NodeAppearance {
 }
 
 /// Returns the appearance of a client that has sent `request` the given number of times.
-pub(in crate::paxos) fn client_appearance(request: String, attempts: u32, lang: Lang) -> NodeAppearance {
+pub(crate) fn client_appearance(request: String, attempts: u32, lang: Lang) -> NodeAppearance {
     let (remark, severity) = match attempts {
         ..=1 => (request, Severity::Normal),
         _ => (strings::RETRYING.get(lang).to_owned(), Severity::Warn),

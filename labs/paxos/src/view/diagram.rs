@@ -3,52 +3,52 @@
 //!
 //! Single-decree Paxos and Multi-Paxos each describe a frame as a [`DiagramSource`], which this module lays out.
 
-use faultscope_framework::lab::diagram::layout::Tier;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::layout::Tier;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Ballot, LEARNER, PROPOSER};
 use faultscope_sim::World;
 
 use super::ballot_epoch;
-use crate::paxos::strings;
+use crate::strings;
 
 /// The marks of each phase, at proposers and acceptors, and the value of each proposer and learner.
-pub(in crate::paxos) const PARTS: &[&str] = &["promises", "acceptances", "values"];
+pub(crate) const PARTS: &[&str] = &["promises", "acceptances", "values"];
 /// What has been chosen, and the bar that marks a majority.
-pub(in crate::paxos) const ANSWER_PARTS: &[&str] = &["outcome", "majority"];
+pub(crate) const ANSWER_PARTS: &[&str] = &["outcome", "majority"];
 
 /// The number of slots, from the newest, that are searched for the end of a log.
 const MAX_SEARCHED_SLOTS: usize = 64;
 
 /// The responses that a proposer has received for one ballot, in order of arrival, so that none changes seats.
 #[derive(Clone)]
-pub(in crate::paxos) struct BallotResponses {
+pub(crate) struct BallotResponses {
     /// The instance, or the newest log slot proposed.
-    pub(in crate::paxos) instance: u64,
-    pub(in crate::paxos) ballot: Ballot,
-    pub(in crate::paxos) promised: Vec<NodeId>,
-    pub(in crate::paxos) accepted: Vec<NodeId>,
+    pub(crate) instance: u64,
+    pub(crate) ballot: Ballot,
+    pub(crate) promised: Vec<NodeId>,
+    pub(crate) accepted: Vec<NodeId>,
     /// The acceptors whose `Nack` has arrived.
     rejected: Vec<NodeId>,
 }
 
 impl BallotResponses {
-    pub(in crate::paxos) fn new(instance: u64, ballot: Ballot) -> Self {
+    pub(crate) fn new(instance: u64, ballot: Ballot) -> Self {
         Self { instance, ballot, promised: Vec::new(), accepted: Vec::new(), rejected: Vec::new() }
     }
 
-    pub(in crate::paxos) fn add_promise(&mut self, acceptor: NodeId) {
+    pub(crate) fn add_promise(&mut self, acceptor: NodeId) {
         if !self.promised.contains(&acceptor) {
             self.promised.push(acceptor);
         }
     }
 
-    pub(in crate::paxos) fn add_acceptance(&mut self, acceptor: NodeId) {
+    pub(crate) fn add_acceptance(&mut self, acceptor: NodeId) {
         if !self.accepted.contains(&acceptor) {
             self.accepted.push(acceptor);
         }
     }
 
-    pub(in crate::paxos) fn add_rejection(&mut self, acceptor: NodeId) {
+    pub(crate) fn add_rejection(&mut self, acceptor: NodeId) {
         if !self.rejected.contains(&acceptor) {
             self.rejected.push(acceptor);
         }
@@ -56,13 +56,13 @@ impl BallotResponses {
 }
 
 /// A value and a caption that says where it comes from.
-pub(in crate::paxos) struct CaptionedValue {
-    pub(in crate::paxos) chip: Chip,
-    pub(in crate::paxos) caption: String,
+pub(crate) struct CaptionedValue {
+    pub(crate) chip: Chip,
+    pub(crate) caption: String,
 }
 
 /// The values that an acceptor has accepted or a learner has learned.
-pub(in crate::paxos) enum StoredValues<'a> {
+pub(crate) enum StoredValues<'a> {
     /// The value in one instance.
     Value(Option<CaptionedValue>),
     /// A log, given as its last slot on any node and the entry in each slot.
@@ -70,7 +70,7 @@ pub(in crate::paxos) enum StoredValues<'a> {
 }
 
 /// Supplies the protocol-specific data that the diagram draws.
-pub(in crate::paxos) trait DiagramSource {
+pub(crate) trait DiagramSource {
     /// Returns the headline, its caption and its colour.
     fn headline(&self) -> (String, String, Tint);
     /// Returns a proposer's latest ballot and its value.
@@ -83,15 +83,15 @@ pub(in crate::paxos) trait DiagramSource {
     fn storage(&self, id: NodeId) -> StoredValues<'_>;
 }
 
-pub(in crate::paxos) fn ballot_tint(ballot: Ballot) -> Tint {
+pub(crate) fn ballot_tint(ballot: Ballot) -> Tint {
     Tint::Epoch(ballot_epoch(ballot))
 }
 
-pub(in crate::paxos) fn ballot_chip(ballot: Ballot) -> Chip {
+pub(crate) fn ballot_chip(ballot: Ballot) -> Chip {
     Chip::new(ballot.to_string(), ballot_tint(ballot))
 }
 
-pub(in crate::paxos) fn draw(world: &World, view: &dyn DiagramSource, diagram: &mut Diagram<'_>) {
+pub(crate) fn draw(world: &World, view: &dyn DiagramSource, diagram: &mut Diagram<'_>) {
     let with_role = |role: u8| -> Vec<NodeId> {
         world.servers().filter(|node| node.role() == role).map(|node| node.id).collect()
     };

@@ -1,12 +1,12 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{
     Acceptor, ByInstance, Client, InstanceState, Learner, Paxos, Proposer, Stable, Vote,
 };
 
-use crate::paxos::Node;
-use crate::paxos::query::{durable_slots, is_writing, role_key};
+use crate::Node;
+use crate::query::{durable_slots, is_writing, role_key};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -1,11 +1,11 @@
 //! The history of single-decree Paxos that the diagram needs: finished ballots, and the values chosen.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{Message, Paxos, Proposer, Vote};
 
 use super::diagram::BallotResponses;
-use crate::paxos::query::durable_slots;
-use crate::paxos::{Node, Step, World};
+use crate::query::durable_slots;
+use crate::{Node, Step, World};
 
 /// The number of instances whose acceptances are retained.
 const MAX_INSTANCES: usize = 4;
@@ -34,7 +34,7 @@ struct InstanceAcceptances {
 
 /// The latest ballots and the instances that they belong to.
 #[derive(Clone, Default)]
-pub(in crate::paxos) struct PaxosHistory {
+pub(crate) struct PaxosHistory {
     pub(super) attempts: VecMap<NodeId, LatestBallot>,
     /// The instances with the most recent ballots, oldest first.
     instances: Vec<InstanceAcceptances>,

@@ -6,7 +6,7 @@ pub(super) mod diagram;
 mod fields;
 mod history;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{Ballot, Command, InstanceState, Message, PROPOSER, Paxos, Vote};
 
 use self::appearance::{ballot_appearance, client_appearance, proposer_appearance, role_name};

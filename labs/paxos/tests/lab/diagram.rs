@@ -1,19 +1,18 @@
 //! Compares the diagram with the nodes' state, as exported for traces.
 
-use faultscope_core::NodeId;
-use faultscope_labs::paxos::LAB;
-use faultscope_scene::{ColorToken, Icon, Shape, Style};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     DESKTOP, assert_shows, counterexample, diagram_at, marks_of, session_at, state_of,
     visit_forwards_and_backwards,
 };
+use faultscope_core::NodeId;
+use faultscope_scene::{ColorToken, Icon, Shape, Style};
+use lab_paxos::LAB;
 
 const FAULTS: &str = "clients=1;@100000crash.n3;@200000restart.n3;@250000cut.n5;@400000heal";
 
 #[test]
 fn promises_and_accepted_values_match_state() {
-    visit_forwards_and_backwards(&format!("paxos:single;r1;s1;{FAULTS}"), 600_000, |session| {
+    visit_forwards_and_backwards(&LAB, &format!("paxos:single;r1;s1;{FAULTS}"), 600_000, |session| {
         let state = |id| state_of(session, id);
         let instance = state(NodeId::server(1))["instance"].to_string();
         for id in (3..=5).map(NodeId::server) {
@@ -29,7 +28,7 @@ fn promises_and_accepted_values_match_state() {
 
 #[test]
 fn multi_paxos_logs_match_state() {
-    visit_forwards_and_backwards(&format!("paxos:multi;r1;s1;{FAULTS}"), 600_000, |session| {
+    visit_forwards_and_backwards(&LAB, &format!("paxos:multi;r1;s1;{FAULTS}"), 600_000, |session| {
         let acceptor = NodeId::server(4);
         let state = state_of(session, acceptor);
         let slots = state["accepted"].as_object().into_iter().flatten();
@@ -44,12 +43,12 @@ fn multi_paxos_logs_match_state() {
 #[test]
 fn wrongly_learned_values_are_marked() {
     assert_shows(
-        &session_at(counterexample(&LAB, "forgetful-acceptor"), 190_000),
+        &session_at(&LAB, counterexample(&LAB, "forgetful-acceptor"), 190_000),
         NodeId::server(2),
         "wrong",
     );
     assert_shows(
-        &session_at(counterexample(&LAB, "counts-across-ballots"), 400_000),
+        &session_at(&LAB, counterexample(&LAB, "counts-across-ballots"), 400_000),
         NodeId::server(1),
         "wrong",
     );
@@ -66,7 +65,7 @@ fn promise_is_crossed_out_once_the_proposer_hears_of_its_rejection() {
     for (spec, at_us, proposer, crosses) in
         [(duel, 70_000, 1, 0), (duel, 80_000, 1, 1), (duel, 80_000, 2, 0), (isolated, 1_000_000, 1, 0)]
     {
-        let scene = diagram_at(&session_at(spec, at_us), DESKTOP);
+        let scene = diagram_at(&session_at(&LAB, spec, at_us), DESKTOP);
         let marks = marks_of(&scene, NodeId::server(proposer));
         let count = marks.filter(|mark| matches!(mark.shape, Shape::Glyph { icon: Icon::Cross, .. })).count();
         assert_eq!(count, crosses, "n{proposer} at {at_us} µs");
@@ -78,7 +77,7 @@ fn promise_is_crossed_out_once_the_proposer_hears_of_its_rejection() {
 fn chosen_value_is_solid_only_where_it_has_been_learned() {
     let spec = "paxos:single;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;@5000do.n1.propose.1.7";
     let has = |at_us, number, is_match: fn(&Style) -> bool| {
-        let scene = diagram_at(&session_at(spec, at_us), DESKTOP);
+        let scene = diagram_at(&session_at(&LAB, spec, at_us), DESKTOP);
         // Empty seats are dashed too, but are not rectangles. A proposer's body is dashed only in phase 1.
         marks_of(&scene, NodeId::server(number))
             .any(|mark| matches!(mark.shape, Shape::Rect { .. }) && is_match(&mark.style))

@@ -2,24 +2,26 @@
 //! counterexamples.
 
 mod diagram;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_labs::paxos::LAB;
-use faultscope_protocol::paxos::{Ballot, Message, Reply, Stable, Vote, multi};
-use faultscope_sim::{Node, Run, Step, StepKind, stable_hash};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     assert_agrees, body_of, counterexample, is_satisfied, is_triggered, observe, oracle_trials, play,
     sent_messages, violated_invariants, violations_of,
 };
+use faultscope_core::NodeId;
+use faultscope_lab::config_builder::build_config;
+use faultscope_lab::schema::Settings;
+use faultscope_protocol::paxos::{Ballot, Message, Reply, Stable, Vote, multi};
+use faultscope_sim::{Node, Run, Step, StepKind, stable_hash};
+use lab_paxos::LAB;
+
+faultscope_conformance::tests!(lab_paxos::LAB);
 
 fn violations(spec: &str) -> Vec<&'static str> {
-    violated_invariants(spec, 3)
+    violated_invariants(&LAB, spec, 3)
 }
 
 #[test]
@@ -60,7 +62,7 @@ struct DiskOracle {
 impl DiskOracle {
     fn from_run(spec: &str) -> Self {
         let mut oracle = Self::default();
-        let run = observe(spec, 8_000_000, |state, step| {
+        let run = observe(&LAB, spec, 8_000_000, |state, step| {
             let Some(node) = step.node.and_then(|id| state.world.node(id)) else { return };
             if spec.starts_with("paxos:multi") {
                 oracle.observe_multi(node, step);
@@ -208,7 +210,7 @@ fn validity_detects_unproposed_value() {
 /// Two concurrent proposers without backoff duel. A single proposer cannot.
 #[test]
 fn duel_is_detected_only_on_mutual_preemption() {
-    let seen = |spec: &str| is_triggered(&play(spec, 2_000_000), "duel");
+    let seen = |spec: &str| is_triggered(&play(&LAB, spec, 2_000_000), "duel");
     let duel = "paxos:single;r1;s1;acceptors=5;clients=0;latency_us=5000-25000;backoff=none;\
                 @5000do.n1.propose.1.7;@5000do.n2.propose.1.8";
     assert!(seen(duel));
@@ -227,7 +229,7 @@ fn only_a_random_backoff_ends_the_livelock() {
              phase_timeout_us=300000;@0disk.n1.0-0;@0disk.n2.0-0;@0disk.n3.0-0;@5000do.n1.propose.1.7;\
              @45000do.n2.propose.1.8"
         );
-        is_satisfied(&play(&spec, 20_000_000), "value-learned")
+        is_satisfied(&play(&LAB, &spec, 20_000_000), "value-learned")
     };
     assert!(!learned("backoff=none"));
     assert!(!learned("backoff=symmetric;backoff_us=5000-80000"));
@@ -237,7 +239,7 @@ fn only_a_random_backoff_ends_the_livelock() {
 /// Shows that the liveness check can fail: nothing completes while a majority of acceptors is down.
 #[test]
 fn commands_wait_for_a_majority() {
-    let met = |spec: &str| is_satisfied(&play(spec, 8_000_000), "answered");
+    let met = |spec: &str| is_satisfied(&play(&LAB, spec, 8_000_000), "answered");
     assert!(met("paxos:multi;r1;s1"));
     assert!(!met("paxos:multi;r1;s1;@500000crash.n3;@500000crash.n4"));
     assert!(met("paxos:multi;r1;s1;@500000crash.n3;@500000crash.n4;@2000000restart.n4"));
@@ -254,7 +256,7 @@ fn epoch_label_matches_ballot() {
          phase_timeout_us=300000;@0disk.n1.0-0;@0disk.n3.0-0;@0disk.n4.0-0;@5000do.n1.propose.1.7;\
          @45000do.n3.propose.1.8",
     ] {
-        observe(spec, 8_000_000, |state, _| {
+        observe(&LAB, spec, 8_000_000, |state, _| {
             let disks = state.world.servers().filter_map(|node| node.durable::<Stable>());
             let promises =
                 disks.flat_map(|disk| &disk.slots).map(|(instance, slot)| (instance, slot.promised));
@@ -269,7 +271,7 @@ fn epoch_label_matches_ballot() {
 /// Replicas learn about twice as fast as their disks write. Every queued write used to stay in memory.
 #[test]
 fn queued_writes_do_not_grow_with_the_log() {
-    let session = play("paxos:multi;r1;s1;@55000000crash.n1;@55100000restart.n1", 60_000_000);
+    let session = play(&LAB, "paxos:multi;r1;s1;@55000000crash.n1;@55100000restart.n1", 60_000_000);
     let world = &session.run().head().world;
     let queued: usize = world.nodes().map(|node| node.pending_writes().len()).sum();
     assert!(queued < 100, "{queued} writes are queued");

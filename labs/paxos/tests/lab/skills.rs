@@ -1,12 +1,12 @@
 //! Oracles for the Paxos skills, from §2.2 of "Paxos Made Simple".
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_paxos::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_paper() {
-    check_lab("paxos", &[("acceptances", acceptances), ("proposed-value", proposed_value)]);
+    check_lab(&LAB, SKILLS, &[("acceptances", acceptances), ("proposed-value", proposed_value)]);
 }
 
 /// Returns the numbers in an acceptor's promised ballot, accepted ballot and accepted value. An absent ballot has

@@ -4,22 +4,22 @@
 //! A function stays out of the lab's chunk only if nothing but a [`ChallengeCode`] refers to it. Select such functions
 //! with a `const fn` of the challenge, because a `match` at run time refers to all its arms.
 
-use faultscope_framework::lab::coding_task::CodingTask;
-use faultscope_framework::lab::model::CodeLoader;
+use faultscope_lab::coding_task::CodingTask;
+use faultscope_lab::model::CodeLoader;
 
-use crate::playground::properties::Monitors;
+use crate::properties::Monitors;
 
 /// The task, the monitors and the diagram of a challenge. The view defines `D`, the type of the function that draws.
-pub(in crate::playground) struct ChallengeCode<D> {
-    pub(in crate::playground) task: CodingTask,
-    pub(in crate::playground) monitors: Monitors,
+pub(crate) struct ChallengeCode<D> {
+    pub(crate) task: CodingTask,
+    pub(crate) monitors: Monitors,
     /// The properties that replace some of those under Maelstrom's conventions.
-    pub(in crate::playground) maelstrom_monitors: Monitors,
-    pub(in crate::playground) draw: D,
+    pub(crate) maelstrom_monitors: Monitors,
+    pub(crate) draw: D,
 }
 
 /// Returns a challenge's code, or the function that downloads it.
-pub(in crate::playground) type CodeSource<D> = fn() -> Result<&'static ChallengeCode<D>, CodeLoader>;
+pub(crate) type CodeSource<D> = fn() -> Result<&'static ChallengeCode<D>, CodeLoader>;
 
 /// Returns the [`CodeSource`] of a static of the type `Code`. The chunk must be named `playground_ID`, with `_` for each
 /// `-` in the challenge's id.
@@ -30,11 +30,11 @@ macro_rules! code_source {
             static LOADED: std::sync::OnceLock<&Code> = std::sync::OnceLock::new();
 
             #[wasm_split_helpers::wasm_split($chunk, fallible)]
-            fn $chunk() -> Result<&'static Code, crate::ChunkLoadError> {
+            fn $chunk() -> Result<&'static Code, wasm_split_helpers::SplitLoaderError> {
                 Ok(&$code)
             }
 
-            const LOAD: faultscope_framework::lab::model::CodeLoader =
+            const LOAD: faultscope_lab::model::CodeLoader =
                 || Box::pin(async { $chunk().await.map(|code| LOADED.get_or_init(|| code)).is_ok() });
             || LOADED.get().copied().ok_or(LOAD)
         };
@@ -43,4 +43,4 @@ macro_rules! code_source {
         source
     }};
 }
-pub(in crate::playground) use code_source;
+pub(crate) use code_source;

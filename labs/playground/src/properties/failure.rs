@@ -1,15 +1,15 @@
 //! Says why a program stopped, and what to do about it.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_sandbox::binary::{MAX_MEMORY_BYTES, Stop};
 use faultscope_sandbox::{Failure, FailureKind};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/playground/properties/failure.rs"));
+    include!(concat!(env!("OUT_DIR"), "/properties/failure.rs"));
 }
 
 /// Describes a failure. JavaScript's own errors and a program's output are not translated.
-pub(in crate::playground) fn describe(failure: &Failure, lang: Lang) -> String {
+pub(crate) fn describe(failure: &Failure, lang: Lang) -> String {
     match &failure.kind {
         FailureKind::Binary(stop) => describe_stop(stop, lang),
         FailureKind::TooManyEvents => strings::TOO_MANY_EVENTS.get(lang).to_owned(),

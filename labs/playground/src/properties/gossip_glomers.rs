@@ -1,18 +1,18 @@
 //! The conditions and goals of the original challenges (<https://fly.io/dist-sys>).
 
-use faultscope_framework::lab::coding_task::{EfficiencyGoal, EfficiencyTest, MaelstromTest};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::coding_task::{EfficiencyGoal, EfficiencyTest, MaelstromTest};
+use faultscope_lab::prelude::*;
 
 use super::stable_latency::stable_latencies_ms;
-use crate::playground::protocol::Challenge;
-use crate::playground::strings::{self, property, setting};
+use crate::protocol::Challenge;
+use crate::strings::{self, property, setting};
 
 /// The properties that are checked under Maelstrom's conventions, although Maelstrom accepts their violation.
 const BEYOND_CHALLENGE: &[PropertyId] =
     &[property::VALID_READS, property::EVERY_FINAL_READ, property::OFFSETS_LISTED, property::OWN_SOURCE];
 
 /// Returns whether a run follows Maelstrom's conventions.
-pub(in crate::playground) fn is_maelstrom(settings: &Settings) -> bool {
+pub(crate) fn is_maelstrom(settings: &Settings) -> bool {
     // Raft does not offer the setting, because its rules are the same for every kind of program.
     settings
         .read_offered(setting::CONVENTIONS.into())
@@ -37,7 +37,7 @@ macro_rules! presets {
 }
 
 /// Returns how a challenge is checked under Maelstrom's conventions.
-pub(in crate::playground) const fn maelstrom_test(challenge: Challenge) -> MaelstromTest {
+pub(crate) const fn maelstrom_test(challenge: Challenge) -> MaelstromTest {
     // Short think times make requests overlap, as they do at the challenges' rates of 100 to 1,000 per second.
     let (has_partitions, presets): (bool, &[Preset]) = match challenge {
         Challenge::Echo => (false, presets!(servers: 1, requests: 10, max_think_us: 300_000)),
@@ -58,7 +58,7 @@ pub(in crate::playground) const fn maelstrom_test(challenge: Challenge) -> Maels
 }
 
 /// Returns a challenge's efficiency goals.
-pub(in crate::playground) const fn efficiency_test(challenge: Challenge) -> Option<&'static EfficiencyTest> {
+pub(crate) const fn efficiency_test(challenge: Challenge) -> Option<&'static EfficiencyTest> {
     if matches!(challenge, Challenge::Broadcast) { Some(&BROADCAST_EFFICIENCY) } else { None }
 }
 

@@ -1,15 +1,15 @@
 //! The properties of the `kafka` challenge.
 
 use faultscope_core::Reply as _;
-use faultscope_framework::lab::prelude::*;
 use faultscope_history::Outcome;
 use faultscope_history::workload::kafka::{self, Anomaly, AnomalyKind, Poll, Record, Send};
+use faultscope_lab::prelude::*;
 
 use super::{Goal, eventually, history_outcome, translations};
-use crate::playground::protocol::kafka::Offsets;
-use crate::playground::protocol::{Answer, Operation, PlaygroundNode, Reply, Request, message_id};
-use crate::playground::strings::{self, evidence, property};
-use crate::playground::{Step, World};
+use crate::protocol::kafka::Offsets;
+use crate::protocol::{Answer, Operation, PlaygroundNode, Reply, Request, message_id};
+use crate::strings::{self, evidence, property};
+use crate::{Step, World};
 
 pub(super) fn all() -> Vec<Property> {
     vec![
@@ -22,7 +22,7 @@ pub(super) fn all() -> Vec<Property> {
 
 /// The sends and distinct polls of a run, by operation id. The workload bounds their number.
 #[derive(Clone, Default, Hash)]
-pub(in crate::playground) struct Logs {
+pub(crate) struct Logs {
     sends: Vec<Send>,
     polls: Vec<Poll>,
     /// The producer of each pending send.
@@ -31,7 +31,7 @@ pub(in crate::playground) struct Logs {
 
 impl Logs {
     /// Records a step, and returns whether it completed a send or a poll unlike any before.
-    pub(in crate::playground) fn record(&mut self, step: Step<'_>) -> bool {
+    pub(crate) fn record(&mut self, step: Step<'_>) -> bool {
         let (Some(id), Some(client)) = (step.op, step.node) else { return false };
         if let Some(&Request { server, operation: Operation::Send { key } }) = step.command() {
             // A Maelstrom client uses one server, and waits for each reply.
@@ -64,7 +64,7 @@ impl Logs {
         self.polls.len() > count
     }
 
-    pub(in crate::playground) fn anomaly(&self) -> Option<Anomaly> {
+    pub(crate) fn anomaly(&self) -> Option<Anomaly> {
         kafka::check(&self.sends, &self.polls)
     }
 }

@@ -2,18 +2,18 @@
 //! their violation is reported without ending a check.
 
 use faultscope_core::Reply as _;
-use faultscope_framework::lab::prelude::*;
 use faultscope_history::workload::counter::{Convergence, CounterChecker};
 use faultscope_history::workload::set::SetChecker;
 use faultscope_history::workload::transactions::Model;
+use faultscope_lab::prelude::*;
 
 use super::kafka::NoLossGoal;
 use super::{Goal, Monitors, describe_response, eventually, totally_available, transactions};
-use crate::playground::protocol::client::expected_reply;
-use crate::playground::protocol::maelstrom::QUIET_US;
-use crate::playground::protocol::{Answer, Challenge, Operation, Params, Reply};
-use crate::playground::strings::{evidence, property};
-use crate::playground::{Step, World};
+use crate::protocol::client::expected_reply;
+use crate::protocol::maelstrom::QUIET_US;
+use crate::protocol::{Answer, Challenge, Operation, Params, Reply};
+use crate::strings::{evidence, property};
+use crate::{Step, World};
 
 /// The playground's properties that Maelstrom lacks, or judges more leniently.
 const REPLACED: &[PropertyId] = &[
@@ -35,7 +35,7 @@ const REPLACED: &[PropertyId] = &[
 ];
 
 /// Returns the function that creates a challenge's own replacements for its properties.
-pub(in crate::playground) const fn monitors(challenge: Challenge) -> Monitors {
+pub(crate) const fn monitors(challenge: Challenge) -> Monitors {
     match challenge {
         Challenge::Broadcast => |_, _| vec![property::DELIVERED.always(Default::default(), delivered)],
         Challenge::Counter => |_, _| vec![property::CONVERGES.always(Default::default(), converges)],
@@ -48,7 +48,7 @@ pub(in crate::playground) const fn monitors(challenge: Challenge) -> Monitors {
 }
 
 /// Returns the properties of a run with this many clients, given the challenge's usual and its own [`monitors`].
-pub(in crate::playground) fn all(
+pub(crate) fn all(
     [usual, replacements]: [Monitors; 2],
     params: &Params,
     clients: u16,

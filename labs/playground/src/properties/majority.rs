@@ -2,12 +2,12 @@
 //!
 //! Without them, a program could leave everything to one fixed server, or elect leaders without a vote.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::leader_name;
-use crate::playground::protocol::{Answer, Reply};
-use crate::playground::strings::evidence;
-use crate::playground::{Step, World};
+use crate::protocol::{Answer, Reply};
+use crate::strings::evidence;
+use crate::{Step, World};
 
 /// The time in which a connected majority must elect one of its members, in microseconds.
 const FAILOVER_US: u64 = 5_000_000;

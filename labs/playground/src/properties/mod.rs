@@ -15,12 +15,12 @@ use std::hash::Hash;
 use std::sync::Arc;
 
 use faultscope_core::Reply as _;
-use faultscope_framework::lab::linearizability::HistoryAdapter;
-use faultscope_framework::lab::prelude::*;
 use faultscope_history::workload::counter::{Convergence, CounterChecker};
 use faultscope_history::workload::set::{ReadAnomaly, SetChecker};
 use faultscope_history::workload::transactions::Model;
 use faultscope_history::workload::unique_ids::IdChecker;
+use faultscope_lab::linearizability::HistoryAdapter;
+use faultscope_lab::prelude::*;
 use faultscope_sim::{Monitor, StableHasher};
 
 use super::protocol::client::{expected_reply, request_body};

@@ -6,20 +6,20 @@
 //! An answer is compared with all those that had arrived when its request was sent. Concurrent requests may be answered
 //! in either order.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::translations;
-use crate::playground::protocol::kafka::{LOG_COUNT, Offsets};
-use crate::playground::protocol::{Answer, Operation, Request};
-use crate::playground::strings::{self, evidence};
-use crate::playground::{Step, World};
+use crate::protocol::kafka::{LOG_COUNT, Offsets};
+use crate::protocol::{Answer, Operation, Request};
+use crate::strings::{self, evidence};
+use crate::{Step, World};
 
 /// The offset that stands for a log without a commit.
 const UNCOMMITTED: i64 = -1;
 
 /// What one server's answers have reached.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub(in crate::playground) struct Progress {
+pub(crate) struct Progress {
     messages: VecSet<u64>,
     value: Option<u64>,
     /// The highest term for which it named a leader.
@@ -34,7 +34,7 @@ pub(in crate::playground) struct Progress {
 
 impl Progress {
     /// Records an answer. Returns whether it is of a kind that has an order.
-    pub(in crate::playground) fn record(&mut self, request: Request, answer: &Answer) -> bool {
+    pub(crate) fn record(&mut self, request: Request, answer: &Answer) -> bool {
         match (request.operation, answer) {
             (_, Answer::Messages(messages)) => self.messages.extend(messages.iter().copied()),
             (_, &Answer::Value(value)) => self.value = self.value.max(Some(value)),
@@ -55,7 +55,7 @@ impl Progress {
     }
 
     /// Describes how a later answer falls short of this progress, if it does.
-    pub(in crate::playground) fn regression(&self, request: Request, answer: &Answer) -> Option<Evidence> {
+    pub(crate) fn regression(&self, request: Request, answer: &Answer) -> Option<Evidence> {
         let node = &request.server;
         match answer {
             Answer::Messages(messages) => {

@@ -2,12 +2,12 @@
 //!
 //! The source is Figure 3 of Ongaro and Ousterhout (2014).
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::{AvailabilityGoal, eventually, same_entries, store};
-use crate::playground::protocol::{Note, Operation, RaftPart};
-use crate::playground::strings::{evidence, property};
-use crate::playground::{Step, World};
+use crate::protocol::{Note, Operation, RaftPart};
+use crate::strings::{evidence, property};
+use crate::{Step, World};
 
 /// Returns the properties of a part of Raft. Causes come before their effects.
 pub(super) fn all(part: RaftPart) -> Vec<Property> {

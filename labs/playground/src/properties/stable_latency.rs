@@ -1,9 +1,9 @@
 //! The stable latency of broadcast messages, as Jepsen's `set-full` checker defines it.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
-use crate::playground::Step;
-use crate::playground::protocol::{Answer, Operation};
+use crate::Step;
+use crate::protocol::{Answer, Operation};
 
 /// What the clients have observed of one message. Times are in microseconds.
 #[derive(Default)]

@@ -1,18 +1,18 @@
 //! The properties of the `txn-rw-register` challenge.
 
 use faultscope_core::Reply as _;
-use faultscope_framework::lab::prelude::*;
 use faultscope_history::Outcome;
 use faultscope_history::isolation::Anomaly as Isolation;
 use faultscope_history::workload::transactions::{
     Access, Anomaly, AnomalyKind, MAX_DEPENDENCIES, Model, Transaction, check, contradicted_access,
 };
+use faultscope_lab::prelude::*;
 
 use super::{Goal, eventually, history_outcome, totally_available, translations};
-use crate::playground::protocol::transactions::{Accesses, Plan};
-use crate::playground::protocol::{Answer, Operation, Reply, Request, message_id};
-use crate::playground::strings::{self, evidence, property};
-use crate::playground::{Step, World};
+use crate::protocol::transactions::{Accesses, Plan};
+use crate::protocol::{Answer, Operation, Reply, Request, message_id};
+use crate::strings::{self, evidence, property};
+use crate::{Step, World};
 
 pub(super) fn all(model: Model) -> Vec<Property> {
     let mut properties = vec![
@@ -44,11 +44,11 @@ enum Scope {
 /// The transactions of a run, by operation id. Of equal read-only ones, only the first and the latest are kept, so the
 /// workload bounds their number.
 #[derive(Clone, Default, Hash)]
-pub(in crate::playground) struct Transactions(pub(in crate::playground) Vec<Transaction>);
+pub(crate) struct Transactions(pub(crate) Vec<Transaction>);
 
 impl Transactions {
     /// Records a step, and returns whether it completed a transaction.
-    pub(in crate::playground) fn record(&mut self, step: Step<'_>) -> bool {
+    pub(crate) fn record(&mut self, step: Step<'_>) -> bool {
         let Some(id) = step.op else { return false };
         if let Some(Request { operation: Operation::Transaction { plan }, .. }) = step.command() {
             let (outcome, accesses) = (Outcome::Unknown, plan.request(message_id(id)));

@@ -19,14 +19,14 @@ const PRECONDITION_FAILED: u64 = 22;
 /// the linearizability checker must order.
 const KEY_LIFETIME_US: u64 = 2_000_000;
 /// The largest value that is written. It is small so that a compare-and-set often succeeds.
-pub(in crate::playground) const MAX_VALUE: u32 = 5;
-pub(in crate::playground) const MAX_DELTA: u32 = 9;
+pub(crate) const MAX_VALUE: u32 = 5;
+pub(crate) const MAX_DELTA: u32 = 9;
 const EXCERPT_CHARS: usize = 120;
 
 /// A client and its pending requests, by operation id.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) struct Client {
-    pub(in crate::playground) pending: VecMap<u64, Request>,
+pub(crate) struct Client {
+    pub(crate) pending: VecMap<u64, Request>,
     #[serde(skip)]
     consumers: VecMap<NodeId, Consumer>,
     /// The 0-based index of the server that gets the requests for the leader.
@@ -35,11 +35,7 @@ pub(in crate::playground) struct Client {
 }
 
 impl Client {
-    pub(in crate::playground) fn handle(
-        &mut self,
-        input: Input<PlaygroundNode>,
-        fx: &mut Effects<'_, PlaygroundNode>,
-    ) {
+    pub(crate) fn handle(&mut self, input: Input<PlaygroundNode>, fx: &mut Effects<'_, PlaygroundNode>) {
         match input {
             Input::Command { op, body: mut request } => {
                 if request.server.is_client() {
@@ -106,7 +102,7 @@ fn echo_text(msg_id: u64) -> String {
 }
 
 /// Returns the JSON body of a request.
-pub(in crate::playground) fn request_body(operation: Operation, msg_id: u64) -> String {
+pub(crate) fn request_body(operation: Operation, msg_id: u64) -> String {
     let fields = match operation {
         Operation::Echo => format!(r#","echo":"{}""#, echo_text(msg_id)),
         Operation::Broadcast => format!(r#","message":{msg_id}"#),
@@ -122,7 +118,7 @@ pub(in crate::playground) fn request_body(operation: Operation, msg_id: u64) -> 
 }
 
 /// Returns the form of a successful reply, for error messages.
-pub(in crate::playground) fn expected_reply(operation: Operation, msg_id: u64) -> String {
+pub(crate) fn expected_reply(operation: Operation, msg_id: u64) -> String {
     let fields = match operation {
         Operation::Echo => format!(r#","echo":"{}""#, echo_text(msg_id)),
         Operation::Generate | Operation::GenerateAfterRestart => r#","id":…"#.to_owned(),
@@ -221,7 +217,7 @@ fn interpret(operation: Operation, msg_id: u64, reply: &Value, params: &Params) 
 
 /// Generates a client's request with this 0-based number. Requests other than updates and key-value operations
 /// go to the servers in turn, so that each is polled regularly. In Raft, all go to the leader.
-pub(in crate::playground) fn next_request(
+pub(crate) fn next_request(
     params: &Params,
     client: NodeId,
     number: u64,

@@ -8,22 +8,22 @@ use serde_json::Value;
 use super::{Answer, Operation};
 
 /// The number of logs. Their keys are `"0"`, `"1"` and so on.
-pub(in crate::playground) const LOG_COUNT: usize = 2;
+pub(crate) const LOG_COUNT: usize = 2;
 /// The number of consecutive empty polls after which a consumer starts again, so that it notices what a fault erased.
 const IDLE_POLLS: u8 = 2;
 
 /// The offsets and messages that a poll returned from each log.
-pub(in crate::playground) type Records = [Vec<(i64, i64)>; LOG_COUNT];
+pub(crate) type Records = [Vec<(i64, i64)>; LOG_COUNT];
 
 /// An offset for some of the logs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) struct Offsets(pub(in crate::playground) [Option<i64>; LOG_COUNT]);
+pub(crate) struct Offsets(pub(crate) [Option<i64>; LOG_COUNT]);
 
 impl Offsets {
-    pub(in crate::playground) const START: Self = Self([Some(0); LOG_COUNT]);
+    pub(crate) const START: Self = Self([Some(0); LOG_COUNT]);
 
     /// Raises each offset to that of `other`.
-    pub(in crate::playground) fn advance(&mut self, other: Self) {
+    pub(crate) fn advance(&mut self, other: Self) {
         self.0 = std::array::from_fn(|key| self.0[key].max(other.0[key]));
     }
 

@@ -9,10 +9,10 @@ use faultscope_sim::{Status, hash_parts};
 
 use super::server::Server;
 use super::{Challenge, Operation, Params, Request, client};
-use crate::playground::World;
+use crate::World;
 
 /// The time without a request or a change of faults before the final reads, in microseconds.
-pub(in crate::playground) const QUIET_US: u64 = 10_000_000;
+pub(crate) const QUIET_US: u64 = 10_000_000;
 /// The interval at which clients look whether all servers are set up, in microseconds.
 const SETUP_POLL_US: u64 = 50_000;
 /// The time between two final polls of the logs, in microseconds.
@@ -20,19 +20,19 @@ const FINAL_POLL_US: u64 = 200_000;
 
 impl Challenge {
     /// Returns whether this is a Gossip Glomers challenge. Only those have a finite workload.
-    pub(in crate::playground) const fn is_gossip_glomers(self) -> bool {
+    pub(crate) const fn is_gossip_glomers(self) -> bool {
         !matches!(self, Self::LeaderElection | Self::KeyValue | Self::Raft)
     }
 }
 
 impl Params {
     /// Returns whether each client stops after `update_window` requests.
-    pub(in crate::playground) const fn is_finite(&self) -> bool {
+    pub(crate) const fn is_finite(&self) -> bool {
         self.is_maelstrom && self.challenge.is_gossip_glomers()
     }
 
     /// Returns the request that every server gets after the quiet period, if there is one.
-    pub(in crate::playground) const fn final_read(&self) -> Option<Operation> {
+    pub(crate) const fn final_read(&self) -> Option<Operation> {
         match self.challenge {
             Challenge::Broadcast => Some(Operation::ReadMessages),
             Challenge::Counter => Some(Operation::ReadCounter),
@@ -43,7 +43,7 @@ impl Params {
 
 /// The workload's [`faultscope_sim::WorkloadGate`]. The first client repeats the final reads after each quiet period,
 /// so that they also follow a fault that the user injects later.
-pub(in crate::playground) fn gate(world: &dyn Any, client: NodeId, number: u64, due_us: u64) -> Option<u64> {
+pub(crate) fn gate(world: &dyn Any, client: NodeId, number: u64, due_us: u64) -> Option<u64> {
     let world = World::from(world.downcast_ref::<faultscope_sim::World>()?);
     let params = world.params()?;
     let running = world.servers().filter(|node| node.status == Status::Up);
@@ -68,7 +68,7 @@ pub(in crate::playground) fn gate(world: &dyn Any, client: NodeId, number: u64, 
 }
 
 /// Generates a client's request with this 0-based number. Half of those before the final reads are updates.
-pub(in crate::playground) fn next_request(
+pub(crate) fn next_request(
     params: &Params,
     client: NodeId,
     number: u64,

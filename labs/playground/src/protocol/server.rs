@@ -13,19 +13,19 @@ use super::{Challenge, Message, Note, PlaygroundNode, Timer, abbreviate, go_log}
 
 /// A running program.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) struct Server {
+pub(crate) struct Server {
     #[serde(serialize_with = "serialize_identity")]
-    pub(in crate::playground) process: Process,
+    pub(crate) process: Process,
     /// The latest call of a handler.
-    pub(in crate::playground) call: Call,
+    pub(crate) call: Call,
     /// The lines logged during that call.
-    pub(in crate::playground) log: Vec<Arc<str>>,
+    pub(crate) log: Vec<Arc<str>>,
     /// The label and colour from `node.show`.
-    pub(in crate::playground) label: Arc<str>,
-    pub(in crate::playground) color: u8,
+    pub(crate) label: Arc<str>,
+    pub(crate) color: u8,
     /// The latest report of its term, role and votes.
     #[serde(skip)]
-    pub(in crate::playground) status: Option<Status>,
+    pub(crate) status: Option<Status>,
     setup: Option<Setup>,
     /// A breach of Maelstrom's protocol that has stopped the server.
     #[serde(skip)]
@@ -38,7 +38,7 @@ fn serialize_identity<S: Serializer>(process: &Process, serializer: S) -> Result
 
 /// A handler and its argument, whose body or name is JSON.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) enum Call {
+pub(crate) enum Call {
     Init,
     OnMessage(NodeId, Arc<str>),
     OnTimer(Arc<str>),
@@ -50,14 +50,14 @@ pub(in crate::playground) enum Call {
 
 impl Call {
     /// Returns the quoted `type` of the argument, if that is a message with one.
-    pub(in crate::playground) fn message_type(&self) -> Option<String> {
+    pub(crate) fn message_type(&self) -> Option<String> {
         let (Self::OnMessage(_, body) | Self::Setup(body)) = self else { return None };
         let body: serde_json::Value = serde_json::from_str(body).ok()?;
         Some(format!("“{}”", abbreviate(body["type"].as_str()?, 40)))
     }
 
     /// Returns the handler's name. A compiled program has none, so this names its kind of input.
-    pub(in crate::playground) const fn handler(&self, is_binary: bool) -> &'static str {
+    pub(crate) const fn handler(&self, is_binary: bool) -> &'static str {
         match (self, is_binary) {
             (Self::Init, false) => "init",
             (Self::Init, true) => "main",
@@ -74,7 +74,7 @@ fn read_clock(fx: &mut Effects<'_, PlaygroundNode>) -> ClockReading {
 }
 
 impl Server {
-    pub(in crate::playground) fn boot(
+    pub(crate) fn boot(
         stored: Option<&str>,
         retained_bytes: usize,
         fx: &mut Effects<'_, PlaygroundNode>,
@@ -116,11 +116,7 @@ impl Server {
         server
     }
 
-    pub(in crate::playground) fn handle(
-        &mut self,
-        input: Input<PlaygroundNode>,
-        fx: &mut Effects<'_, PlaygroundNode>,
-    ) {
+    pub(crate) fn handle(&mut self, input: Input<PlaygroundNode>, fx: &mut Effects<'_, PlaygroundNode>) {
         if self.failure().is_some() {
             return;
         }
@@ -144,7 +140,7 @@ impl Server {
     }
 
     /// Returns the failure that has stopped the program, if any.
-    pub(in crate::playground) fn failure(&self) -> Option<&Failure> {
+    pub(crate) fn failure(&self) -> Option<&Failure> {
         self.process.failure().or(self.breach.as_ref())
     }
 

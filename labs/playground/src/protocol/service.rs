@@ -24,7 +24,7 @@ type Choose<'a> = &'a mut dyn FnMut(u32) -> u32;
 
 /// The consistency model of a service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) enum ServiceKind {
+pub(crate) enum ServiceKind {
     Sequential,
     Linearizable,
     LastWriteWins,
@@ -34,17 +34,13 @@ impl ServiceKind {
     const ALL: [Self; 3] = [Self::Sequential, Self::Linearizable, Self::LastWriteWins];
 
     /// Returns the id to which programs send requests.
-    pub(in crate::playground) const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         ["seq-kv", "lin-kv", "lww-kv"][self as usize]
     }
 
     /// Returns the services of a run. In a challenge that is meant for them, a binary gets all. Otherwise a program gets
     /// those that it names, because starting any other would change the steps and fingerprints of older links.
-    pub(in crate::playground) fn offered(
-        challenge: Challenge,
-        program: &Program,
-        is_maelstrom: bool,
-    ) -> Vec<Self> {
+    pub(crate) fn offered(challenge: Challenge, program: &Program, is_maelstrom: bool) -> Vec<Self> {
         let is_intended =
             matches!(challenge, Challenge::Counter | Challenge::Kafka | Challenge::Transactions);
         // Services make the other challenges trivial, but Maelstrom always offers them.
@@ -57,18 +53,18 @@ impl ServiceKind {
 
 /// A request that was answered from a value other than the newest. Keys and values are abbreviated JSON, or `∅`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) struct StaleRead {
-    pub(in crate::playground) reader: NodeId,
+pub(crate) struct StaleRead {
+    pub(crate) reader: NodeId,
     /// The type of the request. A `cas` or `write` that changes nothing may use an old value too.
-    pub(in crate::playground) request: Arc<str>,
-    pub(in crate::playground) key: String,
-    pub(in crate::playground) value: String,
-    pub(in crate::playground) newest: String,
+    pub(crate) request: Arc<str>,
+    pub(crate) key: String,
+    pub(crate) value: String,
+    pub(crate) newest: String,
 }
 
 /// A running service.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) struct Service {
+pub(crate) struct Service {
     kind: ServiceKind,
     /// The recent versions, newest first, or the replicas of `lww-kv`. Never empty.
     stores: Vec<Store>,
@@ -77,9 +73,9 @@ pub(in crate::playground) struct Service {
     /// The number of the newest version, which is the lag of every other server.
     version: u32,
     /// The latest stale read, until its server is answered from the newest value of that key.
-    pub(in crate::playground) stale_read: Option<StaleRead>,
-    pub(in crate::playground) requests: u64,
-    pub(in crate::playground) stale_reads: u64,
+    pub(crate) stale_read: Option<StaleRead>,
+    pub(crate) requests: u64,
+    pub(crate) stale_reads: u64,
 }
 
 impl Service {
@@ -115,7 +111,7 @@ impl Service {
     }
 
     /// Returns the newest version, or the merged replicas.
-    pub(in crate::playground) fn newest(&self) -> Store {
+    pub(crate) fn newest(&self) -> Store {
         let mut store = self.stores[0].clone();
         if self.kind == ServiceKind::LastWriteWins {
             self.stores[1..].iter().for_each(|other| store.merge(other));

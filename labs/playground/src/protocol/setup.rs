@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 use super::{Challenge, Message, Params, RaftPart};
 
 /// The sender of these requests. No such client is simulated.
-pub(in crate::playground) const SETUP_CLIENT: &str = "c0";
+pub(crate) const SETUP_CLIENT: &str = "c0";
 /// The time that a program has for each reply, in microseconds. It is Maelstrom's timeout for `init`.
 pub(super) const SETUP_TIMEOUT_US: u64 = 10_000_000;
 /// The number of entries after which a Raft server is asked to take a snapshot.

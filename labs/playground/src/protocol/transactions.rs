@@ -7,19 +7,19 @@ use serde::Serialize;
 use serde_json::Value;
 
 /// The number of registers, and of accesses in the longest transaction.
-pub(in crate::playground) const REGISTER_COUNT: usize = 4;
+pub(crate) const REGISTER_COUNT: usize = 4;
 
 /// The keys that a transaction accesses, in order, each with whether it is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) struct Plan([Option<(u8, bool)>; REGISTER_COUNT]);
+pub(crate) struct Plan([Option<(u8, bool)>; REGISTER_COUNT]);
 
 impl Plan {
-    pub(in crate::playground) fn read_all() -> Self {
+    pub(crate) fn read_all() -> Self {
         Self(std::array::from_fn(|key| Some((key as u8, false))))
     }
 
     /// Reads and writes a register, and then the next one.
-    pub(in crate::playground) fn update(key: u64) -> Self {
+    pub(crate) fn update(key: u64) -> Self {
         let key = |index| ((key + index as u64 / 2) % REGISTER_COUNT as u64) as u8;
         Self(std::array::from_fn(|index| Some((key(index), index % 2 == 1))))
     }
@@ -34,7 +34,7 @@ impl Plan {
     }
 
     /// Returns the accesses of the request. A written value is the `msg_id` followed by the access's index.
-    pub(in crate::playground) fn request(self, msg_id: u64) -> Vec<Access> {
+    pub(crate) fn request(self, msg_id: u64) -> Vec<Access> {
         let values = 10 * msg_id as i64..;
         let access = |((key, is_write), value): ((u8, bool), i64)| Access {
             is_write,
@@ -87,7 +87,7 @@ impl fmt::Display for Plan {
 
 /// Accesses with their values.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(in crate::playground) struct Accesses(pub(in crate::playground) Vec<Access>);
+pub(crate) struct Accesses(pub(crate) Vec<Access>);
 
 impl fmt::Display for Accesses {
     /// Formats the accesses as in `r(0)=∅ w(1)=21`.

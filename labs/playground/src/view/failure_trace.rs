@@ -6,16 +6,16 @@
 mod anomalies;
 mod raft;
 
-use faultscope_framework::lab::failure_trace::{FailureTrace, TracedStep};
-use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::failure_trace::{FailureTrace, TracedStep};
+use faultscope_lab::linearizability::{CallOutcome, KeyHistories};
+use faultscope_lab::prelude::*;
 use faultscope_sim::MonitorStatus;
 
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
 use super::{describe_answer, describe_message};
-use crate::playground::properties::monotonic::Progress;
-use crate::playground::protocol::{Answer, Challenge, Note, Operation, abbreviate, is_same_json, message_id};
-use crate::playground::strings::{self, property};
+use crate::properties::monotonic::Progress;
+use crate::protocol::{Answer, Challenge, Note, Operation, abbreviate, is_same_json, message_id};
+use crate::strings::{self, property};
 
 /// The maximum number of crashes listed.
 const MAX_CRASHES: usize = 3;
@@ -23,9 +23,7 @@ const MAX_CRASHES: usize = 3;
 const MAX_STALE_READS: usize = 3;
 
 /// Returns the function that traces a challenge's failures.
-pub(in crate::playground) const fn failure_tracer(
-    challenge: Challenge,
-) -> fn(&Run, &Property, u64, Lang) -> FailureTrace {
+pub(crate) const fn failure_tracer(challenge: Challenge) -> fn(&Run, &Property, u64, Lang) -> FailureTrace {
     // Tries these methods of `Tracer` in order, before those for every challenge.
     macro_rules! with {
         ($($own:ident),*) => {

@@ -1,10 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::reports::{status_of, voters};
-use crate::playground::Node;
-use crate::playground::protocol::{Challenge, PlaygroundNode, parse_for_display};
+use crate::Node;
+use crate::protocol::{Challenge, PlaygroundNode, parse_for_display};
 
 /// Returns whether a node has the JavaScript API, and so a label and a state.
 fn runs_javascript(node: Node<'_>) -> bool {

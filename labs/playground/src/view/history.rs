@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::operation_cost::OperationCost;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::operation_cost::OperationCost;
+use faultscope_lab::prelude::*;
 
 use super::reports::Reports;
-use crate::playground::protocol::go_log::without_timestamp;
-use crate::playground::protocol::{Answer, Challenge, Note, Operation, PlaygroundNode, Reply};
-use crate::playground::{Step, World};
+use crate::protocol::go_log::without_timestamp;
+use crate::protocol::{Answer, Challenge, Note, Operation, PlaygroundNode, Reply};
+use crate::{Step, World};
 
 /// The clients' view of the run.
 #[derive(Clone, Default)]
-pub(in crate::playground) struct Observations {
+pub(crate) struct Observations {
     pub(super) cost: OperationCost,
     /// Each server's latest reply, excluding acknowledgements of broadcasts and additions. In the Raft challenge, it
     /// is each client's instead.

@@ -1,11 +1,11 @@
 //! Draws what a server holds: its `node.state` or, if that cannot be seen, the messages that it has confirmed.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::LINE_HEIGHT;
 use super::history::Observations;
-use crate::playground::protocol::{PlaygroundNode, abbreviate, parse_for_display};
-use crate::playground::{Node, strings};
+use crate::protocol::{PlaygroundNode, abbreviate, parse_for_display};
+use crate::{Node, strings};
 
 /// The largest state that is parsed for every frame, in bytes of JSON.
 const MAX_STATE_BYTES: usize = 32 << 10;

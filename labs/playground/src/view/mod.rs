@@ -12,7 +12,8 @@ mod services;
 mod transcript;
 
 use faultscope_core::Message as _;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram;
 
 pub(super) use self::failure_trace::failure_tracer;
 use self::fields::{cheap_state, state};
@@ -23,7 +24,6 @@ use super::protocol::{
     Answer, Challenge, Message, Operation, Params, PlaygroundNode, Reply, Request, abbreviate, parse_body,
 };
 use super::{Node, World, strings};
-use crate::raft_diagram;
 
 /// The longest payload shown on a message, in characters.
 const MAX_PAYLOAD_CHARS: usize = 14;

@@ -3,7 +3,10 @@
 
 mod messages;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram::{
+    self, Cluster, Electorate, Log, Remark, Role, Server, Table, Tally, strings as shared,
+};
 
 use self::messages::NOT_LEADER_CODE;
 pub(super) use self::messages::message_style;
@@ -11,14 +14,11 @@ use super::history::Observations;
 use super::reports::{Entry, Record, Reports, Win, status_of, voters};
 use super::servers::draw_log_line;
 use super::{LINE_HEIGHT, describe};
-use crate::playground::protocol::client::MAX_VALUE;
-use crate::playground::protocol::{Answer, Params, PlaygroundNode, RaftPart, abbreviate, parse_for_display};
-use crate::playground::strings::evidence::{in_order, same_entries};
-use crate::playground::strings::{self, property};
-use crate::playground::{Node, World};
-use crate::raft_diagram::{
-    self, Cluster, Electorate, Log, Remark, Role, Server, Table, Tally, strings as shared,
-};
+use crate::protocol::client::MAX_VALUE;
+use crate::protocol::{Answer, Params, PlaygroundNode, RaftPart, abbreviate, parse_for_display};
+use crate::strings::evidence::{in_order, same_entries};
+use crate::strings::{self, property};
+use crate::{Node, World};
 
 /// The most servers that are shown in full. Of more, the discs may be too small for a term, and only some have a row.
 const MAX_DETAILED_SERVERS: usize = 7;

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_sandbox::Role;
 
-use crate::playground::protocol::Note;
-use crate::playground::{Node, Step, World};
+use crate::protocol::Note;
+use crate::{Node, Step, World};
 
 /// The number of entries kept in each list, which exceeds that of any visible log.
 const MAX_ENTRIES: usize = 32;

@@ -1,13 +1,13 @@
 //! Draws the servers, each with its label, what it holds, its latest answer to a client and, for a binary, its
 //! latest log line.
 
-use faultscope_framework::lab::diagram::layout::{CircleLabels, CircleSlot};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::layout::{CircleLabels, CircleSlot};
+use faultscope_lab::prelude::*;
 
 use super::history::Observations;
 use super::{LINE_HEIGHT, describe, holdings};
-use crate::playground::protocol::{PlaygroundNode, abbreviate};
-use crate::playground::{Node, World, strings};
+use crate::protocol::{PlaygroundNode, abbreviate};
+use crate::{Node, World, strings};
 
 /// The largest number of servers on a circle.
 pub(super) const MAX_ON_CIRCLE: usize = 9;

@@ -1,11 +1,11 @@
 //! Draws the services, each with its most recently written keys and its latest stale read.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::LINE_HEIGHT;
-use crate::playground::protocol::service::Service;
-use crate::playground::protocol::{PlaygroundNode, abbreviate};
-use crate::playground::{Node, World, strings};
+use crate::protocol::service::Service;
+use crate::protocol::{PlaygroundNode, abbreviate};
+use crate::{Node, World, strings};
 
 /// Draws the services at the right or the top of `area`, and removes their space from it.
 pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, area: &mut Rect) {

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::linearizability::{HistoryEvent, history_event};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::linearizability::{HistoryEvent, history_event};
+use faultscope_lab::prelude::*;
 
-use crate::playground::Step;
-use crate::playground::properties::kafka::Logs;
-use crate::playground::properties::transactions::Transactions;
-use crate::playground::protocol::service::StaleRead;
-use crate::playground::protocol::{Answer, Message, Note, Request};
+use crate::Step;
+use crate::properties::kafka::Logs;
+use crate::properties::transactions::Transactions;
+use crate::protocol::service::StaleRead;
+use crate::protocol::{Answer, Message, Note, Request};
 
 /// The start of the lines in which the Raft adapter points to a likely mistake.
 const WARNING_PREFIX: &str = "warning: ";

@@ -1,15 +1,16 @@
 //! Tests Maelstrom's conventions: what is valid in the original challenges passes, and real bugs are found.
 
+use faultscope_conformance::open_at_start;
+use faultscope_conformance::open_link;
 use faultscope_framework::analysis::program::FaultLevel::{self, Crashes, Loss, Partitions};
 use faultscope_framework::analysis::program::{
     CheckPlan, DEFAULT_DURATION_US, FailureReport, Measurement, Violation, trials,
 };
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::catalogue;
-use faultscope_labs::playground::LAB;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::StepKind;
 use faultscope_testing::by_tier;
+use lab_playground::LAB;
 use serde_json::Value;
 
 use super::{mutant, spec, task};
@@ -32,7 +33,7 @@ const SYNC: &str = "await call({ type: 'write', key: node.id, value: id })";
 const CAS: &str = "{ type: 'cas', from, to, create_if_not_exists: true }";
 
 fn open(id: &str, source: &str, settings: &str) -> Session {
-    catalogue::open_at_start(&format!("{}{settings}", spec(id, source))).expect("the run should open")
+    open_at_start(&LAB, &format!("{}{settings}", spec(id, source))).expect("the run should open")
 }
 
 fn maelstrom(id: &str, source: &str) -> Session {
@@ -273,7 +274,7 @@ fn a_server_that_stops_answering_is_traced_to_its_last_answer() {
             isLocked ||= msg.body.type === 'broadcast';
         }";
     let run = format!("{};servers=1;conventions=maelstrom", spec("broadcast", source));
-    let mut session = faultscope_labs::open(&run).unwrap();
+    let mut session = open_link(&LAB, &run).unwrap();
     session.advance(300_000_000, 10_000);
     let property = session.properties().iter().find(|property| property.id == "final-reads").unwrap();
     let steps = FailureReport::of_violation(&session, property, Lang::En).unwrap().steps;

@@ -1,9 +1,11 @@
 //! Tests that correct, flawed and broken programs get the right verdicts.
 
 mod conventions;
+mod layout;
 mod monotonic;
 mod mutants;
 mod names;
+mod pacing;
 mod raft;
 mod raft_diagram;
 mod search;
@@ -12,19 +14,33 @@ mod services;
 mod setup;
 mod workloads;
 
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
+
+use faultscope_conformance::open_link;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::program::{
     self, DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun,
 };
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::code_setting;
-use faultscope_framework::lab::coding_task::CodingTask;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::playground::LAB;
+use faultscope_lab::Variant;
+use faultscope_lab::code_setting;
+use faultscope_lab::coding_task::CodingTask;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{MonitorStatus, RunSpec};
 use faultscope_testing::by_tier;
+use lab_playground::LAB;
+
+faultscope_conformance::tests!(lab_playground::LAB, user_programs);
+
+/// Loads a compiled program, and returns its digest.
+fn load_binary(module: &[u8]) -> String {
+    match pin!(faultscope_sandbox::binary::load(module)).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(result) => result.expect("the module should load"),
+        Poll::Pending => panic!("only a browser loads asynchronously"),
+    }
+}
 
 fn task(id: &str) -> &'static CodingTask {
     LAB.variant(id).and_then(Variant::coding_task).expect("the challenge should exist")
@@ -104,7 +120,7 @@ fn shrunk_failure_replays_from_its_link_and_names_the_lost_message() {
     let shrunk = assert_fails("broadcast", task("broadcast").starter, FaultLevel::Loss, "delivered").shrink();
     let message = program::describe_failure(&LAB, "delivered", &shrunk, Lang::En);
     assert!(message.contains("has not returned message"), "{message}");
-    let session = faultscope_labs::open(&faultscope_framework::run::link::encode_link(&shrunk.run)).unwrap();
+    let session = open_link(&LAB, &faultscope_framework::run::link::encode_link(&shrunk.run)).unwrap();
     let delivered = session.properties().iter().find(|property| property.id == "delivered").unwrap();
     assert!(verdict::for_session(&session, delivered).is_violated());
 }
@@ -206,7 +222,7 @@ fn restarts_do_not_reset_the_limit_on_retained_output() {
         export function onMessage() {}";
     let restart = |index| format!(";@{0}crash.n1;@{0}restart.n1", 100_000 + index);
     let restarts: String = (0..340).map(restart).collect();
-    let mut session = faultscope_labs::open(&format!("{}{restarts}", spec("echo", source))).unwrap();
+    let mut session = open_link(&LAB, &format!("{}{restarts}", spec("echo", source))).unwrap();
     session.advance(100_340, 10_000);
     let status = &session.properties().iter().find(|property| property.id == "no-errors").unwrap().status;
     assert!(matches!(status, MonitorStatus::Triggered { at_us: 100_334, .. }), "restart 335 should fail");
@@ -229,7 +245,7 @@ fn module_variables_survive_seeking_and_branching() {
 
     session.apply_action(faultscope_sim::Action::parse("do.c1.generate.n1").unwrap()).unwrap();
     session.advance(3_000_000, 10_000);
-    let replayed = faultscope_labs::open(&session.link()).unwrap();
+    let replayed = open_link(&LAB, &session.link()).unwrap();
     assert_eq!(replayed.world().fingerprint(), session.world().fingerprint());
     assert_eq!(states(&replayed), states(&session));
     assert!(!session.properties().iter().any(faultscope_sim::Property::is_violated));
@@ -248,7 +264,7 @@ fn runs_are_unchanged() {
     ] {
         for (code, expected) in ["starter", "solution"].into_iter().zip(fingerprints) {
             let link = format!("playground:{id};r1;s7;code={code};@700000crash.n1;@900000restart.n1");
-            let mut session = faultscope_labs::open(&link).unwrap();
+            let mut session = open_link(&LAB, &link).unwrap();
             session.advance(2_000_000, 10_000);
             assert_eq!(format!("{:016x}", session.world().fingerprint()), expected, "{link}");
         }
@@ -260,16 +276,24 @@ fn runs_are_unchanged() {
 fn read_shows_what_a_crash_erased() {
     let spec = "playground:broadcast;r1;s2;servers=3;clients=1;think_us=1000000-1000000;update_window=1;\
         @300000crash.n2;@310000restart.n2;@400000do.c1.read.n2";
-    let session = crate::testing::session_at(spec, 600_000);
-    crate::testing::assert_shows(&session, faultscope_core::NodeId::server(2), "read: lacks 2");
+    let session = faultscope_conformance::testing::session_at(&LAB, spec, 600_000);
+    faultscope_conformance::testing::assert_shows(
+        &session,
+        faultscope_core::NodeId::server(2),
+        "read: lacks 2",
+    );
 }
 
 #[test]
 fn diagram_shows_each_servers_state() {
     let spec = "playground:broadcast;r1;s2;servers=3;clients=1;think_us=1000000-1000000;update_window=1;\
         @300000crash.n2;@310000restart.n2";
-    let session = crate::testing::session_at(spec, 400_000);
+    let session = faultscope_conformance::testing::session_at(&LAB, spec, 400_000);
     for (server, label) in [(1, "messages (1)"), (1, "2"), (2, "messages = []")] {
-        crate::testing::assert_shows(&session, faultscope_core::NodeId::server(server), label);
+        faultscope_conformance::testing::assert_shows(
+            &session,
+            faultscope_core::NodeId::server(server),
+            label,
+        );
     }
 }

@@ -1,11 +1,12 @@
 //! Tests that the fault levels find classic bugs and shortcuts, and accept slow but correct programs.
 
+use faultscope_conformance::open_link;
 use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
 use faultscope_framework::analysis::program::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::playground::LAB;
+use faultscope_lab::i18n::Lang;
 use faultscope_testing::by_tier;
+use lab_playground::LAB;
 
 use super::{assert_fails, assert_passes, check, mutant, spec, task};
 
@@ -200,7 +201,7 @@ fn applied_values_must_agree_but_for_the_order_of_fields() {
 
 #[test]
 fn pass_names_the_harder_levels_as_not_tried() {
-    let session = faultscope_labs::open("playground:echo").unwrap();
+    let session = open_link(&LAB, "playground:echo").unwrap();
     let [tried, not_tried] =
         CheckPlan::new(session.variant(), session.settings()).describe_coverage(&[Loss], Lang::En);
     assert!(tried.contains("late") && !tried.contains("partitions"), "{tried}");

@@ -1,24 +1,23 @@
 //! Tests that all text about a binary's run uses the ids that the program sees.
 
+use faultscope_conformance::open_link;
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::explain::CauseSearch;
 use faultscope_framework::analysis::program::FailureReport;
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::spacetime::{self, SpacetimeOptions, TimeWindow};
 use faultscope_framework::render::{diagram, export};
-use faultscope_labs::catalogue::binary;
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_scene::{Scene, Shape};
 use faultscope_testing::modules::{self, Behavior};
+use lab_playground::LAB;
 
 use super::*;
 
 const UNTIL_US: u64 = 200_000;
 
 fn open(variant: &str, behavior: Behavior, fields: &str) -> Session {
-    let code = code_setting::encode_binary(
-        &binary::load_blocking(modules::go(behavior), None).expect("the module should load"),
-    );
-    let mut session = faultscope_labs::open(&format!("playground:{variant};r1;s1;code={code};{fields}"))
+    let code = code_setting::encode_binary(&load_binary(&modules::go(behavior)));
+    let mut session = open_link(&LAB, &format!("playground:{variant};r1;s1;code={code};{fields}"))
         .expect("the run should open");
     session.advance(UNTIL_US, 1_000);
     session
@@ -119,7 +118,7 @@ fn a_failures_message_and_steps_use_the_programs_ids() {
 fn what_the_program_wrote_is_not_renamed() {
     let source = "export function onMessage() {}
         export function init(node) { node.log('n2 c1'); node.send('lin-kv', { type: 'read', key: 'n2' }); }";
-    let mut session = faultscope_labs::open(&format!("{};servers=1", spec("g-counter", source))).unwrap();
+    let mut session = open_link(&LAB, &format!("{};servers=1", spec("g-counter", source))).unwrap();
     session.advance(UNTIL_US, 100);
     let log = written(|out| export::shiviz(&session, session.len(), Lang::En, out));
     for part in ["“n2 c1”", r#""key":"n2""#, "from lin-kv"] {

@@ -1,14 +1,15 @@
 //! Tests the Raft challenge with the JavaScript solution and its mutants.
 
+use faultscope_conformance::open_link;
 use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
 use faultscope_framework::analysis::program::{
     CheckPlan, DEFAULT_DURATION_US, DEFAULT_SEEDS, FailureReport, FaultLevel, trials,
 };
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::link::encode_link;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::playground::LAB;
+use faultscope_lab::i18n::Lang;
 use faultscope_testing::by_tier;
+use lab_playground::LAB;
 
 use super::{check, mutant, spec, task};
 
@@ -55,7 +56,7 @@ const BUGS: [(&str, &str, FaultLevel, u64, &str); 11] = [
 ];
 
 fn open(source: &str, settings: &str) -> Session {
-    faultscope_labs::open(&format!("{};{settings}", spec("raft", source))).expect("the run should open")
+    open_link(&LAB, &format!("{};{settings}", spec("raft", source))).expect("the run should open")
 }
 
 /// Returns the first property that a part's check finds violated, if any. Every other run must be decided.
@@ -100,7 +101,7 @@ fn two_leaders_are_traced_to_the_server_that_voted_twice() {
         count(&format!("the vote of {voter}")) > 0 && count(&format!("{voter} crashes")) > 0,
         "{steps:#?}"
     );
-    let replayed = faultscope_labs::open(&encode_link(&shrunk.run)).unwrap();
+    let replayed = open_link(&LAB, &encode_link(&shrunk.run)).unwrap();
     assert!(replayed.properties().iter().any(|it| it.id == property && it.is_violated()));
     assert_eq!(shrunk.run.cursor, steps.last().map(|step| step.number));
 }

@@ -1,16 +1,17 @@
 //! Compares the Raft challenge's diagram with what the servers report.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::Tint;
-use faultscope_framework::render::export;
-use faultscope_scene::{ColorToken, Shape};
-use serde_json::Value;
-
-use super::*;
-use crate::testing::{
+use faultscope_conformance::testing::{
     any_contains, assert_shows, diagram_at, marks_of, node_labels, session_at, state_of, texts_at,
     visit_forwards_and_backwards,
 };
+use faultscope_core::NodeId;
+use faultscope_framework::render::export;
+use faultscope_lab::diagram::Tint;
+use faultscope_scene::{ColorToken, Shape};
+use lab_playground::LAB;
+use serde_json::Value;
+
+use super::*;
 
 const N1: NodeId = NodeId::server(1);
 const N2: NodeId = NodeId::server(2);
@@ -37,7 +38,7 @@ fn red_marks(session: &Session, id: NodeId) -> usize {
 #[test]
 fn roles_terms_and_lag_match_the_programs_state() {
     let mut lagging = 0;
-    visit_forwards_and_backwards(PARTITION, 5_500_000, |session| {
+    visit_forwards_and_backwards(&LAB, PARTITION, 5_500_000, |session| {
         let state = |id| state_of(session, id)["state"].clone();
         let applied = |id| state(id)["commitIndex"].as_u64().unwrap();
         for id in [N1, N2, N3] {
@@ -62,7 +63,7 @@ fn lag_of_one_entry_is_named_once_it_outlasts_a_heartbeat() {
     let spec = scripted(
         "node.applied(1, 'k0=4 #7'); if (node.id !== 'n2') node.applied(2, { op: 'a long value' });",
     );
-    let mut session = session_at(&spec, 0);
+    let mut session = session_at(&LAB, &spec, 0);
     session.advance(100_000, 100);
     assert_shows(&session, N2, "k0=4");
     assert_shows(&session, N1, r#"{"op":"a…"#);
@@ -75,7 +76,8 @@ fn lag_of_one_entry_is_named_once_it_outlasts_a_heartbeat() {
 #[test]
 fn restart_leaves_only_the_snapshot() {
     let body = "node.restored(10); if (!node.stored) node.applied(11, 'k0? #1'); node.persist(true);";
-    let mut session = session_at(&format!("{};@100000crash.n1;@200000restart.n1", scripted(body)), 50_000);
+    let mut session =
+        session_at(&LAB, &format!("{};@100000crash.n1;@200000restart.n1", scripted(body)), 50_000);
     assert_shows(&session, N1, "k0?");
     session.advance(400_000, 100);
     let labels = node_labels(&session, N1);
@@ -86,7 +88,7 @@ fn restart_leaves_only_the_snapshot() {
 fn large_cluster_names_its_leader_and_the_lagging_server() {
     let body = "node.report({ term: 7, role: node.id === 'n20' ? 'leader' : 'follower' });
         for (let index = 1; index <= (node.id === 'n13' ? 10 : 60); index++) node.applied(index, 'no-op');";
-    let texts = texts_at(&session_at(&format!("{};servers=25", scripted(body)), 400_000), PHONE);
+    let texts = texts_at(&session_at(&LAB, &format!("{};servers=25", scripted(body)), 400_000), PHONE);
     for text in ["n20: leads term 7", "n13: 50 behind"] {
         assert!(any_contains(&texts, text), "{text} in {texts:?}");
     }
@@ -95,7 +97,7 @@ fn large_cluster_names_its_leader_and_the_lagging_server() {
 #[test]
 fn candidate_has_a_seat_for_each_vote() {
     let body = "if (node.id === 'n1') node.report({ term: 2, role: 'candidate', votes: ['n4', 'n1'] });";
-    let session = session_at(&format!("{};servers=5", scripted(body)), 1_000);
+    let session = session_at(&LAB, &format!("{};servers=5", scripted(body)), 1_000);
     assert_shows(&session, N1, "Candidate");
     let labels = node_labels(&session, N1);
     assert_eq!(labels.iter().filter(|label| *label == "n4").count(), 1);
@@ -105,7 +107,7 @@ fn candidate_has_a_seat_for_each_vote() {
 #[test]
 fn violations_are_marked_on_the_responsible_servers() {
     let body = "if (node.id !== 'n3') node.report({ term: 1, role: 'leader', votes: [node.id, 'n3'] });";
-    let session = session_at(&scripted(body), 50_000);
+    let session = session_at(&LAB, &scripted(body), 50_000);
     for (id, text) in [(N1, "both won term 1"), (N2, "both won term 1"), (N3, "voted twice")] {
         assert!(any_contains(&node_labels(&session, id), text), "{:?}", node_labels(&session, id));
     }
@@ -116,7 +118,7 @@ fn violations_are_marked_on_the_responsible_servers() {
         ("node.id === 'n3' && index > 1 ? index + 1 : index, 'a'", "applied 3, not 2"),
     ] {
         let body = format!("for (let index = 1; index <= 22; index++) node.applied({entry});");
-        let session = session_at(&scripted(&body), 50_000);
+        let session = session_at(&LAB, &scripted(&body), 50_000);
         assert!(any_contains(&node_labels(&session, N3), text), "{:?}", node_labels(&session, N3));
         assert_eq!([N1, N2, N3].map(|id| red_marks(&session, id)), [0, 0, 1], "{text}");
     }
@@ -125,7 +127,7 @@ fn violations_are_marked_on_the_responsible_servers() {
 #[test]
 fn crashed_and_failed_servers_do_not_lead() {
     let body = "node.report({ term: 3, role: node.id === 'n1' ? 'leader' : 'follower' }); if (node.id === 'n2') throw 1;";
-    let session = session_at(&format!("{};@1000crash.n1", scripted(body)), 2_000);
+    let session = session_at(&LAB, &format!("{};@1000crash.n1", scripted(body)), 2_000);
     assert_shows(&session, N1, "Crashed");
     assert_shows(&session, N1, "term 3");
     assert!(any_contains(&node_labels(&session, N2), "program error"));
@@ -135,10 +137,10 @@ fn crashed_and_failed_servers_do_not_lead() {
 fn rpcs_have_their_own_names_and_hide_fields_with_an_underscore() {
     let body =
         "if (node.id === 'n1') node.send('n2', { type: 'AskVoteReply', _gob: 'AAAA', Term: 2, Ok: true });";
-    let session = session_at(&scripted(body), 3_000);
+    let session = session_at(&LAB, &scripted(body), 3_000);
     let texts = texts_at(&session, (736.0, 567.0));
     assert!(any_contains(&texts, "AskVoteReply") && any_contains(&texts, "granted"), "{texts:?}");
-    let session = session_at(&scripted(body), 50_000);
+    let session = session_at(&LAB, &scripted(body), 50_000);
     let mut events = Vec::new();
     export::events(&session, session.step(), &mut events).unwrap();
     let mut shown = String::from_utf8(events).unwrap();
@@ -153,6 +155,6 @@ fn rpcs_have_their_own_names_and_hide_fields_with_an_underscore() {
 #[test]
 fn an_entry_has_the_colour_of_the_term_that_created_it() {
     let body = "node.report({ term: 4, role: 'follower' }); node.applied(1, 'k0=1 #5 (term 1)');";
-    let scene = diagram_at(&session_at(&scripted(body), 1_000), PHONE);
+    let scene = diagram_at(&session_at(&LAB, &scripted(body), 1_000), PHONE);
     assert!(marks_of(&scene, N1).any(|mark| mark.style.fill == Some(Tint::Epoch(1).fill())));
 }

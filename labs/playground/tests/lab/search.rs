@@ -1,9 +1,11 @@
 //! Tests that the search varies what it may, and finds bugs in programs that differ from the solutions.
 
+use faultscope_conformance::open_link;
 use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
 use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, trials};
 use faultscope_framework::run::link::encode_link;
 use faultscope_testing::by_tier;
+use lab_playground::LAB;
 
 use super::conventions::find;
 use super::workloads::open;
@@ -26,7 +28,7 @@ fn raft() -> String {
 
 /// Returns the distinct numbers of servers in the runs of a level.
 fn sizes(link: &str, level: FaultLevel) -> Vec<String> {
-    let trial = trials(&faultscope_labs::open(link).expect("a valid link"), DEFAULT_DURATION_US);
+    let trial = trials(&open_link(&LAB, link).expect("a valid link"), DEFAULT_DURATION_US);
     let size = |seed| trial(level, seed).settings.get("servers").expect("a size").to_string();
     let mut sizes: Vec<String> = (0..DEFAULT_SEEDS).map(size).collect();
     sizes.sort();
@@ -56,7 +58,7 @@ fn failure_with_varied_settings_replays_from_its_link() {
     let source = "export function init(node) { if (node.nodeIds.length > 3) throw new Error('too many'); }
         export function onMessage(node, msg) { node.reply(msg, { type: 'generate_ok', id: node.random() }); }";
     let shrunk = assert_fails("unique-ids", source, Loss, "no-errors").shrink();
-    let session = faultscope_labs::open(&encode_link(&shrunk.run)).unwrap();
+    let session = open_link(&LAB, &encode_link(&shrunk.run)).unwrap();
     assert!(session.properties().iter().any(faultscope_sim::Property::is_violated));
 }
 

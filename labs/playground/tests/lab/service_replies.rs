@@ -1,5 +1,7 @@
 //! Tests what each service replies to scripted requests.
 
+use faultscope_conformance::open_link;
+use lab_playground::LAB;
 use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
@@ -26,7 +28,7 @@ fn results(service: &str, servers: u16, first: &str, others: &str) -> Vec<Vec<Va
     );
     let latency_us = if servers == 1 { "400000-500000" } else { "1000-2000" };
     let link = format!("{};servers={servers};clients=0;latency_us={latency_us}", spec("g-counter", &source));
-    let mut session = faultscope_labs::open(&link).expect("the run should open");
+    let mut session = open_link(&LAB, &link).expect("the run should open");
     session.advance(100_000_000, 10_000);
     let states = session.world().servers().map(|node| session.variant().state(node));
     states.map(|state| state["state"].as_array().unwrap_or_else(|| panic!("{state:?}")).clone()).collect()

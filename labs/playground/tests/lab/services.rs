@@ -1,7 +1,9 @@
 //! Tests the key-value services from a program's point of view.
 
+use faultscope_conformance::open_link;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::program::FailureReport;
+use lab_playground::LAB;
 
 use super::names::diagram_text;
 use super::*;
@@ -26,7 +28,7 @@ export async function onMessage(node, msg) {
 }";
 
 fn open(source: &str, fields: &str) -> Session {
-    faultscope_labs::open(&format!("{}{fields}", spec("g-counter", source))).expect("the run should open")
+    open_link(&LAB, &format!("{}{fields}", spec("g-counter", source))).expect("the run should open")
 }
 
 /// Returns the number of messages to or from a service that a run has lost, other than at a crashed server.

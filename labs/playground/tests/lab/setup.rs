@@ -1,11 +1,11 @@
 //! Tests the requests that a compiled program gets first, and what happens if it does not answer them.
 
+use faultscope_conformance::open_at_start;
 use faultscope_framework::analysis::program::{FaultLevel, describe_failure};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::catalogue;
-use faultscope_labs::playground::LAB;
+use faultscope_lab::i18n::Lang;
 use faultscope_testing::modules;
+use lab_playground::LAB;
 
 use super::conventions::{find, remarks};
 
@@ -19,8 +19,8 @@ fn open(variant: &str, messages: &[(&str, &str)], actions: &str) -> Session {
         format!(r#"{{"src":"{src}","dest":"{dest}","body":{{{fields}}}}}"#)
     };
     let module = modules::scripted(&messages.iter().map(line).collect::<Vec<_>>());
-    let digest = catalogue::binary::load_blocking(module, None).expect("the module should load");
-    catalogue::open_at_start(&format!("playground:{variant};r1;s1;code=wasm+{digest};servers=1{actions}"))
+    let digest = crate::load_binary(&module);
+    open_at_start(&LAB, &format!("playground:{variant};r1;s1;code=wasm+{digest};servers=1{actions}"))
         .expect("the run should open")
 }
 

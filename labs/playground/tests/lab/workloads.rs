@@ -1,12 +1,13 @@
 //! Tests that the log and transaction challenges find each anomaly, and accept unusual but correct programs.
 
+use faultscope_conformance::open_at_start;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, FaultLevel};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::playground::LAB;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::MonitorStatus;
 use faultscope_testing::by_tier;
+use lab_playground::LAB;
 
 use super::{assert_fails, mutant, spec, task};
 
@@ -49,8 +50,7 @@ fn local_log(old: &str, new: &str) -> String {
 }
 
 pub(super) fn open(id: &str, source: &str, settings: &str) -> Session {
-    faultscope_labs::catalogue::open_at_start(&format!("{};{settings}", spec(id, source)))
-        .expect("the run should open")
+    open_at_start(&LAB, &format!("{};{settings}", spec(id, source))).expect("the run should open")
 }
 
 /// Returns the property that a run of this level violates.

@@ -1,13 +1,13 @@
 //! Counts the records that the consumer group processed in a run, and those that it processed more than once.
 
-use faultscope_framework::lab::impact::ImpactCount;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::impact::ImpactCount;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Note, Params, TopicPartition};
 
-use crate::queue::{Step, World, query, strings};
+use crate::{Step, World, query, strings};
 
 #[derive(Default)]
-pub(in crate::queue) struct QueueImpactMeter {
+pub(crate) struct QueueImpactMeter {
     processed: PersistentSet<(TopicPartition, u64)>,
     repeated: PersistentSet<(TopicPartition, u64)>,
 }

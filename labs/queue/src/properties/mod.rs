@@ -4,7 +4,7 @@ pub(super) mod impact;
 pub(super) mod record_tracker;
 mod skipped_records;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Message, Note, Queue, RecordId, Reply, TopicPartition, TransactionState};
 
 use self::record_tracker::{LastStableOffsetCursor, RequiredRecords, acknowledged};

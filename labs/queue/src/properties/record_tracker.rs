@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Log, Message, Note, ProduceResult, Record, RecordId, TopicPartition};
 
-use crate::queue::{Step, World, query};
+use crate::{Step, World, query};
 
 /// A cursor that yields each record once, as the last stable offset passes it.
 #[derive(Clone, Default, Hash)]
@@ -57,9 +57,7 @@ fn advanced_partitions(step: Step<'_>) -> impl Iterator<Item = (TopicPartition, 
 }
 
 /// Returns the records acknowledged in this step as `(partition, offset, client, ID)`.
-pub(in crate::queue) fn acknowledged(
-    step: Step<'_>,
-) -> impl Iterator<Item = (TopicPartition, u64, NodeId, RecordId)> {
+pub(crate) fn acknowledged(step: Step<'_>) -> impl Iterator<Item = (TopicPartition, u64, NodeId, RecordId)> {
     step.sent().filter_map(|sent| match *sent.body {
         Message::ProduceResponse { partition, stamp, result: ProduceResult::Stored(offset), .. } => {
             Some((partition, offset, sent.to, stamp))

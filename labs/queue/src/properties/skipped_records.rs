@@ -1,10 +1,10 @@
 //! The monitor of `none-skipped`: the consumer group processes every record of a partition.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Command, Note, Queue, Stable, TopicPartition};
 
-use crate::queue::strings::{self, evidence};
-use crate::queue::{Node, Step, World, query};
+use crate::strings::{self, evidence};
+use crate::{Node, Step, World, query};
 
 /// The group's progress, and the records that it has left behind.
 #[derive(Clone, Default, Hash)]

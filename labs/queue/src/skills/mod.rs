@@ -9,7 +9,8 @@ use faultscope_protocol::queue::{Note, Queue, Replica};
 
 type Simulation = faultscope_practice::Simulation<Queue>;
 
-pub(crate) const SKILLS: &[Skill] = &[high_watermark::SKILL, consumer_crash::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[high_watermark::SKILL, consumer_crash::SKILL];
 
 const LEADER: NodeId = NodeId::server(2);
 const CONSUMER: NodeId = NodeId::client(2);

@@ -1,3 +1,3 @@
-//! The strings of `queue.i18n`.
+//! The strings of `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/queue/queue.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

@@ -1,11 +1,11 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::LogCell;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::appearance::LogCell;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Broker, Controller, Log, Replica, TransactionState};
 
 use super::{record_state, replica_logs};
-use crate::queue::{Node, World, query, strings};
+use crate::{Node, World, query, strings};
 
 /// Summarises the least healthy partition.
 pub(super) fn controller_appearance(controller: &Controller, lang: Lang) -> NodeAppearance {

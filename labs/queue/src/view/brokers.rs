@@ -1,14 +1,14 @@
 //! The brokers, each with a row per partition. The leader's row also shows offsets, the high watermark and the
 //! consumer group's position. Where rows are too low for those labels, a column of figures follows the logs.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Log, Params, Replica, TopicPartition};
 use faultscope_sim::EvidenceKey;
 
 use super::history::QueueHistory;
 use super::{record_chip, record_state, replica_logs};
-use crate::queue::strings::{self, evidence, setting};
-use crate::queue::{World, query};
+use crate::strings::{self, evidence, setting};
+use crate::{World, query};
 
 /// The height of a row of labels, in pixels.
 const LABEL_HEIGHT: f64 = 13.5;

@@ -1,12 +1,12 @@
 //! The producers, with their unacknowledged and acknowledged records, and the consumers, with their results.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
 
 use super::history::{ProcessedRecord, QueueHistory, Receipt};
 use super::{partition_tint, record_chip, work_progress};
-use crate::queue::strings::{self, timer_name};
-use crate::queue::{Node, World, query};
+use crate::strings::{self, timer_name};
+use crate::{Node, World, query};
 
 /// The height of a row of chips with its caption, in pixels.
 const CAPTIONED_ROW_HEIGHT: f64 = 38.0;

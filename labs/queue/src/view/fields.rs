@@ -1,12 +1,12 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{
     Broker, Consumer, Controller, Log, Partition, Producer, Queue, Replica, Stable,
 };
 
-use crate::queue::query::unflushed;
-use crate::queue::{Node, strings};
+use crate::query::unflushed;
+use crate::{Node, strings};
 
 /// Returns a node's state as JSON, or its durable state if it is down.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

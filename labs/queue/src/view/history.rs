@@ -1,12 +1,12 @@
 //! The history that the log diagram needs: recently acknowledged, lost and processed records.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{
     Command, Message, Note, ProduceResult, Queue, Record, Reply, TopicPartition,
 };
 
-use crate::queue::properties::record_tracker;
-use crate::queue::{Node, Step, World, query};
+use crate::properties::record_tracker;
+use crate::{Node, Step, World, query};
 
 /// The number of acknowledged records that are checked against a new leader's log.
 const MAX_ACKNOWLEDGED: usize = 48;
@@ -53,7 +53,7 @@ pub(super) struct ProcessedRecord {
 
 /// The recently acknowledged, lost and processed records. Each list is ordered oldest first.
 #[derive(Clone, Default)]
-pub(in crate::queue) struct QueueHistory {
+pub(crate) struct QueueHistory {
     pub(super) acknowledged: Vec<AcknowledgedRecord>,
     /// The acknowledged records that a later leader lacked.
     pub(super) lost: Vec<AcknowledgedRecord>,

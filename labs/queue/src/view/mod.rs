@@ -8,7 +8,7 @@ mod clients;
 mod fields;
 pub(super) mod history;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{
     BROKER, CONSUMER, CONTROLLER, Command, Log, Message, PRODUCER, Params, Phase, ProduceResult, Queue,
     Record, RecordKind, Stable, TopicPartition,

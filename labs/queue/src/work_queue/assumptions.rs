@@ -1,11 +1,11 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::MAX_COUNT;
 use super::model::{WORKLOAD_COUNT, WorkQueueModel};
 use super::strings::{self, setting};
-use crate::queue::strings::DISKS_KEEP;
+use crate::strings::DISKS_KEEP;
 
 pub(super) const ASSUMPTIONS: Assumptions =
     Assumptions { faults: &FaultKind::CRASH_RECOVERY, max_down_percent: 100, other: &[DISKS_KEEP] };

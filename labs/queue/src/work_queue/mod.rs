@@ -7,7 +7,7 @@ mod query;
 pub(super) mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{Rule, WorkQueueNode};
 
 use self::assumptions::{ASSUMPTIONS, TIMELY_CONFIRMS};

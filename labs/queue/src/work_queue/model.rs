@@ -1,14 +1,14 @@
 //! The model: settings, cluster, commands and workload.
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::with_presets;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::with_presets;
 use faultscope_protocol::queue::work_queue::{BROKER, Command, Params, Rule, WORKER, WorkQueueNode};
 
 use super::properties::all;
 use super::strings::{command, setting, stall};
 use super::{MAX_VALUE, World};
 
-pub(in crate::queue) struct WorkQueueModel {
+pub(crate) struct WorkQueueModel {
     pub(super) setting_constraints: &'static [SettingConstraint],
 }
 

@@ -1,13 +1,13 @@
 //! Properties of the work queue, checked against global state after every step.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::RecordId;
 use faultscope_protocol::queue::work_queue::{BROKER, Message, Note, Rule, WorkQueueNode};
 
 use super::query::queued_messages;
 use super::strings::setting;
 use super::{Step, World};
-use crate::queue::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let uses_confirms = !settings.disabled_rules().any(|rule| rule == Rule::Confirm.id());

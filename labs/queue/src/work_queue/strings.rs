@@ -2,4 +2,4 @@
 
 use faultscope_protocol::queue::work_queue::{Command, Message, Note, Params, Reply};
 
-include!(concat!(env!("OUT_DIR"), "/queue/work_queue/work_queue.rs"));
+include!(concat!(env!("OUT_DIR"), "/work_queue/work_queue.rs"));

@@ -7,7 +7,7 @@
     acknowledgements.
   sources: [https://www.rabbitmq.com/docs/confirms, measured]
   model: Does the same.
-  tests: [conformance/real_systems.rs::redeliveries_match_measurements]
+  tests: [labs/queue/tests/lab/real_systems.rs::redeliveries_match_measurements]
   difference: There is one broker, and there are no negative acknowledgements.
 
 - items: ['preset RabbitMQ 3.10.8, quorum, delivery-limit=3', setting delivery_limit, lesson poison-message]
@@ -20,7 +20,7 @@
     - https://github.com/rabbitmq/rabbitmq-server/blob/v4.0.0/deps/rabbit/src/rabbit_quorum_queue.erl
     - measured
   model: Counts deliveries too.
-  tests: [conformance/real_systems.rs::redeliveries_match_measurements]
+  tests: [labs/queue/tests/lab/real_systems.rs::redeliveries_match_measurements]
   difference: The queue is not replicated.
 
 - items:
@@ -37,7 +37,7 @@
     - https://github.com/rabbitmq/rabbitmq-server/blob/v3.10.8/deps/rabbit/src/rabbit_amqqueue_process.erl
     - measured
   model: Writes unconfirmed messages only after the idle time.
-  tests: [labs/queue/experiments.rs::restart_durability_matches_measurements]
+  tests: [labs/queue/tests/lab/experiments.rs::restart_durability_matches_measurements]
   difference: RabbitMQ also writes after 32,768 changes.
 
 - items: ['preset NATS 2.9.10, WorkQueuePolicy', setting duplicates_us]
@@ -46,7 +46,7 @@
     Remembers message IDs for 2 minutes by default. After a restart, it had forgotten those of consumed messages.
   sources: [https://docs.nats.io/using-nats/developer/develop_jetstream/model_deep_dive, measured]
   model: Rebuilds its IDs from the messages that are still stored.
-  tests: [labs/queue/experiments.rs::restart_durability_matches_measurements]
+  tests: [labs/queue/tests/lab/experiments.rs::restart_durability_matches_measurements]
   difference: Only deduplication is modelled; the rest is the RabbitMQ model.
 
 - items:
@@ -60,7 +60,7 @@
     by default.
   sources: [https://github.com/confluentinc/librdkafka/blob/01bdc1654e97/CONFIGURATION.md, measured]
   model: Sends a prepared request before it retries the rejected one.
-  tests: [labs/queue/experiments.rs::rejected_record_reorders_without_idempotence]
+  tests: [labs/queue/tests/lab/experiments.rs::rejected_record_reorders_without_idempotence]
   difference: The measurement used librdkafka's mock broker.
 
 - items: [setting idempotence, setting in_flight]
@@ -71,7 +71,7 @@
   sources:
     - https://github.com/apache/kafka/blob/0106e705f28a/clients/src/main/java/org/apache/kafka/clients/producer/ProducerConfig.java
   model: Allows 1 to 5 records in flight.
-  tests: [labs/queue/experiments.rs::rejected_record_reorders_without_idempotence]
+  tests: [labs/queue/tests/lab/experiments.rs::rejected_record_reorders_without_idempotence]
   difference: A request holds one record. The setting's title shortens the key.
 
 - items: [setting acks]
@@ -80,7 +80,7 @@
   sources:
     - https://github.com/apache/kafka/blob/0106e705f28a/clients/src/main/java/org/apache/kafka/clients/producer/ProducerConfig.java
   model: Offers the same three levels.
-  tests: [labs/queue/mod.rs::verdicts_match_log_oracle]
+  tests: [labs/queue/tests/lab/main.rs::verdicts_match_log_oracle]
 
 - items: [setting transactions, lesson exactly-once]
   product: Kafka's Java client at commit 0106e70
@@ -89,8 +89,8 @@
     - https://github.com/apache/kafka/blob/0106e705f28a/clients/src/main/java/org/apache/kafka/clients/producer/ProducerConfig.java
   model: Commits the records of one command atomically.
   tests:
-    - labs/queue/mod.rs::transactions_are_atomic_across_topics
-    - labs/queue/mod.rs::commit_mode_determines_delivery_semantics
+    - labs/queue/tests/lab/main.rs::transactions_are_atomic_across_topics
+    - labs/queue/tests/lab/main.rs::commit_mode_determines_delivery_semantics
   difference: The lesson's consumer stores its offset with its result, rather than in a Kafka transaction.
 
 - items: [setting isolation, variant read-uncommitted, lesson cross-topic-transaction]
@@ -100,7 +100,7 @@
     - https://github.com/apache/kafka/blob/0025adef0001/clients/src/main/java/org/apache/kafka/clients/consumer/ConsumerConfig.java
     - https://github.com/confluentinc/librdkafka/blob/01bdc1654e97/CONFIGURATION.md
   model: Offers both levels.
-  tests: [labs/queue/mod.rs::transactions_are_atomic_across_topics]
+  tests: [labs/queue/tests/lab/main.rs::transactions_are_atomic_across_topics]
   difference: '"Kafka''s default" in the lab means that of the Java client.'
 
 - items: [setting offset_reset, variant joins-late, lesson log-replay]
@@ -109,7 +109,7 @@
   sources:
     - https://github.com/apache/kafka/blob/0025adef0001/clients/src/main/java/org/apache/kafka/clients/consumer/ConsumerConfig.java
   model: A new group starts at either end of the log.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: There is no retention, so an offset is never out of range.
 
 - items: [variant eligible-leader-replicas, variant acks-all, lesson last-in-sync-replica]
@@ -119,7 +119,7 @@
     ones, then the last known leader.
   sources: [https://kafka.apache.org/41/operations/eligible-leader-replicas]
   model: Elects in the same order. `acks-all` has no eligible replicas.
-  tests: [labs/queue/mod.rs::verdicts_match_log_oracle, conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [labs/queue/tests/lab/main.rs::verdicts_match_log_oracle, crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: There is one controller rather than a quorum.
 
 - items: [setting min_isr, variant min-isr-1, lesson min-in-sync-replicas]
@@ -129,8 +129,8 @@
     - https://github.com/apache/kafka/blob/0aaa99055724/server-common/src/main/java/org/apache/kafka/server/config/ServerLogConfigs.java
   model: Rejects `acks=all` writes below the minimum.
   tests:
-    - labs/queue/mod.rs::flawed_settings_violate_correct_variant_assumptions
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/queue/tests/lab/main.rs::flawed_settings_violate_correct_variant_assumptions
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
 
 - items: [setting unclean]
   product: Kafka at commits 017deec and 0555757
@@ -141,14 +141,14 @@
     - https://github.com/apache/kafka/blob/017deec60609/storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java
     - https://github.com/apache/kafka/blob/05557571f543/server/src/main/java/org/apache/kafka/server/config/ReplicationConfigs.java
   model: Elects any live replica if no safe candidate is available.
-  tests: [labs/queue/mod.rs::flawed_settings_violate_correct_variant_assumptions]
+  tests: [labs/queue/tests/lab/main.rs::flawed_settings_violate_correct_variant_assumptions]
 
 - items: [setting flush]
   product: Kafka at commit 2bbb452
   behavior: By default it never calls fsync for a record, and relies on replication and the operating system.
   sources: [https://github.com/apache/kafka/blob/2bbb452d6d8f/docs/operations/hardware-and-os.md]
   model: Flushes either in the background or before each acknowledgement.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: Kafka can also flush after a number of records or a time.
 
 - items: [setting flush_us]
@@ -178,7 +178,7 @@
   sources:
     - https://github.com/apache/kafka/blob/05557571f543/server/src/main/java/org/apache/kafka/server/config/ReplicationConfigs.java
   model: A follower that lags for this long leaves the in-sync replicas.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
 
 - items: [setting fetch_us]
   product: Kafka, with librdkafka at commit 01bdc16
@@ -220,11 +220,11 @@
   sources:
     - https://github.com/apache/kafka/blob/0025adef0001/clients/src/main/java/org/apache/kafka/clients/consumer/ConsumerConfig.java
   model: A consumer that polls later loses its partitions. The setting accepts Kafka's default.
-  tests: [conformance/real_systems.rs::product_defaults_are_accepted, labs/queue/mod.rs::only_current_owner_can_commit]
+  tests: [labs/queue/tests/lab/real_systems.rs::product_defaults_are_accepted, labs/queue/tests/lab/main.rs::only_current_owner_can_commit]
 
 - items: [lesson hanging-transaction]
   product: Kafka 4.0
   behavior: Bumps the producer's epoch on every transaction (KIP-890), if the client is also 4.0 or later.
   sources: [https://github.com/apache/kafka-site/blob/095c666f408d/content/en/41/operations/transaction-protocol.md]
   model: Has this rule, which the lesson disables.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]

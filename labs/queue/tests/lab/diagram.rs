@@ -1,21 +1,21 @@
 //! Tests that the diagrams of the log and of the work queue agree with the nodes' states.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::queue::Queue;
-use faultscope_sim::TypedWorld;
-use serde_json::Value;
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     any_contains, assert_shows, node_labels, session_at, state_of, texts_at, visit_forwards_and_backwards,
 };
+use faultscope_core::NodeId;
+use faultscope_lab::i18n::Lang;
+use faultscope_protocol::queue::Queue;
+use faultscope_sim::TypedWorld;
+use lab_queue::LAB;
+use serde_json::Value;
 
 #[test]
 fn logs_totals_and_lag_match_the_nodes() {
     let spec = "queue:eligible-leader-replicas;r1;s1;@200000crash.c2;@400000crash.n2;@900000restart.c2;\
         @1000000restart.n2";
     let mut lags = 0;
-    visit_forwards_and_backwards(spec, 1_500_000, |session| {
+    visit_forwards_and_backwards(&LAB, spec, 1_500_000, |session| {
         let consumer = state_of(session, NodeId::client(2));
         assert_shows(session, NodeId::client(2), &format!("Total {}", consumer["sum"].as_u64().unwrap_or(0)));
         for id in (2..=4).map(NodeId::server) {
@@ -42,6 +42,7 @@ fn logs_totals_and_lag_match_the_nodes() {
 #[test]
 fn lost_record_is_marked_at_the_new_leader() {
     let mut session = session_at(
+        &LAB,
         "queue:acks-1;r1;s1;sends=0;consumers=0;latency_us=2000-2000;@50000cut.n2.n3_n4;@60000do.c1.send.1.1;\
          @70000crash.n2;@100000heal",
         1_000_000,
@@ -57,7 +58,7 @@ fn committed_record_is_solid_in_every_log() {
     let spec = "queue:eligible-leader-replicas;r1;s1;sends=0;latency_us=2000-2000;@50000do.c1.send.1.1";
     let mut unaware_followers = 0;
     for at_us in (56_000..80_000).step_by(1_000) {
-        let session = session_at(spec, at_us);
+        let session = session_at(&LAB, spec, at_us);
         let is_committed = state_of(&session, NodeId::server(2))["high_watermark"] == 1;
         for id in (2..=4).map(NodeId::server) {
             let node = session.world().node(id).expect("the broker should exist");
@@ -73,7 +74,7 @@ fn committed_record_is_solid_in_every_log() {
 fn producer_shows_only_the_acknowledgements_that_it_received() {
     let spec = "queue:eligible-leader-replicas;r1;s1;sends=0;latency_us=2000-2000;@50000do.c1.send.1.1;\
         @100000do.c1.send.2.1;@103000crash.c1;@200000restart.c1";
-    let session = session_at(spec, 300_000);
+    let session = session_at(&LAB, spec, 300_000);
     assert_shows(&session, NodeId::server(2), "a2");
     assert_shows(&session, NodeId::client(1), "a1");
     assert!(!node_labels(&session, NodeId::client(1)).contains(&"a2".to_owned()));
@@ -82,7 +83,7 @@ fn producer_shows_only_the_acknowledgements_that_it_received() {
 #[test]
 fn work_queue_matches_the_nodes() {
     let spec = "queue:work-queue;r1;s1;work_us=100000;@300000crash.n2;@900000restart.n2";
-    visit_forwards_and_backwards(spec, 1_500_000, |session| {
+    visit_forwards_and_backwards(&LAB, spec, 1_500_000, |session| {
         let broker = state_of(session, NodeId::server(1));
         let queue = broker["queue"].as_array().expect("the broker should have a queue");
         assert_shows(session, NodeId::server(1), &format!("{} queued", queue.len()));
@@ -96,7 +97,7 @@ fn work_queue_matches_the_nodes() {
 fn auto_acknowledged_messages_are_lost_with_their_worker() {
     let spec = "queue:auto-ack;r1;s1;publishes=0;workers=1;latency_us=2000-2000;@50000do.c1.publish.7.3;\
         @60000crash.n2";
-    let session = session_at(spec, 70_000);
+    let session = session_at(&LAB, spec, 70_000);
     for label in ["Lost without being processed", "7", "8", "9"] {
         assert_shows(&session, NodeId::server(1), label);
     }
@@ -104,7 +105,7 @@ fn auto_acknowledged_messages_are_lost_with_their_worker() {
 
 #[test]
 fn small_diagrams_show_each_partitions_offset() {
-    let session = session_at("queue:acks-all;r1;s1;partitions=2;consumers=2", 1_500_000);
+    let session = session_at(&LAB, "queue:acks-all;r1;s1;partitions=2;consumers=2", 1_500_000);
     let world: TypedWorld<'_, Queue> = session.world().into();
     for (width, height) in [(346.0, 400.0), (420.0, 300.0), (390.0, 480.0)] {
         let texts = texts_at(&session, (width, height));
@@ -124,7 +125,7 @@ fn small_diagrams_show_each_partitions_offset() {
 
 #[test]
 fn phone_diagram_of_one_partition_has_no_abbreviations() {
-    let session = session_at("queue:eligible-leader-replicas;r1;s1", 300_000);
+    let session = session_at(&LAB, "queue:eligible-leader-replicas;r1;s1", 300_000);
     for (width, height) in [(390.0, 400.0), (344.0, 320.0), (344.0, 220.0)] {
         let texts = texts_at(&session, (width, height));
         let shows = |part| any_contains(&texts, part);
@@ -135,19 +136,19 @@ fn phone_diagram_of_one_partition_has_no_abbreviations() {
 #[test]
 fn events_that_change_no_log_leave_a_mark() {
     let late = "queue:joins-late;r1;s1;sends=0;@50000do.c1.send.10.1;@200000do.c2.poll";
-    assert_shows(&session_at(late, 400_000), NodeId::client(2), "polled nothing");
+    assert_shows(&session_at(&LAB, late, 400_000), NodeId::client(2), "polled nothing");
 
     let slow =
         "queue:eligible-leader-replicas;r1;s1;sends=0;work_us=300000;@50000do.c1.send.10.1;@200000do.c2.poll";
     for label in ["processing", "a10"] {
-        assert_shows(&session_at(slow, 400_000), NodeId::client(2), label);
+        assert_shows(&session_at(&LAB, slow, 400_000), NodeId::client(2), label);
     }
 
     let retried =
         "queue:eligible-leader-replicas;r1;s1;sends=0;@200000latency.n2-c1.90000-90000;@201000do.c1.send.1.1";
-    assert_shows(&session_at(retried, 900_000), NodeId::server(2), "duplicate a1 ignored");
+    assert_shows(&session_at(&LAB, retried, 900_000), NodeId::server(2), "duplicate a1 ignored");
 
     let poisoned =
         "queue:work-queue;r1;s1;publishes=0;workers=1;delivery_limit=3;poison=1;@50000do.c1.publish.1.1";
-    assert_shows(&session_at(poisoned, 900_000), NodeId::server(2), "crashed 4×");
+    assert_shows(&session_at(&LAB, poisoned, 900_000), NodeId::server(2), "crashed 4×");
 }

@@ -1,8 +1,7 @@
 //! Tests that the experiments reproduce the measurements of real brokers and clients.
 
-use faultscope_labs::queue::LAB;
-
-use crate::testing::{named_series, trial_values};
+use faultscope_conformance::testing::{named_series, trial_values};
+use lab_queue::LAB;
 
 /// Runs three trials of the series whose name starts with `name`.
 fn samples(experiment: &str, name: &str) -> Vec<f64> {

@@ -3,20 +3,24 @@
 
 mod diagram;
 mod experiments;
+mod real_systems;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::open_link;
+use faultscope_conformance::testing::{open, oracle_seeds, play, random_trial, state_of};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::assumptions::AssumptionViolation;
 use faultscope_framework::analysis::check::Trial;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::queue::LAB;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{Payload, StepKind};
+use lab_queue::LAB;
 use serde_json::Value;
 
-use crate::testing::{open, oracle_seeds, play, random_trial, state_of};
+faultscope_conformance::tests!(lab_queue::LAB);
 
 const UNTIL_US: u64 = 14_000_000;
 
@@ -102,7 +106,7 @@ fn by_incarnation(session: &Session, log: &[u64]) -> BTreeMap<u64, Vec<u64>> {
 fn order_is_not_guaranteed_across_producer_restarts() {
     let late = "r1;s1505;@4200000latency.c1-n2.2637433;@4210000latency.c1-n2.1000-3000;@4700000crash.c1;@4700001restart.c1;\
                 @6200000reordering.182033";
-    let session = play(&format!("queue:eligible-leader-replicas;{late}"), UNTIL_US);
+    let session = play(&LAB, &format!("queue:eligible-leader-replicas;{late}"), UNTIL_US);
     let log = final_log(&session);
     assert!(!log.is_sorted() && by_incarnation(&session, &log).values().all(|log| log.is_sorted()));
     assert!(!session.properties().iter().any(|it| it.id == "in-order" && it.is_violated()));
@@ -119,7 +123,7 @@ fn verdicts_match_log_oracle() {
             let spec = result.run.to_string();
             let violated: BTreeSet<&str> =
                 result.properties.iter().filter(|it| it.is_violated()).map(|it| it.id).collect();
-            let session = play(&spec, UNTIL_US);
+            let session = play(&LAB, &spec, UNTIL_US);
             let (log, stored) = (final_log(&session), acked_values(&session));
             assert!(stored.len() > 100, "{spec}");
             let unique: BTreeSet<u64> = log.iter().copied().collect();
@@ -150,7 +154,7 @@ fn transactions_are_atomic_across_topics() {
     for seed in oracle_seeds(8) {
         let result = bounded_trial("transactional", &[], seed).evaluate();
         let spec = result.run.to_string();
-        let session = play(&spec, UNTIL_US);
+        let session = play(&LAB, &spec, UNTIL_US);
         let topic = |name: &str| -> BTreeSet<u64> {
             final_log_at(&session, &format!("/partitions/{name}")).into_iter().collect()
         };
@@ -173,7 +177,7 @@ fn commit_mode_determines_delivery_semantics() {
             // Keep polling until the consumer catches up.
             let polls = (0..30).map(|poll| format!(";@{}do.c2.poll", 10_000_000 + poll * 100_000));
             run = (run.to_string() + &polls.collect::<String>()).parse().expect("the run spec should parse");
-            let session = play(&run.to_string(), UNTIL_US);
+            let session = play(&LAB, &run.to_string(), UNTIL_US);
             let (sum, total) =
                 (state(&session, "c2")["sum"].as_u64(), final_log(&session).iter().sum::<u64>());
             let sum = sum.expect("the consumer should have a sum");
@@ -193,7 +197,7 @@ fn commit_mode_determines_delivery_semantics() {
 #[test]
 fn only_current_owner_can_commit() {
     let is_violated = |spec: &str| {
-        play(spec, UNTIL_US).properties().iter().any(|it| it.id == "one-owner" && it.is_violated())
+        play(&LAB, spec, UNTIL_US).properties().iter().any(|it| it.id == "one-owner" && it.is_violated())
     };
     // n1 resumes, accepts c2's commits and reassigns its partition to c3 before any write completes.
     assert!(!is_violated(
@@ -212,7 +216,7 @@ fn only_current_owner_can_commit() {
 #[test]
 fn flawed_settings_violate_correct_variant_assumptions() {
     let violates_assumptions = |spec: &str| {
-        let session = open(spec);
+        let session = open(&LAB, spec);
         assumptions::violations(&session, 0).iter().any(|it| matches!(it, AssumptionViolation::Setting(..)))
     };
     for variant in LAB.variants {
@@ -249,7 +253,7 @@ fn flawed_settings_violate_correct_variant_assumptions() {
 
 #[test]
 fn more_topics_than_partitions_is_rejected() {
-    let error = faultscope_labs::open("queue:eligible-leader-replicas;r1;s1;topics=3")
+    let error = open_link(&LAB, "queue:eligible-leader-replicas;r1;s1;topics=3")
         .err()
         .expect("the settings should be rejected");
     let message = error.message(Lang::En);

@@ -1,8 +1,8 @@
 //! Oracles for the skills of message queues.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_queue::{LAB, SKILLS};
 
 /// The high watermark is the least log end offset in the ISR.
 fn high_watermark(shown: &Shown<'_>) -> Response {
@@ -27,5 +27,5 @@ fn consumer_crash(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("queue", &[("high-watermark", high_watermark), ("consumer-crash", consumer_crash)]);
+    check_lab(&LAB, SKILLS, &[("high-watermark", high_watermark), ("consumer-crash", consumer_crash)]);
 }

@@ -7,7 +7,8 @@ mod strings;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::quorum::Quorum;
 
-pub(crate) const SKILLS: &[Skill] = &[
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[
     Skill { id: "read", title: strings::READ_TITLE, lesson: "quorum-overlap", propose: read::propose },
     Skill {
         id: "partition",

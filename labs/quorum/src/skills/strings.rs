@@ -1,3 +1,3 @@
-//! The texts of the questions, compiled from `quorum.i18n`.
+//! The texts of the questions, compiled from `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/quorum/quorum.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

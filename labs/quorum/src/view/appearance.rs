@@ -1,12 +1,12 @@
 //! The summary of each node: a replica's value and whether it is stale, and a client's operation.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{Client, MAX_KEYS, Message, Quorum, Rule, dominates};
 
 use super::{epoch_label, newest_epoch};
-use crate::quorum::query::{self, Store, storage};
-use crate::quorum::strings::{self, format_value};
-use crate::quorum::{Node, World};
+use crate::query::{self, Store, storage};
+use crate::strings::{self, format_value};
+use crate::{Node, World};
 
 /// Summarises a server by its first key.
 pub(super) fn replica_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {

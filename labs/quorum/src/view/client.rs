@@ -1,12 +1,12 @@
 //! Draws a client with its latest operation: the acknowledgements of a write, or the responses to a read.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{Command, Params, Phase, Records, Reply, Rule, dominates, items};
 
 use super::history::{LatestOperation, QuorumHistory};
 use super::{newest_epoch, short_version, value_chip};
-use crate::quorum::World;
-use crate::quorum::strings::{self, evidence, format_items, format_value, property};
+use crate::World;
+use crate::strings::{self, evidence, format_items, format_value, property};
 
 /// The text and colour that present an operation's result.
 struct OperationResult {

@@ -1,11 +1,11 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{Client, Command, Operation, Phase, Quorum, Record, Records};
 
-use crate::quorum::Node;
-use crate::quorum::query::storage;
-use crate::quorum::strings::{format_items, format_value};
+use crate::Node;
+use crate::query::storage;
+use crate::strings::{format_items, format_value};
 
 /// Returns a node's state as JSON.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -1,12 +1,12 @@
 //! The history that the diagram needs: the quorums of finished operations, and the latest Merkle comparison.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{
     Command, Message, Note, Operation, Phase, Quorum, Records, Reply, Subtree, merge,
 };
 
 use super::newest_epoch;
-use crate::quorum::{Step, World};
+use crate::{Step, World};
 
 /// A client's latest operation, which the client itself discards on completion.
 #[derive(Clone)]
@@ -47,7 +47,7 @@ pub(super) struct AntiEntropyRound {
 
 /// The operations and comparisons that the nodes no longer hold.
 #[derive(Clone, Default)]
-pub(in crate::quorum) struct QuorumHistory {
+pub(crate) struct QuorumHistory {
     pub(super) requests: VecMap<NodeId, LatestOperation>,
     /// The newest acknowledged versions of each key.
     acknowledged: VecMap<u8, Records>,

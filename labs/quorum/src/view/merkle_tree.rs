@@ -1,10 +1,10 @@
 //! Draws the Merkle tree of the latest anti-entropy round, as far as the two replicas have compared it.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{MAX_KEYS, Message, Subtree};
 
 use super::history::AntiEntropyRound;
-use crate::quorum::{World, strings};
+use crate::{World, strings};
 
 const LEVELS: usize = MAX_KEYS.ilog2() as usize + 1;
 

@@ -7,8 +7,8 @@ mod fields;
 mod history;
 mod merkle_tree;
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::units::format_signed;
+use faultscope_lab::prelude::*;
+use faultscope_lab::units::format_signed;
 use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Record, Records, Rule, Version};
 
 use self::appearance::{client_appearance, replica_appearance};

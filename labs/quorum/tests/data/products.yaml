@@ -7,7 +7,7 @@
     of shopping cart requests saw one version.
   sources: [https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf]
   model: Models sloppy quorums, hints and siblings.
-  tests: [labs/quorum/mod.rs::verdicts_match_history_oracle, conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [labs/quorum/tests/lab/main.rs::verdicts_match_history_oracle, crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: There is no hash ring or gossip, and the percentage is not reproduced.
 
 - items: [lesson last-write-wins]
@@ -16,8 +16,8 @@
   sources: [https://github.com/apache/cassandra/blob/0aad2e9e864d/doc/modules/cassandra/pages/architecture/dynamo.adoc]
   model: Does the same.
   tests:
-    - conformance/real_systems.rs::timestamped_write_needs_only_w_replicas
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/quorum/tests/lab/real_systems.rs::timestamped_write_needs_only_w_replicas
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
   difference: A write first reads the key, which Cassandra's does not.
 
 - items: [lesson tombstones]
@@ -26,7 +26,7 @@
   sources:
     - https://github.com/apache/cassandra/blob/0742f15f1019/doc/modules/cassandra/pages/managing/operating/compaction/tombstones.adoc
   model: A delete writes a tombstone, unless that rule is disabled.
-  tests: [conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: There is no compaction.
 
 - items: [lesson tombstones]
@@ -46,5 +46,5 @@
   sources:
     - https://github.com/apache/cassandra/blob/0742f15f1019/doc/modules/cassandra/pages/managing/operating/compaction/tombstones.adoc
   model: Every replica discards a tombstone this long after the delete.
-  tests: [labs/quorum/mod.rs::deleted_value_returns_only_after_the_grace_period]
+  tests: [labs/quorum/tests/lab/main.rs::deleted_value_returns_only_after_the_grace_period]
   difference: The default is never, and a tombstone is discarded at once instead of at the next compaction.

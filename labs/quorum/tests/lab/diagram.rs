@@ -1,16 +1,17 @@
 //! Compares the diagram with the nodes' state.
 
+use faultscope_conformance::testing::{
+    assert_shows, counterexample, node_labels, session_at, visit_forwards_and_backwards,
+};
 use faultscope_core::NodeId;
-use faultscope_labs::quorum::LAB;
 use faultscope_protocol::quorum::Quorum;
 use faultscope_sim::TypedWorld;
-
-use crate::testing::{assert_shows, counterexample, node_labels, session_at, visit_forwards_and_backwards};
+use lab_quorum::LAB;
 
 #[test]
 fn values_and_versions_match_state() {
     let spec = "quorum:strict;r1;s1;@200000crash.n1;@500000restart.n1;@600000cut.n3;@900000heal";
-    visit_forwards_and_backwards(spec, 1_200_000, |session| {
+    visit_forwards_and_backwards(&LAB, spec, 1_200_000, |session| {
         let world: TypedWorld<'_, Quorum> = session.world().into();
         for node in world.servers() {
             let store = match node.machine() {
@@ -29,16 +30,16 @@ fn values_and_versions_match_state() {
 #[test]
 fn violations_are_marked_on_the_client() {
     let (c1, c2) = (NodeId::client(1), NodeId::client(2));
-    assert_shows(&session_at(counterexample(&LAB, "weak"), 170_000), c2, "stale: latest is 2");
-    assert_shows(&session_at(counterexample(&LAB, "lww"), 2_300_000), c2, "acknowledged, but lost");
-    assert_shows(&session_at(counterexample(&LAB, "lww"), 2_500_000), c1, "stale: latest is 2");
+    assert_shows(&session_at(&LAB, counterexample(&LAB, "weak"), 170_000), c2, "stale: latest is 2");
+    assert_shows(&session_at(&LAB, counterexample(&LAB, "lww"), 2_300_000), c2, "acknowledged, but lost");
+    assert_shows(&session_at(&LAB, counterexample(&LAB, "lww"), 2_500_000), c1, "stale: latest is 2");
 }
 
 #[test]
 fn too_few_responses_are_not_called_a_quorum() {
     let spec = "quorum:strict;r1;s1;commands=0;@10000do.c1.write.1.7;@100000crash.n2;@100000crash.n3;\
         @110000do.c2.read.1";
-    let labels = node_labels(&session_at(spec, 600_000), None);
+    let labels = node_labels(&session_at(&LAB, spec, 600_000), None);
     assert!(labels.contains(&"Read: 1 of 2".to_owned()), "{labels:?}");
 }
 
@@ -47,7 +48,7 @@ fn new_write_removes_the_previous_outline() {
     let spec =
         "quorum:strict;r1;s1;commands=0;latency_us=5000-5000;@10000do.c1.write.1.1;@100000do.c1.write.1.2";
     let has_outline =
-        |at_us| node_labels(&session_at(spec, at_us), None).iter().any(|label| label.starts_with('W'));
+        |at_us| node_labels(&session_at(&LAB, spec, at_us), None).iter().any(|label| label.starts_with('W'));
     assert_eq!([90_000, 115_000, 150_000].map(has_outline), [true, false, true]);
 }
 
@@ -55,14 +56,14 @@ fn new_write_removes_the_previous_outline() {
 fn replica_with_a_concurrent_version_is_not_called_stale() {
     let spec =
         "quorum:siblings;r1;s1;commands=0;@5000cut.n1_n2_c1;@10000do.c1.write.1.2;@10000do.c2.write.1.3";
-    assert_shows(&session_at(spec, 300_000), NodeId::server(1), "diverged");
+    assert_shows(&session_at(&LAB, spec, 300_000), NodeId::server(1), "diverged");
 }
 
 #[test]
 fn responses_are_listed_in_order_of_arrival() {
     let spec =
         "quorum:strict;r1;s1;commands=0;@5000cut.c2.n2;@5000latency.n1-c2.20000-20000;@10000do.c2.read.1";
-    let mut senders = node_labels(&session_at(spec, 100_000), NodeId::client(2));
+    let mut senders = node_labels(&session_at(&LAB, spec, 100_000), NodeId::client(2));
     senders.retain(|label| ["n1", "n3"].contains(&label.as_str()));
     assert_eq!(senders, ["n3", "n1"]);
 }
@@ -71,15 +72,16 @@ fn responses_are_listed_in_order_of_arrival() {
 fn overlap_is_marked_on_the_shared_replica() {
     let spec = "quorum:strict;r1;s1;commands=0;@5000cut.c1.n3;@5000cut.c2.n1;@10000do.c1.write.1.7;\
         @100000do.c2.read.1";
-    assert_shows(&session_at(spec, 200_000), NodeId::server(2), "in both");
+    assert_shows(&session_at(&LAB, spec, 200_000), NodeId::server(2), "in both");
 }
 
 #[test]
 fn replica_is_not_called_stale_while_an_unfinished_write_travels_to_it() {
     let spec = "quorum:strict;r1;s1;commands=0;write_quorum=3;latency_us=5000-5000;\
         @5000latency.c1-n3.80000-80000;@10000do.c1.write.1.7";
-    let is_stale =
-        |spec: &str| node_labels(&session_at(spec, 50_000), NodeId::server(3)).contains(&"stale".into());
+    let is_stale = |spec: &str| {
+        node_labels(&session_at(&LAB, spec, 50_000), NodeId::server(3)).contains(&"stale".into())
+    };
     assert!(!is_stale(spec));
     assert!(is_stale(&spec.replace("write_quorum=3", "write_quorum=2")));
 }

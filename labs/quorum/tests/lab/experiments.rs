@@ -1,8 +1,7 @@
 //! Tests the staleness experiment against published results.
 
-use faultscope_labs::quorum::LAB;
-
-use crate::testing::{all_series, trial_mean};
+use faultscope_conformance::testing::{all_series, trial_mean};
+use lab_quorum::LAB;
 
 /// The stale read rate is within sampling error of the paper's, and is zero with overlapping quorums.
 #[test]

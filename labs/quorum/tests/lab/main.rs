@@ -3,17 +3,20 @@
 
 mod diagram;
 mod experiments;
+mod real_systems;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_labs::quorum::LAB;
-use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Stable};
-use faultscope_sim::{SimState, Step, StepKind};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     counterexample, observe, oracle_trials, play, sent_messages, triggered_properties, verdict_on,
 };
+use faultscope_core::{NodeId, Outcome, Reply as _};
+use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Stable};
+use faultscope_sim::{SimState, Step, StepKind};
+use lab_quorum::LAB;
+
+faultscope_conformance::tests!(lab_quorum::LAB);
 
 #[test]
 fn counterexamples_violate_only_flawed_variants() {
@@ -25,10 +28,10 @@ fn counterexamples_violate_only_flawed_variants() {
         (counterexample(&LAB, "lww"), "lww;r1;s1", "strict;r1;s1", "fresh"),
         (counterexample(&LAB, "lww"), "lww;r1;s1", "siblings;r1;s1", "no-update-lost"),
     ] {
-        assert!(triggered_properties(spec, 3_000_000).contains(&property), "{spec}");
+        assert!(triggered_properties(&LAB, spec, 3_000_000).contains(&property), "{spec}");
         let correct = spec.replace(from, to);
         assert!(
-            correct != spec && !triggered_properties(&correct, 3_000_000).contains(&property),
+            correct != spec && !triggered_properties(&LAB, &correct, 3_000_000).contains(&property),
             "{correct}"
         );
     }
@@ -136,7 +139,7 @@ fn verdicts_match_history_oracle() {
     for trial in oracle_trials(&LAB, &[], 8, 8_000_000) {
         let spec = trial.spec().to_string();
         let mut history = Oracle::default();
-        let run = observe(&spec, 8_000_000, |state, step| history.observe(state, step));
+        let run = observe(&LAB, &spec, 8_000_000, |state, step| history.observe(state, step));
         assert!(history.calls.len() > 50, "{spec}");
         for (id, expected) in [("fresh", history.has_stale_read()), ("no-update-lost", history.has_lost)] {
             let Some(checked) = run.head().properties.iter().find(|checked| checked.id == id) else {
@@ -160,11 +163,11 @@ fn read_inversion_occurs_only_without_write_back() {
         @100000latency.c1-n2.300000-300000;@100000latency.c1-n3.300000-300000;@100000do.c1.write.1.2;\
         @409000latency.n3-c2.100000-100000;@409000latency.n1-c3.100000-100000;@410000do.c2.read.1;\
         @421000do.c3.read.1";
-    assert_eq!(triggered_properties(run, 1_000_000), ["older-again"]);
+    assert_eq!(triggered_properties(&LAB, run, 1_000_000), ["older-again"]);
     let correct = run.replace("strict;", "abd;").replace("write-back+read-repair", "read-repair");
-    assert_eq!(triggered_properties(&correct, 1_000_000), Vec::<&str>::new());
+    assert_eq!(triggered_properties(&LAB, &correct, 1_000_000), Vec::<&str>::new());
     let flawed = run.replace("strict;", "abd;");
-    assert_eq!(triggered_properties(&flawed, 1_000_000), ["linearizable", "older-again"]);
+    assert_eq!(triggered_properties(&LAB, &flawed, 1_000_000), ["linearizable", "older-again"]);
 }
 
 /// Without reads or anti-entropy, n1 stays stale.
@@ -173,7 +176,7 @@ fn convergence_requires_anti_entropy() {
     let run = counterexample(&LAB, "no-versions")
         .replace("no-versions;r1;s1", "strict;r1;s1")
         .replace(";@250000do.c2.read.1", "");
-    let does_converge = |run: &str| verdict_on(&play(run, 20_000_000), "converges").is_satisfied();
+    let does_converge = |run: &str| verdict_on(&play(&LAB, run, 20_000_000), "converges").is_satisfied();
     assert!(does_converge(&run));
     assert!(!does_converge(&run.replace("r1;s1", "r1;s1;without=write-back+anti-entropy")));
 }
@@ -186,8 +189,8 @@ fn deleted_value_returns_only_after_the_grace_period() {
             "quorum:strict;r1;s1;commands=0;clients=1;anti_entropy_us=200000;tombstone_us={tombstone_us};@100000do.c1.write.1.7;\
              @500000crash.n3;@600000do.c1.delete.1;@60000000restart.n3;@63000000do.c1.read.1"
         );
-        assert_eq!(triggered_properties(&spec, 65_000_000).contains(&"fresh"), returns, "{spec}");
-        let run = observe(&spec, 65_000_000, |_, _| {});
+        assert_eq!(triggered_properties(&LAB, &spec, 65_000_000).contains(&"fresh"), returns, "{spec}");
+        let run = observe(&LAB, &spec, 65_000_000, |_, _| {});
         // The replica that learned of the delete late discards the tombstone when the others do.
         let mut disks = run.head().world.servers().filter_map(|node| node.durable::<Stable>());
         assert_eq!(disks.all(|disk| disk.store.is_empty()), tombstone_us > 60_000_000, "{spec}");

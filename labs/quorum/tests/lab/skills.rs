@@ -1,8 +1,8 @@
 //! The quorum rules, applied to the figures.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_quorum::{LAB, SKILLS};
 
 /// A read returns the highest version among the first R responses.
 fn read(shown: &Shown<'_>) -> Response {
@@ -24,5 +24,5 @@ fn partition(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("quorum", &[("read", read), ("partition", partition)]);
+    check_lab(&LAB, SKILLS, &[("read", read), ("partition", partition)]);
 }

@@ -1,13 +1,13 @@
 //! An experiment that compares measured etcd outages, after a leader failure or a follower's return, with
 //! simulated Raft under the same settings.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::strings::{self, experiment};
-use crate::raft::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE, query};
+use crate::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE, query};
 
 /// Measures the time during which no write succeeds.
-pub(in crate::raft) static OUTAGE: Experiment = experiment::RAFT_ETCD.build(40, Vec::new, all_series);
+pub(crate) static OUTAGE: Experiment = experiment::RAFT_ETCD.build(40, Vec::new, all_series);
 
 /// etcd's defaults: a heartbeat every 100 ms and an election timeout of 10 to 19 ticks of 100 ms. The first
 /// tick is partial, because ticks are not aligned with heartbeats.
@@ -25,7 +25,7 @@ const PRE_VOTE: ProductPreset = ProductPreset {
     experiment_id: experiment::RAFT_ETCD.id,
 };
 /// The product presets of this lab.
-pub(in crate::raft) const PRODUCTS: &[ProductPreset] = &[ETCD, PRE_VOTE];
+pub(crate) const PRODUCTS: &[ProductPreset] = &[ETCD, PRE_VOTE];
 
 const SECOND_US: u64 = 1_000_000;
 /// The earliest fault time, by which n1 is leader and serving the client.

@@ -2,8 +2,8 @@
 
 pub(super) mod etcd;
 
-use faultscope_framework::lab::config_builder::after_boots;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::config_builder::after_boots;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::Note;
 use faultscope_sim::{SimState, Step};
 use strings::{experiment, setting};
@@ -14,7 +14,7 @@ use super::{BASIC, query};
 mod strings {
     use faultscope_protocol::raft::Params;
 
-    include!(concat!(env!("OUT_DIR"), "/raft/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 /// The virtual time at which a trial is censored, unless [`TRIAL_LIMIT_TIMEOUTS`] gives a later one.

@@ -6,8 +6,8 @@ pub(super) mod stall_reason;
 
 use std::hash::{Hash, Hasher};
 
-use faultscope_framework::lab::linearizability::HistoryAdapter;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::linearizability::HistoryAdapter;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{
     Command, Log, LogOperation, MembershipConfig, Raft, Reply, Role, Server, Value, key_name,
 };

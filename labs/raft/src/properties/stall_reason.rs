@@ -1,14 +1,14 @@
 //! Diagnoses why a command has no response, using global state that no single server can see.
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::request_liveness;
+use faultscope_lab::prelude::*;
+use faultscope_lab::request_liveness;
 use faultscope_protocol::raft::{Command, Log, MembershipConfig, Params, Raft, Role, Server};
 
-use crate::raft::strings::stall;
-use crate::raft::{Node, World};
+use crate::strings::stall;
+use crate::{Node, World};
 
 /// Returns the cluster's reason for the stall, or `None` if the cause lies with the requester.
-pub(in crate::raft) fn diagnose(world: World<'_>) -> Option<StallReason> {
+pub(crate) fn diagnose(world: World<'_>) -> Option<StallReason> {
     let leader = leader(world);
     if let Some(reason) = leader.and_then(|(_, server)| blocked_by_old_term(world, server)) {
         return Some(reason);

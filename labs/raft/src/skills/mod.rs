@@ -12,7 +12,8 @@ mod votes;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::Server;
 
-pub(crate) const SKILLS: &[Skill] =
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] =
     &[election::SKILL, votes::SKILL, append_entries::SKILL, next_leader::SKILL, committed::SKILL];
 
 /// Returns the term of each entry in a server's log.

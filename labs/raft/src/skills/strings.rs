@@ -1,3 +1,3 @@
-//! The texts of `raft.i18n`.
+//! The texts of `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/raft/raft.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

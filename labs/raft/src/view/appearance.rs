@@ -1,15 +1,15 @@
 //! The summary of each node: its role, its term and the end of its log.
 
-use faultscope_framework::lab::appearance::LogCell;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::appearance::LogCell;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram::{self, term_label};
 use faultscope_protocol::raft::{Client, Log, Params, Role, Rule, Server, Stable};
 
 use super::history::RaftHistory;
 use super::tally::Tally;
-use crate::raft::query::is_writing;
-use crate::raft::strings::{self, format_op_short, timer_name};
-use crate::raft::{Node, World};
-use crate::raft_diagram::{self, term_label};
+use crate::query::is_writing;
+use crate::strings::{self, format_op_short, timer_name};
+use crate::{Node, World};
 
 /// Returns each server's term, using the durable term for crashed servers.
 pub(super) fn terms(world: World<'_>) -> impl Iterator<Item = u64> {

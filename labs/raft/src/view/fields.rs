@@ -1,14 +1,14 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{
     Client, Entry, Log, Params, Raft, ReadMode, Role, Rule, Server, Stable, key_name,
 };
 
 use super::appearance::{DurableState, durable_state};
-use crate::raft::Node;
-use crate::raft::query::is_writing;
-use crate::raft::strings::{format_command, format_op};
+use crate::Node;
+use crate::query::is_writing;
+use crate::strings::{format_command, format_op};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     state_with(node, log_json)

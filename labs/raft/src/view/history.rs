@@ -2,12 +2,12 @@
 
 use std::collections::VecDeque;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{Command, Entry, LogOperation, MemberSet, Raft, Reply, Role, Server};
 
-use crate::raft::query::is_writing;
-use crate::raft::strings::timer_name;
-use crate::raft::{Node, Step, World};
+use crate::query::is_writing;
+use crate::strings::timer_name;
+use crate::{Node, Step, World};
 
 /// The number of committed entries retained, which exceeds the length of any visible log.
 const MAX_COMMITS: usize = 48;
@@ -72,7 +72,7 @@ struct ServerRecord {
 
 /// The commits, timers, tallies and requests that the servers' state does not keep.
 #[derive(Clone, Default)]
-pub(in crate::raft) struct RaftHistory {
+pub(crate) struct RaftHistory {
     /// The most recently committed entries, in index order.
     commits: VecDeque<CommittedEntry>,
     servers: VecMap<NodeId, ServerRecord>,

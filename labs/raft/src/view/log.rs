@@ -2,12 +2,12 @@
 //!
 //! An entry is dashed until its own server knows that it is committed.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{Entry, Log, Raft, Role};
 
 use super::history::{CommittedEntry, RaftHistory};
-use crate::raft::Node;
-use crate::raft::strings::{format_op_short, property};
+use crate::Node;
+use crate::strings::{format_op_short, property};
 
 /// Returns a server's log, from disk if it is down.
 pub(super) fn log_of(node: Node<'_>) -> Option<&Log> {

@@ -1,13 +1,13 @@
 //! The look of messages in flight. A message has the colour of its term, and is in the foreground only if it tells its
 //! recipient something new.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram::strings::VOTE_REFUSED;
 use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
 
 use super::log::entry_chip;
-use crate::raft::strings::{self, format_op_short};
-use crate::raft::{Node, World};
-use crate::raft_diagram::strings::VOTE_REFUSED;
+use crate::strings::{self, format_op_short};
+use crate::{Node, World};
 
 pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
     let (from, to, message) = (sent.from, sent.to, sent.body);

@@ -16,7 +16,8 @@ mod picture;
 mod remark;
 mod tally;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram;
 use faultscope_protocol::raft::{Message, Raft};
 
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
@@ -25,7 +26,6 @@ use self::history::RaftHistory;
 use super::model::RaftModel;
 use super::strings::{self, command};
 use super::{Node, World, query};
-use crate::raft_diagram;
 
 impl LabView for RaftModel {
     type History = RaftHistory;

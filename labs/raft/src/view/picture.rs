@@ -1,6 +1,7 @@
 //! Computes the values from which [`raft_diagram`] draws one frame.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram::{self, Cluster, Electorate, Log, Role, Table, Timer};
 use faultscope_protocol::raft::{MemberSet, Params, Raft, Rule, Server};
 
 use super::appearance::shown_role;
@@ -8,8 +9,7 @@ use super::history::{CommittedEntry, ElectionTimer, RaftHistory, Subject};
 use super::log::{cell, log_of, lost_commits};
 use super::remark::{remark, rival};
 use super::tally::Tally;
-use crate::raft::{Node, World};
-use crate::raft_diagram::{self, Cluster, Electorate, Log, Role, Table, Timer};
+use crate::{Node, World};
 
 pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
     let params = world.params().copied().unwrap_or_default();

@@ -1,17 +1,17 @@
 //! The one line of text that a node gets when something unusual applies to it.
 
 use faultscope_core::elapsed_us;
-use faultscope_framework::lab::diagram::parts;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::parts;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram::Remark;
+use faultscope_lab_shared::raft_diagram::strings::SPLIT_BRAIN;
 use faultscope_protocol::raft::{Command, Raft, Reply, Role, Rule, Server, Value, key_name};
 
 use super::appearance::{follower_status, is_non_member};
 use super::history::{CommittedEntry, LatestCommand, RaftHistory};
 use super::tally::Tally;
-use crate::raft::strings::{self, format_op_short, property};
-use crate::raft::{Node, World};
-use crate::raft_diagram::Remark;
-use crate::raft_diagram::strings::SPLIT_BRAIN;
+use crate::strings::{self, format_op_short, property};
+use crate::{Node, World};
 
 /// Returns a node's remark. A violation comes first, then a lease or the result of a request, then an obstacle.
 pub(super) fn remark(

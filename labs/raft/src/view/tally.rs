@@ -1,12 +1,12 @@
 //! What a candidate or leader is counting towards a majority: first votes, then the replicas of its newest entry.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram::strings::VOTES;
 use faultscope_protocol::raft::{MemberSet, Message, Role, Server, Value};
 
 use super::history::{RaftHistory, Subject, supporters};
-use crate::raft::World;
-use crate::raft::strings::{self, format_op_short};
-use crate::raft_diagram::strings::VOTES;
+use crate::World;
+use crate::strings::{self, format_op_short};
 
 /// Returns whether `to` is `from`, or else is running and receives its messages.
 fn can_deliver(world: World<'_>, from: NodeId, to: NodeId) -> bool {

@@ -7,7 +7,7 @@
     after the leader was killed or hung.
   sources: [https://github.com/etcd-io/website/blob/0d9360fcdfff/content/en/docs/v3.4/tuning.md, measured]
   model: Uses these times, with CheckQuorum.
-  tests: [labs/raft/experiments.rs::leader_crash_and_hang_both_cost_an_election_timeout]
+  tests: [labs/raft/tests/lab/experiments.rs::leader_crash_and_hang_both_cost_an_election_timeout]
   difference: etcd's 100 ms ticks are omitted, so outages are shorter here. Followers do not forward writes.
 
 - items: ['preset etcd 3.4.23, pre-vote']
@@ -20,14 +20,14 @@
     - https://github.com/etcd-io/etcd/blob/v3.5.0/server/embed/config.go
     - measured
   model: Does the same.
-  tests: [labs/raft/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
+  tests: [labs/raft/tests/lab/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
 
 - items: [setting newer_term]
   product: etcd's Raft library 3.7.0
   behavior: '`reset` restarts the election timer whenever a server adopts a new term.'
   sources: [https://github.com/etcd-io/raft/blob/v3.7.0/raft.go]
   model: Offers this and the paper's rule.
-  tests: [labs/raft/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
+  tests: [labs/raft/tests/lab/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
 
 - items: [lesson partial-partition]
   product: etcd at Cloudflare, 2 November 2020
@@ -35,7 +35,7 @@
     A partly failed switch left etcd unable to accept writes, and the API was degraded for 6 hours and 33 minutes.
   sources: [https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/]
   model: Cuts the link between the leader and one follower.
-  tests: [labs/raft/reported_bugs.rs::partial_partition_causes_leader_churn_only_in_basic_raft]
+  tests: [labs/raft/tests/lab/reported_bugs.rs::partial_partition_causes_leader_churn_only_in_basic_raft]
   difference: The run shows a fault of the same kind, and does not reproduce the incident.
 
 - items: [lesson duplicate-commands]
@@ -45,7 +45,7 @@
     - https://github.com/python-zk/kazoo/blob/2.11.0/kazoo/recipe/counter.py
     - findings/kazoo-repeats-operation-after-lost-response.sh
   model: A retried command takes effect twice unless the servers keep client sessions.
-  tests: [labs/raft/mod.rs::retried_command_takes_effect_once, conformance/lessons_and_traces.rs::every_lesson_passes]
+  tests: [labs/raft/tests/lab/main.rs::retried_command_takes_effect_once, crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: The lesson runs Raft, not ZooKeeper's protocol.
 
 - items: [setting leader_noop, lesson partial-partition]
@@ -58,7 +58,7 @@
     - https://github.com/etcd-io/etcd/blob/v3.4.23/raft/raft.go
     - measured
   model: Appends a no-op if the setting is on. The lesson leaves it off, and says that its cycle depends on this.
-  tests: [labs/raft/mod.rs::leader_noop_ends_the_cycle_of_a_partial_partition]
+  tests: [labs/raft/tests/lab/main.rs::leader_noop_ends_the_cycle_of_a_partial_partition]
   difference: With the no-op, the leader can change a few times. PreVote also makes voters ignore candidates.
 
 - items: [lesson prevote-outage]
@@ -68,7 +68,7 @@
     If that follower's log was behind, it recovered in no configuration.
   sources: [measured]
   model: Does the same.
-  tests: [labs/raft/partial_connectivity.rs::pre_vote_alone_keeps_a_leader_without_a_majority, labs/raft/partial_connectivity.rs::outdated_hub_prevents_recovery]
+  tests: [labs/raft/tests/lab/partial_connectivity.rs::pre_vote_alone_keeps_a_leader_without_a_majority, labs/raft/tests/lab/partial_connectivity.rs::outdated_hub_prevents_recovery]
 
 - items: [setting without]
   product: raft-rs 0.7.0
@@ -77,7 +77,7 @@
     the old leader never stepped down (20 of 20 runs), and kept accepting proposals.
   sources: [measured]
   model: Answers them, as in the paper, unless the rule `answer-stale-term` is disabled.
-  tests: [labs/raft/partial_connectivity.rs::unanswered_leader_never_steps_down]
+  tests: [labs/raft/tests/lab/partial_connectivity.rs::unanswered_leader_never_steps_down]
   difference: The rule does not depend on PreVote or CheckQuorum. Requests for pre-votes are always answered.
 
 - items: [variant lease, lesson leader-lease]
@@ -88,8 +88,8 @@
   sources: [https://github.com/etcd-io/raft/issues/166, measured]
   model: A lease starts when a round of heartbeats is sent, and ends before any follower that acknowledged it may vote.
   tests:
-    - labs/raft/mod.rs::leases_tolerate_drift_within_bound
-    - ../../protocol/tests/protocol/raft/mod.rs::lease_ends_before_fastest_voter_times_out
+    - labs/raft/tests/lab/main.rs::leases_tolerate_drift_within_bound
+    - crates/protocol/tests/protocol/raft/mod.rs::lease_ends_before_fastest_voter_times_out
   difference: 'The model is stronger: only a faulty clock causes a stale read.'
 
 - items: [lesson disruptive-server]
@@ -99,7 +99,7 @@
     runs. After one write during the partition, it did so in 0 of 40.
   sources: [measured]
   model: With that library's default timeouts, the follower wins 88 of 100 idle runs, and 0 of 40 after a write.
-  tests: [labs/raft/partial_connectivity.rs::returning_follower_can_win_only_if_it_missed_no_write]
+  tests: [labs/raft/tests/lab/partial_connectivity.rs::returning_follower_can_win_only_if_it_missed_no_write]
   difference: The lesson shows only the case with a write.
 
 - items: [lesson disruptive-server, lesson check-quorum]
@@ -109,5 +109,5 @@
     return (3 of 3 runs). With a journal, the term and vote survived a restart.
   sources: [measured]
   model: In basic Raft, a returning follower also deposes the leader. PreVote prevents this.
-  tests: [labs/raft/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
+  tests: [labs/raft/tests/lab/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
   difference: An isolated leader steps down after about an election timeout with CheckQuorum, and never without it.

@@ -1,21 +1,20 @@
 //! Compares the diagram with the servers' state.
 
+use faultscope_conformance::testing::{
+    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, node_labels, render_options, session_at,
+    state_of, texts_at, texts_of, visit_forwards_and_backwards,
+};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::parts::group_of;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString};
 use faultscope_framework::render::diagram::{Frame, render_into};
 use faultscope_framework::render::log_table::log_table;
 use faultscope_framework::run::focus::{Focus, FocusNote};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::raft::LAB;
+use faultscope_lab::diagram::parts::group_of;
+use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_protocol::raft::{LogOperation, Raft, Role, key_name};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Scene, Shape, out_of_view};
 use faultscope_sim::TypedWorld;
-
-use crate::testing::{
-    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, node_labels, render_options, session_at,
-    state_of, texts_at, texts_of, visit_forwards_and_backwards,
-};
+use lab_raft::LAB;
 
 const N1: NodeId = NodeId::server(1);
 /// The sizes of the diagram on a laptop, on a phone, in an embed and on the smallest screen.
@@ -42,7 +41,7 @@ fn diagram_of_beat(session: &Session, part: &str, note: Option<FocusNote>, size:
 #[test]
 fn terms_votes_and_logs_match_state() {
     let spec = "raft:basic;r1;s1;clients=1;@500000crash.n1;@1000000restart.n1;@1200000cut.n2_n3;@1800000heal";
-    visit_forwards_and_backwards(spec, 2_200_000, |session| {
+    visit_forwards_and_backwards(&LAB, spec, 2_200_000, |session| {
         let world: TypedWorld<'_, Raft> = session.world().into();
         // The log of a crashed server is drawn from its disk.
         let last_indexes = world.servers().filter_map(|node| match node.machine() {
@@ -84,7 +83,7 @@ fn violations_are_marked_on_the_responsible_node() {
         (counterexample(&LAB, "local-read"), 300_000, NodeId::client(1), "stale: got x=none"),
     ] {
         // A remark that does not fit beside its node is in the middle, after the node's id.
-        let (labels, named) = (node_labels(&session_at(spec, at_us), node), format!("{node}: {label}"));
+        let (labels, named) = (node_labels(&session_at(&LAB, spec, at_us), node), format!("{node}: {label}"));
         assert!(labels.iter().any(|shown| shown == label || *shown == named), "{named} in {labels:?}");
     }
 }
@@ -122,7 +121,7 @@ fn seats_count_votes_and_then_the_replicas_of_the_newest_entry() {
         // A late acknowledgement takes the next free seat.
         (format!(";@200000pause.n2;{write};@250000resume.n2"), 270, "y=2", &["n1", "n3", "n4", "n5", "n2"]),
     ] {
-        let session = session_at(&format!("{SETTLED}{faults}"), at_ms * 1_000);
+        let session = session_at(&LAB, &format!("{SETTLED}{faults}"), at_ms * 1_000);
         assert_shows(&session, N1, label);
         assert_eq!(seats(&session), seated, "{faults} at {at_ms} ms");
     }
@@ -133,7 +132,7 @@ fn victory_lasts_for_a_moment_or_while_the_majority_is_lit() {
     for (at_ms, part, is_victory) in
         [(35, None, true), (45, None, false), (35, Some("crown"), false), (90, Some("majority"), true)]
     {
-        let session = session_at(SETTLED, at_ms * 1_000);
+        let session = session_at(&LAB, SETTLED, at_ms * 1_000);
         let scene =
             part.map_or_else(|| diagram_at(&session, DESKTOP), |part| diagram_lighting(&session, part));
         assert_eq!(
@@ -152,7 +151,7 @@ const PHONE_SIZES: [(f64, f64); 4] = [(390.0, 470.0), (390.0, 440.0), (390.0, 35
 fn majority_is_counted_at_every_size() {
     for (servers, figure) in [(5, "3 of 5"), (9, "5 of 9")] {
         let spec = SETTLED.replace("clients=0", &format!("servers={servers};clients=1;commands=0"));
-        let session = session_at(&spec, 35_000);
+        let session = session_at(&LAB, &spec, 35_000);
         for size in SIZES.into_iter().chain(PHONE_SIZES) {
             let texts = texts_of(diagram_of_beat(&session, "majority", None, size).marks());
             assert!(texts.contains(&figure.to_owned()), "{figure} at {size:?}");
@@ -162,7 +161,7 @@ fn majority_is_counted_at_every_size() {
 
 #[test]
 fn note_on_the_deciding_seat_covers_no_seat() {
-    let mut session = session_at("raft:basic;r1;s1;servers=5;clients=1;commands=0", 400_000);
+    let mut session = session_at(&LAB, "raft:basic;r1;s1;servers=5;clients=1;commands=0", 400_000);
     let lacks_one_vote = (0..session.len()).any(|step| {
         session.seek_step(step);
         state_of(&session, N1)["votes"].as_array().is_some_and(|votes| votes.len() == 2)
@@ -185,7 +184,7 @@ fn note_on_the_deciding_seat_covers_no_seat() {
 
 #[test]
 fn only_the_leader_is_solid_and_has_no_timer() {
-    let session = session_at(SETTLED, 90_000);
+    let session = session_at(&LAB, SETTLED, 90_000);
     let scene = diagram_at(&session, DESKTOP);
     for id in session.world().servers().map(|node| node.id) {
         let is_solid = marks_of(&scene, id).any(|mark| {
@@ -205,7 +204,7 @@ fn only_a_heartbeat_counts_as_a_refill() {
     let spec = "raft:basic;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;@10000fire.n1.0";
     // n2 votes at 20 ms, and gets its first heartbeat at 40 ms.
     for (at_us, is_refilled) in [(21_000, false), (41_000, true)] {
-        let session = session_at(spec, at_us);
+        let session = session_at(&LAB, spec, at_us);
         let scene = diagram_lighting(&session, "refills");
         assert_eq!(
             marks_in(&session, &scene, NodeId::server(2), "refills").is_empty(),
@@ -228,7 +227,7 @@ fn entry_turns_solid_when_its_own_server_knows_of_the_commit() {
         (";@125000cut.n5", 300_000, [true, true, true, true, false]),
         (";@200000crash.n1;@210000restart.n1", 300_000, [false, true, true, true, true]),
     ] {
-        let session = session_at(&format!("{SETTLED}{faults}"), at_us);
+        let session = session_at(&LAB, &format!("{SETTLED}{faults}"), at_us);
         for size in SIZES {
             let scene = diagram_at(&session, size);
             let first_cell = |id| marks_in(&session, &scene, id, "logs")[0].style.dash.is_none();
@@ -243,9 +242,9 @@ fn entry_turns_solid_when_its_own_server_knows_of_the_commit() {
 
 #[test]
 fn logs_appear_with_their_first_entry_and_form_a_table_where_indexes_matter() {
-    let session = session_at(SETTLED, 90_000);
+    let session = session_at(&LAB, SETTLED, 90_000);
     assert!(marks_in(&session, &diagram_at(&session, DESKTOP), N1, "logs").is_empty());
-    let session = session_at(counterexample(&LAB, "commit-by-counting"), 300_000);
+    let session = session_at(&LAB, counterexample(&LAB, "commit-by-counting"), 300_000);
     let scene = diagram_at(&session, DESKTOP);
     let first_cell_x = |id| {
         let cells = marks_in(&session, &scene, id, "logs").into_iter();
@@ -266,7 +265,7 @@ fn nine_servers_are_legible_at_every_size() {
     let fires = (1..=9).map(|server| format!("@10000fire.n{server}.0;")).collect::<Vec<_>>().concat();
     let spec =
         format!("raft:basic;r1;s1;servers=9;clients=3;zones=3;{fires}@900000crash.n4;@950000cut.n8_n9");
-    let mut session = session_at(&spec, 0);
+    let mut session = session_at(&LAB, &spec, 0);
     for now_us in (15_000..1_400_000).step_by(65_000) {
         session.advance(now_us, 100_000);
         for size in SIZES {
@@ -287,13 +286,13 @@ fn nine_servers_are_legible_at_every_size() {
 
 #[test]
 fn leader_that_cannot_receive_is_not_said_to_reach_nobody() {
-    let session = session_at(&format!("{SETTLED};@200000oneway.n2_n3_n4_n5.n1"), 300_000);
+    let session = session_at(&LAB, &format!("{SETTLED};@200000oneway.n2_n3_n4_n5.n1"), 300_000);
     assert_shows(&session, N1, "hears 1 of 5");
 }
 
 #[test]
 fn new_leader_does_not_count_the_replicas_of_a_committed_entry() {
-    let session = session_at(&format!("{SETTLED};@200000crash.n1;@210000fire.n2.0"), 400_000);
+    let session = session_at(&LAB, &format!("{SETTLED};@200000crash.n1;@210000fire.n2.0"), 400_000);
     assert_shows(&session, NodeId::server(2), "Leader");
     assert!(marks_in(&session, &diagram_at(&session, DESKTOP), NodeId::server(2), "seats").is_empty());
 }
@@ -304,7 +303,7 @@ fn result_of_a_read_is_shown_even_if_the_server_has_lost_an_entry() {
                 latency_us=10000-12000;disk_us=0-0;@10000fire.n1.0;@11000cut.n2;@60000crash.n3;@70000restart.n3;\
                 @100000heal;@101000cut.n1;@110000fire.n2.0;@160000do.n1.write.x.1;@161000do.n2.write.x.2;\
                 @200000heal;@300000do.n1.read.x";
-    assert_shows(&session_at(spec, 400_000), N1, "got x=1");
+    assert_shows(&session_at(&LAB, spec, 400_000), N1, "got x=1");
 }
 
 #[test]
@@ -312,7 +311,7 @@ fn replica_on_a_crashed_server_keeps_its_seat_when_the_write_commits() {
     let spec = "raft:basic;r1;s1;clients=1;commands=0;heartbeat_us=100000;client_retry_us=9000000;\
                 latency_us=10000-14000;@10000fire.n1.0;@100000crash.n3;@100000crash.n4;@100000crash.n5;\
                 @110000do.c1.write.y.8;@200000crash.n2;@200000restart.n3";
-    let mut session = session_at(spec, 500_000);
+    let mut session = session_at(&LAB, spec, 500_000);
     let is_shown_as_committed = (0..session.len()).any(|step| {
         session.seek_step(step);
         let scene = diagram_at(&session, DESKTOP);
@@ -334,7 +333,7 @@ fn phone_shows_what_the_lessons_refer_to() {
         (format!("{SETTLED};@200000crash.n1;@210000fire.n2.0"), 400, "x=1"),
         (forgotten.to_owned(), 71, "has not voted"),
     ] {
-        let texts = texts_at(&session_at(&spec, at_ms * 1_000), (390.0, 354.0));
+        let texts = texts_at(&session_at(&LAB, &spec, at_ms * 1_000), (390.0, 354.0));
         assert!(texts.contains(&label.to_owned()), "{label} at {at_ms} ms of {spec}");
     }
 }
@@ -346,7 +345,7 @@ fn only_a_single_configuration_has_one_count() {
                 election_timeout_us=200000-400000;change_every=0;@10000fire.n1.0;@100000do.n1.remove.n1;\
                 @115000crash.n1;@320000fire.n2.0";
     for (at_us, is_single) in [(55_000, true), (365_000, false)] {
-        let texts = texts_at(&session_at(spec, at_us), DESKTOP);
+        let texts = texts_at(&session_at(&LAB, spec, at_us), DESKTOP);
         let shows = |text: &str| texts.iter().any(|shown| shown == text);
         assert_eq!((shows("Leader"), shows("a majority")), (true, is_single), "{texts:?}");
     }

@@ -1,12 +1,11 @@
 //! Tests the experiments against formulas, an independent model and measurements of etcd.
 
-use faultscope_framework::lab::experiment::{TrialSample, TrialSeries};
-use faultscope_labs::raft::{LAB, query};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     all_series, mean_and_error, named_series, observe, product_spec, reference_value, trial_value,
     trial_values,
 };
+use faultscope_lab::experiment::{TrialSample, TrialSeries};
+use lab_raft::{LAB, query};
 
 /// The time at which a trial with short election timeouts is censored.
 const TRIAL_LIMIT_US: u64 = 20_000_000;
@@ -356,7 +355,7 @@ fn rejoining_follower_causes_outage_without_pre_vote() {
         assert_eq!(etcd_outage_s("etcd, follower returns, pre-vote", seed), 0.0, "{seed}");
         let spec =
             product_spec(&LAB, "etcd 3.4.23, pre-vote", seed, "@10000fire.n1.0;@1000000cut.n3;@31000000heal");
-        let run = observe(&spec, 41_000_000, |_, _| {});
+        let run = observe(&LAB, &spec, 41_000_000, |_, _| {});
         assert_eq!(query::leader((&run.head().world).into()).map(|(_, term)| term), Some(1), "{spec}");
     }
 }

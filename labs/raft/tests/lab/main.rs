@@ -4,19 +4,21 @@ mod diagram;
 mod experiments;
 mod partial_connectivity;
 mod reported_bugs;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_labs::raft::{LAB, query};
-use faultscope_protocol::raft::{LogOperation, Raft};
-use faultscope_sim::{MonitorStatus, Run};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     counterexample, is_triggered, observe, play, random_trial, verdict_on, violated_invariants,
 };
+use faultscope_lab::config_builder::{build_config, nemesis};
+use faultscope_lab::schema::Settings;
+use faultscope_protocol::raft::{LogOperation, Raft};
+use faultscope_sim::{MonitorStatus, Run};
+use lab_raft::{LAB, query};
+
+faultscope_conformance::tests!(lab_raft::LAB);
 
 fn violations_under_nemesis(variant: &str, seed: u64, until_us: u64) -> Vec<(&'static str, u64)> {
     let variant = LAB.variant(variant).expect("the variant should exist");
@@ -65,7 +67,7 @@ fn no_log_check_violates_linearizability() {
 }
 
 fn violations(spec: &str) -> Vec<&'static str> {
-    violated_invariants(spec, 3)
+    violated_invariants(&LAB, spec, 3)
 }
 
 #[test]
@@ -83,7 +85,7 @@ fn split_vote_is_detected_only_if_no_candidate_can_win() {
     let is_split = |actions: &str| {
         let head =
             "raft:basic;r1;s1;clients=0;election_timeout_us=800000-900000;latency_us=10000-10000;disk_us=0-0";
-        is_triggered(&play(&format!("{head};{actions}"), 100_000), "split-vote")
+        is_triggered(&play(&LAB, &format!("{head};{actions}"), 100_000), "split-vote")
     };
     assert!(!is_split("@10000fire.n1.0;@15000fire.n2.0"), "n1 wins with four votes of five");
     let all = "@10000fire.n1.0;@10000fire.n2.0;@10000fire.n3.0;@10000fire.n4.0;@10000fire.n5.0";
@@ -113,7 +115,7 @@ fn with_unequal_logs_two_of_four_survivors_are_electable() {
             "raft:basic;r1;s{seed};servers=5;clients=0;starting_logs=unequal;latency_us=2000-4000;disk_us=0-0;\
              @0+5crash.n1"
         );
-        let session = play(&spec, 3_000_000);
+        let session = play(&LAB, &spec, 3_000_000);
         let (mut first, mut first_contact_us) = (None, BTreeMap::new());
         session.run().replay(1, session.len(), |state, step| {
             first = first.or_else(|| query::election_winner((&state.world).into(), step.into()));
@@ -135,7 +137,7 @@ fn with_unequal_logs_two_of_four_survivors_are_electable() {
 /// The same network elects a leader once timeouts are randomised.
 #[test]
 fn only_fixed_timeout_fails_to_elect() {
-    let never_elects = |spec: &str| verdict_on(&play(spec, 20_000_000), "leader-elected").is_violated();
+    let never_elects = |spec: &str| verdict_on(&play(&LAB, spec, 20_000_000), "leader-elected").is_violated();
     assert!(never_elects("raft:fixed-timeout;r1;s1"));
     assert!(never_elects(
         "raft:fixed-timeout;r1;s1;servers=9;election_timeout_us=20000-20000;latency_us=8000-15000"
@@ -197,7 +199,7 @@ fn correct_variants_have_no_violations_under_random_faults() {
 #[test]
 fn read_index_and_lease_reads_bypass_log() {
     let reads_in_log = |variant: &str| {
-        let session = play(&format!("raft:{variant};r1;s3"), 5_000_000);
+        let session = play(&LAB, &format!("raft:{variant};r1;s3"), 5_000_000);
         let world = &session.run().head().world;
         let logs = world.servers().filter_map(|node| node.machine::<Raft>()?.as_server());
         logs.flat_map(|server| server.log.iter())
@@ -212,7 +214,7 @@ fn read_index_and_lease_reads_bypass_log() {
 #[test]
 fn lagging_follower_receives_snapshot() {
     let session =
-        play("raft:snapshot;r1;s5;servers=3;snapshot_after=5;@600000cut.n3;@3000000heal", 5_000_000);
+        play(&LAB, "raft:snapshot;r1;s5;servers=3;snapshot_after=5;@600000cut.n3;@3000000heal", 5_000_000);
     let mut installed = 0;
     session.run().replay(1, session.len(), |_, step| {
         installed += step.notes.iter().filter(|note| note.name() == "installed snapshot").count();
@@ -229,7 +231,7 @@ fn retried_command_takes_effect_once() {
     let mut duplicates = 0;
     for seed in 0..20 {
         let spec = format!("raft:basic;r1;s{seed};servers=3;clients=2;loss_ppm=200000;client_retry_us=60000");
-        let session = play(&spec, 10_000_000);
+        let session = play(&LAB, &spec, 10_000_000);
         assert!(session.properties().iter().all(|property| !property.is_violated()), "{spec}");
         let world = &session.run().head().world;
         let servers = world.servers().filter_map(|node| node.machine::<Raft>()?.as_server());
@@ -248,7 +250,7 @@ fn clients_fail_over_to_majority_partition() {
     for (partition, seed) in [("cut.n1_n2.n3_n4_n5", 3), ("cut.n1.n2_n3_n4_n5", 4), ("cut.n5_n1.n2_n3_n4", 5)]
     {
         let spec = format!("raft:basic;r1;s{seed};servers=5;clients=2;@20000fire.n1.0;@500000{partition}");
-        let session = play(&spec, 6_000_000);
+        let session = play(&LAB, &spec, 6_000_000);
         let mut last_reply_us = BTreeMap::new();
         session.run().replay(1, session.len(), |_, step| {
             if let (faultscope_sim::StepKind::Reply, Some(node)) = (step.kind, step.node) {
@@ -270,7 +272,7 @@ fn exported_states_never_revert_committed_entries() {
     for (variant, seed) in (0..24).map(|seed| (["snapshot", "membership", "lease"][seed % 3], seed as u64)) {
         let overrides = [("snapshot_after", "3"), ("disk_us", "1000-30000")];
         let trial = random_trial(&LAB, variant, &overrides, seed, 6_000_000);
-        let session = play(&trial.spec().to_string(), 6_000_000);
+        let session = play(&LAB, &trial.spec().to_string(), 6_000_000);
         let mut out = Vec::new();
         faultscope_framework::render::export::states(&session, session.len(), &mut out).expect("bytes");
         let (mut entries, mut commits) = (BTreeMap::new(), BTreeMap::<String, u64>::new());
@@ -303,7 +305,7 @@ fn leader_noop_ends_the_cycle_of_a_partial_partition() {
             "raft:basic;r1;s{seed};servers=3;clients=0;leader_noop={noop};@20000fire.n3.0;@100000cut.n1.n3"
         );
         let mut terms = BTreeSet::new();
-        observe(&spec, 10_000_000, |state, _| {
+        observe(&LAB, &spec, 10_000_000, |state, _| {
             let servers = state.world.servers().filter_map(|node| node.machine::<Raft>()?.as_server());
             let leaders = servers.filter(|server| server.role == faultscope_protocol::raft::Role::Leader);
             terms.extend(leaders.map(|server| server.current_term));

@@ -1,8 +1,8 @@
 //! Tests of Raft when only some links fail, compared with measurements of raft-rs 0.7.0 and hashicorp/raft 1.1.2.
 
+use faultscope_conformance::testing::observe;
 use faultscope_protocol::raft::{Raft, Role};
-
-use crate::testing::observe;
+use lab_raft::LAB;
 
 const VARIANTS: [&str; 4] = ["basic", "prevote", "check-quorum", "check-quorum-prevote"];
 
@@ -17,7 +17,7 @@ fn leaders(spec: &str) -> Vec<(u16, u64, u64)> {
 /// Returns the same as [`leaders`], after `until_us`.
 fn leaders_at(spec: &str, until_us: u64) -> Vec<(u16, u64, u64)> {
     let mut leaders = Vec::new();
-    observe(spec, until_us, |state, _| {
+    observe(&LAB, spec, until_us, |state, _| {
         leaders.clear();
         leaders.extend(state.world.servers().filter_map(|node| {
             let server = node.machine::<Raft>()?.as_server()?;

@@ -1,13 +1,13 @@
 //! Reproductions of bugs and incidents reported against real Raft implementations.
 
+use faultscope_conformance::testing::{machine_of, play, property_of, violations_of};
 use faultscope_core::{NodeId, Outcome};
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::Lang;
 use faultscope_protocol::raft::Raft;
 use faultscope_sim::{Payload, StepKind};
-
-use crate::testing::{machine_of, play, property_of, violations_of};
+use lab_raft::LAB;
 
 /// The observed events of a run.
 #[derive(Debug, Default)]
@@ -22,7 +22,7 @@ struct RunSummary {
 }
 
 fn summarize(spec: &str, until_us: u64) -> (Session, RunSummary) {
-    let session = play(spec, until_us);
+    let session = play(&LAB, spec, until_us);
     let mut summary = RunSummary::default();
     session.run().replay(1, session.len(), |_, step| {
         let Some(node) = step.node else { return };
@@ -198,13 +198,13 @@ fn blocked_old_term_entry_is_reported() {
     };
     assert_eq!(state(&session, "blocked_commit_index"), Some(1.into()));
     // The next write commits the entry too.
-    let session = play(&format!("{run};@1000000do.n2.write.y.2"), 5_000_000);
+    let session = play(&LAB, &format!("{run};@1000000do.n2.write.y.2"), 5_000_000);
     assert_eq!((state(&session, "blocked_commit_index"), state(&session, "commit")), (None, Some(2.into())));
 }
 
 /// Plays a run and returns the reason reported for the request liveness property.
 fn stall_reason(run: &str) -> String {
-    let session = play(&format!("raft:{run}"), 20_000_000);
+    let session = play(&LAB, &format!("raft:{run}"), 20_000_000);
     let property = property_of(&session, "answered");
     verdict::evaluate_property(&session, property).reason(Lang::En).unwrap_or_default()
 }

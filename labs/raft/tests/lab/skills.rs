@@ -1,14 +1,15 @@
 //! Oracles for the Raft skills, from Figure 2 of the paper.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
 use faultscope_practice::figure::Item;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_raft::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_paper() {
     check_lab(
-        "raft",
+        &LAB,
+        SKILLS,
         &[
             ("election", election),
             ("votes", votes),

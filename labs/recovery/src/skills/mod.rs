@@ -8,7 +8,8 @@ use faultscope_core::Timer as _;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::recovery::{RecoveryNode, Timer};
 
-pub(crate) const SKILLS: &[Skill] = &[recovery_line::SKILL, channel_state::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[recovery_line::SKILL, channel_state::SKILL];
 
 type Run = Simulation<RecoveryNode>;
 

@@ -1,3 +1,3 @@
-//! The strings of `recovery.i18n`.
+//! The strings of `skills.i18n`.
 
-include!(concat!(env!("OUT_DIR"), "/recovery/recovery.rs"));
+include!(concat!(env!("OUT_DIR"), "/skills/skills.rs"));

@@ -1,10 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{Client, RecoveryNode};
 
-use crate::recovery::Node;
-use crate::recovery::query::{format_event, phase, storage};
+use crate::Node;
+use crate::query::{format_event, phase, storage};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -4,10 +4,10 @@
 //! and the next pause a second. A position keeps the order of events and leaves space to draw each one; its unit
 //! is about a pixel.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{BankBranch, Message, Note, RecoveryNode};
 
-use crate::recovery::{Step, World, query};
+use crate::{Step, World, query};
 
 /// The space that a checkpoint takes on a timeline.
 pub(super) const CHECKPOINT_WIDTH: u64 = 48;
@@ -100,7 +100,7 @@ struct Timeline {
 
 /// The recent checkpoints, transfers and faults of all branches, with their timeline positions.
 #[derive(Clone, Debug, Default)]
-pub(in crate::recovery) struct Timelines {
+pub(crate) struct Timelines {
     pub(super) checkpoints: Vec<CheckpointMark>,
     pub(super) transfers: Vec<TransferMark>,
     pub(super) faults: Vec<FaultMark>,

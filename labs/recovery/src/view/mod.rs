@@ -6,7 +6,7 @@ mod history;
 mod money;
 mod timelines;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Order, RecoveryNode};
 
 use self::history::{Remark, Timelines};

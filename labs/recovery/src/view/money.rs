@@ -1,10 +1,10 @@
 //! The money in all branches: the scale of their coins and their total.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{OPENING_BALANCE, RecoveryNode, Rule};
 
-use crate::recovery::strings::{self, dollars};
-use crate::recovery::{Node, World, query};
+use crate::strings::{self, dollars};
+use crate::{Node, World, query};
 
 /// The balance that fills a stack of coins, in dollars. It is fixed, or a branch could lose coins by receiving money.
 pub(super) const FULL_STACK: u64 = 150;

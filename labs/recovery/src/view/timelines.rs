@@ -1,12 +1,12 @@
 //! One timeline per branch, with its checkpoints, the transfers between branches and the recovery line.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{Account, CheckpointMethod};
 
 use super::history::{CHECKPOINT_WIDTH, CheckpointMark, CheckpointState, FaultMark, Timelines, TransferMark};
 use super::{CHECKPOINT, MONEY};
-use crate::recovery::strings::{self, branch_letter, dollars};
-use crate::recovery::{World, query};
+use crate::strings::{self, branch_letter, dollars};
+use crate::{World, query};
 
 /// The space after the newest event, in positions.
 const LOOKAHEAD: u64 = 16;

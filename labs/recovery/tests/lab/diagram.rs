@@ -1,10 +1,11 @@
 //! Tests that compare the diagram with the nodes' state.
 
+use faultscope_conformance::testing::{
+    any_contains, assert_shows, node_labels, session_at, visit_random_run,
+};
 use faultscope_core::NodeId;
-use faultscope_labs::recovery::LAB;
 use faultscope_protocol::recovery::RecoveryNode;
-
-use crate::testing::{any_contains, assert_shows, node_labels, session_at, visit_random_run};
+use lab_recovery::LAB;
 
 #[test]
 fn diagram_matches_the_branches_under_faults() {
@@ -40,7 +41,7 @@ fn diagram_marks_an_orphan_until_its_receiver_rolls_back() {
             "recovery:{variant};r1;s1;clients=1;commands=0;interval_us=10000000;\
              @10000do.c1.transfer.n1.n2.20;@100000crash.n1;@110000restart.n1"
         );
-        let session = session_at(&spec, 300_000);
+        let session = session_at(&LAB, &spec, 300_000);
         assert_eq!(
             any_contains(&node_labels(&session, Some(NodeId::server(2))), "orphan $20"),
             has_orphan,
@@ -54,7 +55,7 @@ fn diagram_marks_an_orphan_until_its_receiver_rolls_back() {
 fn replay_and_the_duplicate_that_it_sends_leave_a_mark() {
     let spec = "recovery:message-log;r1;s1;clients=1;commands=0;interval_us=10000000;\
                 @10000do.c1.transfer.n1.n2.20;@100000crash.n1;@110000restart.n1";
-    let mut session = session_at(spec, 90_000);
+    let mut session = session_at(&LAB, spec, 90_000);
     assert_shows(&session, NodeId::server(2), "log on disk");
     session.advance(300_000, 1_000);
     assert_shows(&session, NodeId::server(1), "log replayed");

@@ -1,8 +1,7 @@
 //! Tests the experiments against their formulas.
 
-use faultscope_labs::recovery::LAB;
-
-use crate::testing::{all_series, reference_value, trial_mean};
+use faultscope_conformance::testing::{all_series, reference_value, trial_mean};
+use lab_recovery::LAB;
 
 /// Young's interval wastes the least time, and the amounts roughly match his formula.
 #[test]

@@ -2,15 +2,18 @@
 
 mod diagram;
 mod experiments;
+mod real_systems;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_conformance::testing::{observe, oracle_trials, triggered_properties, violations_of};
 use faultscope_core::NodeId;
-use faultscope_labs::recovery::LAB;
 use faultscope_protocol::recovery::{Message, Note, Order, RecoveryNode, Reply};
 use faultscope_sim::{Action, Payload, Step, StepKind};
+use lab_recovery::LAB;
 
-use crate::testing::{observe, oracle_trials, triggered_properties, violations_of};
+faultscope_conformance::tests!(lab_recovery::LAB);
 
 /// An oracle built from client replies, messages and notes. It shares no code with the monitors.
 #[derive(Default)]
@@ -98,7 +101,7 @@ fn monitors_agree_with_oracle() {
         spec.actions
             .retain(|scheduled| !matches!(scheduled.action, Action::Crash { node, .. } if node.is_client()));
         let mut oracle = Oracle::default();
-        let run = observe(&spec.to_string(), 20_000_000, |_, step| oracle.observe(step));
+        let run = observe(&LAB, &spec.to_string(), 20_000_000, |_, step| oracle.observe(step));
         assert!(oracle.pending_orders.is_empty() && oracle.receipts.len() == 6, "{spec}");
         let world = &run.head().world;
         let branches: Vec<_> = world
@@ -136,10 +139,10 @@ fn snapshot_without_channel_state_loses_money() {
     for (without, is_conserved) in [("none", true), ("channel-state", false)] {
         let spec = format!("recovery:chandy-lamport;r1;s1;without={without}");
         let mut oracle = Oracle::default();
-        observe(&spec, 2_000_000, |_, step| oracle.observe(step));
+        observe(&LAB, &spec, 2_000_000, |_, step| oracle.observe(step));
         assert_eq!(oracle.sums.iter().all(|&sum| sum == 300), is_conserved, "{spec}: {:?}", oracle.sums);
         assert_eq!(
-            triggered_properties(&spec, 2_000_000).contains(&"money-conserved"),
+            triggered_properties(&LAB, &spec, 2_000_000).contains(&"money-conserved"),
             !is_conserved,
             "{spec}"
         );

@@ -1,12 +1,12 @@
 //! The rules of rollback propagation and of Chandy–Lamport snapshots.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_recovery::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("recovery", &[("recovery-line", recovery_line), ("channel-state", channel_state)]);
+    check_lab(&LAB, SKILLS, &[("recovery-line", recovery_line), ("channel-state", channel_state)]);
 }
 
 fn recovery_line(shown: &Shown<'_>) -> Response {

@@ -2,7 +2,7 @@
 
 mod products;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::Reply;
 use strings::{experiment, setting};
 
@@ -11,7 +11,7 @@ use super::strings::setting as lab_setting;
 use super::{ASYNC, Step};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/replication/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 pub(super) use products::{

@@ -1,14 +1,14 @@
 //! Experiments that reproduce measurements of real databases: a semi-synchronous commit without a replica,
 //! reads immediately after a commit, and two failovers that lose acknowledged writes.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::{Note, Reply, Write};
 
 use super::strings::{self, experiment};
 use super::{SECOND_US, reply_in};
-use crate::replication::query::{self, as_server};
-use crate::replication::strings::setting as lab_setting;
-use crate::replication::{NO_FENCING, QUORUM_ACK, SEMI_SYNC, Step};
+use crate::query::{self, as_server};
+use crate::strings::setting as lab_setting;
+use crate::{NO_FENCING, QUORUM_ACK, SEMI_SYNC, Step};
 
 /// MariaDB with the default `rpl_semi_sync_master_timeout`.
 const MARIADB: ProductPreset = ProductPreset {
@@ -63,7 +63,7 @@ const REDIS_MIN_REPLICAS: ProductPreset = ProductPreset {
 };
 
 /// The presets that model real products.
-pub(in crate::replication) const PRODUCTS: &[ProductPreset] =
+pub(crate) const PRODUCTS: &[ProductPreset] =
     &[MARIADB, POSTGRES_ON, POSTGRES_APPLY, POSTGRES_ANY_APPLY, POSTGRES_ANY, REDIS, REDIS_MIN_REPLICAS];
 
 /// Builds a run from a product's settings, with overrides and scheduled actions.
@@ -96,7 +96,7 @@ fn series(
 }
 
 /// Measures commit latency after the only replica crashes.
-pub(in crate::replication) static SEMI_SYNC_WITHOUT_REPLICA: Experiment =
+pub(crate) static SEMI_SYNC_WITHOUT_REPLICA: Experiment =
     experiment::SEMI_SYNC_WITHOUT_REPLICA.build(20, Vec::new, |_| {
         let first = ReportedStatistic::with_reference(Statistic::MEDIAN, 10e6, strings::MARIADB);
         let later = ReportedStatistic::with_reference(Statistic::Max, 10e3, strings::MARIADB_BELOW);
@@ -127,7 +127,7 @@ fn commit_latencies(seed: u64) -> Option<(f64, f64)> {
 }
 
 /// Measures the probability that a read on a standby misses the row committed just before.
-pub(in crate::replication) static READ_AFTER_COMMIT: Experiment =
+pub(crate) static READ_AFTER_COMMIT: Experiment =
     experiment::READ_AFTER_COMMIT.build(200, Vec::new, stale_read_series);
 
 fn stale_read_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
@@ -173,23 +173,20 @@ fn stale_read_rate(seed: u64, product: &'static ProductPreset, standbys: &[u16])
 }
 
 /// Measures the writes lost when a promotion consults too few standbys.
-pub(in crate::replication) static LOST_AT_PROMOTION: Experiment =
-    experiment::LOST_AT_PROMOTION.build(20, Vec::new, |_| {
-        let share = |name, ask, reference, source| {
-            let reported = ReportedStatistic::mean(reference, source);
-            series(name, SampleUnit::Fraction, reported, move |seed| {
-                Some(f64::from(u8::from(lost_writes(seed, ask)? > 0)))
-            })
-        };
-        let rows = ReportedStatistic::with_reference(Statistic::MEDIAN, 33.5, strings::POSTGRES);
-        Ok(vec![
-            share("PostgreSQL, 1 + 1", 1, 1.0, strings::POSTGRES),
-            share("PostgreSQL, 1 + 2", 2, 0.0, strings::FORMULA),
-            series("PostgreSQL, 1 + 1, rows", SampleUnit::Count, rows, |seed| {
-                Some(lost_writes(seed, 1)? as f64)
-            }),
-        ])
-    });
+pub(crate) static LOST_AT_PROMOTION: Experiment = experiment::LOST_AT_PROMOTION.build(20, Vec::new, |_| {
+    let share = |name, ask, reference, source| {
+        let reported = ReportedStatistic::mean(reference, source);
+        series(name, SampleUnit::Fraction, reported, move |seed| {
+            Some(f64::from(u8::from(lost_writes(seed, ask)? > 0)))
+        })
+    };
+    let rows = ReportedStatistic::with_reference(Statistic::MEDIAN, 33.5, strings::POSTGRES);
+    Ok(vec![
+        share("PostgreSQL, 1 + 1", 1, 1.0, strings::POSTGRES),
+        share("PostgreSQL, 1 + 2", 2, 0.0, strings::FORMULA),
+        series("PostgreSQL, 1 + 1, rows", SampleUnit::Count, rows, |seed| Some(lost_writes(seed, 1)? as f64)),
+    ])
+});
 
 /// Returns the number of acknowledged writes that the new primary lacks after `ask` standbys were consulted.
 fn lost_writes(seed: u64, ask: u16) -> Option<usize> {
@@ -218,23 +215,22 @@ fn lost_writes(seed: u64, ask: u16) -> Option<usize> {
 
 /// Measures how long the old primary acknowledges writes after a planned, fault-free handover, and the
 /// fraction of writes that are lost.
-pub(in crate::replication) static PLANNED_HANDOVER: Experiment =
-    experiment::PLANNED_HANDOVER.build(20, Vec::new, |_| {
-        let reported =
-            |statistic, reference| ReportedStatistic::with_reference(statistic, reference, strings::REDIS);
-        let share = |name, product, reference| {
-            series(name, SampleUnit::Fraction, reported(Statistic::Mean, reference), move |seed| {
-                Some(run_handover(seed, product)?.lost_fraction)
-            })
-        };
-        Ok(vec![
-            series("Redis", SampleUnit::Time, reported(Statistic::MEDIAN, 11.2e6), |seed| {
-                Some(run_handover(seed, &REDIS)?.lasted_us as f64)
-            }),
-            share("Redis, min-replicas-to-write 0", &REDIS, 1.0),
-            share("Redis, min-replicas-to-write 1", &REDIS_MIN_REPLICAS, 0.0),
-        ])
-    });
+pub(crate) static PLANNED_HANDOVER: Experiment = experiment::PLANNED_HANDOVER.build(20, Vec::new, |_| {
+    let reported =
+        |statistic, reference| ReportedStatistic::with_reference(statistic, reference, strings::REDIS);
+    let share = |name, product, reference| {
+        series(name, SampleUnit::Fraction, reported(Statistic::Mean, reference), move |seed| {
+            Some(run_handover(seed, product)?.lost_fraction)
+        })
+    };
+    Ok(vec![
+        series("Redis", SampleUnit::Time, reported(Statistic::MEDIAN, 11.2e6), |seed| {
+            Some(run_handover(seed, &REDIS)?.lasted_us as f64)
+        }),
+        share("Redis, min-replicas-to-write 0", &REDIS, 1.0),
+        share("Redis, min-replicas-to-write 1", &REDIS_MIN_REPLICAS, 0.0),
+    ])
+});
 
 struct HandoverResult {
     /// The time for which the old primary kept acknowledging writes.

@@ -9,7 +9,8 @@ use faultscope_protocol::replication::Replication;
 
 type Simulation = faultscope_practice::Simulation<Replication>;
 
-pub(crate) const SKILLS: &[Skill] = &[lost_writes::SKILL, commit_latency::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[lost_writes::SKILL, commit_latency::SKILL];
 
 const PRIMARY: NodeId = NodeId::server(1);
 

@@ -1,12 +1,12 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::LogCell;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::appearance::LogCell;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, Manager, Server};
 
-use crate::replication::query::{self, flushed_lsn};
-use crate::replication::strings::{self, format_epoch};
-use crate::replication::{Node, World};
+use crate::query::{self, flushed_lsn};
+use crate::strings::{self, format_epoch};
+use crate::{Node, World};
 
 /// Renders the tail of a log and the epoch colour.
 pub(super) fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {

@@ -1,11 +1,11 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, MANAGER, Manager, Replication, Server, Stable};
 
-use crate::replication::Node;
-use crate::replication::query::{applied_lsn, as_server, flushed_lsn};
-use crate::replication::strings::record_label;
+use crate::Node;
+use crate::query::{applied_lsn, as_server, flushed_lsn};
+use crate::strings::record_label;
 
 /// Returns a node's state as JSON, or its durable state if it is down.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -1,9 +1,9 @@
 //! The history that the diagram needs: which writes were acknowledged, lost or discarded.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::{AckedWrite, Log, Record, Replication, Write};
 
-use crate::replication::{Step, World, query};
+use crate::{Step, World, query};
 
 /// The number of acknowledged writes that are checked against a new primary's log.
 const MAX_ACKNOWLEDGED: usize = 256;
@@ -12,11 +12,11 @@ const MAX_LOST: usize = 64;
 
 /// Recent acknowledgements and promotions.
 #[derive(Clone, Default)]
-pub(in crate::replication) struct ReplicationHistory {
+pub(crate) struct ReplicationHistory {
     /// The writes that clients saw acknowledged, oldest first, with their LSNs on the acknowledging server.
     pub(super) acknowledged: Vec<(u64, Write)>,
     /// The acknowledged writes that a later primary lacked, oldest first.
-    pub(in crate::replication) lost: Vec<Write>,
+    pub(crate) lost: Vec<Write>,
     /// The number of lost writes, including those that `lost` no longer lists.
     pub(super) lost_count: u64,
     /// The epoch and id of the most recently promoted primary, even if it is now down.

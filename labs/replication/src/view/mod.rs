@@ -11,7 +11,7 @@ mod routes;
 
 use std::ops::Range;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, MANAGER, Message, Replication, SERVER, Server, Write};
 
 use self::appearance::{client_appearance, log_appearance, manager_appearance, server_appearance};

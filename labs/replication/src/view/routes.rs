@@ -1,10 +1,10 @@
 //! The paths of messages through the gutter to the right of the servers. The servers are too close together
 //! for a message to be seen travelling straight from one to the next.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::SERVER;
 
-use crate::replication::World;
+use crate::World;
 
 /// Routes each server's messages to other servers, and to nodes that are drawn above the servers, through a gutter
 /// that is `width` pixels wide.

@@ -1,8 +1,7 @@
 //! Tests that the experiments reproduce the measurements of real databases.
 
-use faultscope_labs::replication::LAB;
-
-use crate::testing::{named_series, trial_mean, trial_value, trial_values};
+use faultscope_conformance::testing::{named_series, trial_mean, trial_value, trial_values};
+use lab_replication::LAB;
 
 #[test]
 fn only_first_commit_waits_for_timeout() {

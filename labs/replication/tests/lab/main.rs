@@ -1,21 +1,24 @@
 //! Tests of the lab's monitors against two oracles, and of its diagram.
 
 mod experiments;
+mod real_systems;
+mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::NodeId;
-use faultscope_labs::replication::LAB;
-use faultscope_protocol::replication::{Message, Reply, Stable, Write};
-use faultscope_sim::{MonitorStatus, Step, StepKind, World};
-use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
-use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     all_series, assert_agrees, assert_shows, body_of, counterexample, node_labels, observe, open,
     oracle_trials, play, property_of, random_trial, sent_messages, session_at, state_of, trial_values,
     violated_properties, violations_of, visit_forwards_and_backwards,
 };
+use faultscope_core::NodeId;
+use faultscope_protocol::replication::{Message, Reply, Stable, Write};
+use faultscope_sim::{MonitorStatus, Step, StepKind, World};
+use lab_replication::LAB;
+use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
+use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
+
+faultscope_conformance::tests!(lab_replication::LAB);
 
 /// With one standby confirming and one consulted, the sets need not intersect, and the variant's constraint
 /// reports this.
@@ -28,8 +31,8 @@ fn disjoint_quorums_lose_a_write_and_violate_assumptions() {
         )
     };
     for (ask, violated) in [(1, vec!["acknowledged-survive"]), (2, Vec::new())] {
-        assert_eq!(violated_properties(&run(ask), 8), violated, "{ask}");
-        let session = open(&run(ask));
+        assert_eq!(violated_properties(&LAB, &run(ask), 8), violated, "{ask}");
+        let session = open(&LAB, &run(ask));
         let overlap = session
             .variant()
             .setting_constraints()
@@ -90,7 +93,7 @@ fn verdicts_match_disk_oracle() {
     for trial in oracle_trials(&LAB, &[], 8, 8_000_000) {
         let spec = trial.spec().to_string();
         let mut oracle = DiskOracle::default();
-        let run = observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
+        let run = observe(&LAB, &spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
         assert!(oracle.acked.len() > 20, "{spec}");
         // The oracle misses a server that accepts a write and crashes before acknowledging it.
         let ids = ["acknowledged-survive", "one-writer"];
@@ -103,7 +106,7 @@ fn verdicts_match_disk_oracle() {
 /// Runs Stateright's linearizability checker over all writes, completed or not, and the reads served by the
 /// latest primary. Returns the verdict and the number of such reads.
 fn check_with_stateright(spec: &str, until_us: u64) -> (bool, u32) {
-    let session = play(spec, until_us);
+    let session = play(&LAB, spec, until_us);
     let mut rows = BTreeMap::new();
     let (mut oracle, mut invoked, mut served, mut reads) =
         (DiskOracle::default(), BTreeSet::new(), BTreeSet::new(), 0);
@@ -155,13 +158,13 @@ fn primary_reads_verdict_matches_stateright() {
     let reads_later = ";@3000000do.c1.read.n2;@3100000do.c1.read.n3";
     let lost = format!("{}{reads_later}", counterexample(&LAB, "async"));
     assert_eq!(check_with_stateright(&lost, 4_000_000), (false, 1));
-    assert!(violated_properties(&lost, 4).contains(&"primary-reads"));
+    assert!(violated_properties(&LAB, &lost, 4).contains(&"primary-reads"));
     // The property's documented exception does occur: a cancelled write is read and then lost.
     let cancelled = lost
         .replace("async", "sync")
         .replace(";@400000", ";@330000do.c1.cancel;@360000do.c1.read.n1;@400000");
     assert_eq!(check_with_stateright(&cancelled, 4_000_000), (false, 2));
-    assert!(!violated_properties(&cancelled, 4).contains(&"primary-reads"));
+    assert!(!violated_properties(&LAB, &cancelled, 4).contains(&"primary-reads"));
 }
 
 /// Trials measure the lag without using the formula.
@@ -181,7 +184,7 @@ fn diagram_counts_lost_writes_and_marks_the_replaced_primary() {
     let writes = "@301000do.c1.write;".repeat(5);
     let spec =
         format!("replication:async;r1;s1;clients=1;operations=0;@300000cut.n1.n2_n3;{writes}@500000crash.n1");
-    let session = session_at(&spec, 1_500_000);
+    let session = session_at(&LAB, &spec, 1_500_000);
     assert!(node_labels(&session, None).contains(&"5 acknowledged but lost: …".to_owned()));
     assert_shows(&session, NodeId::server(1), "Replaced");
 }
@@ -190,7 +193,7 @@ fn diagram_counts_lost_writes_and_marks_the_replaced_primary() {
 fn diagram_shows_each_log_and_its_lag() {
     let spec = "replication:async;r1;s1;clients=1;@300000cut.n1.n3;@900000heal;@1200000crash.n2";
     let mut lags = 0;
-    visit_forwards_and_backwards(spec, 1_500_000, |session| {
+    visit_forwards_and_backwards(&LAB, spec, 1_500_000, |session| {
         let [primary, standby] = [1, 3].map(|number| state_of(session, NodeId::server(number)));
         for record in primary["log"].as_array().into_iter().flatten().rev().take(3) {
             assert_shows(session, NodeId::server(1), record.as_str().expect("a record should be a label"));
@@ -209,7 +212,7 @@ fn history_has_the_write_that_the_monitor_reports_lost() {
     for spec in
         [counterexample(&LAB, "async"), counterexample(&LAB, "semi-sync"), counterexample(&LAB, "no-fencing")]
     {
-        let mut session = session_at(spec, 3_000_000);
+        let mut session = session_at(&LAB, spec, 3_000_000);
         let MonitorStatus::Triggered { step: violation, .. } =
             property_of(&session, "acknowledged-survive").status
         else {
@@ -238,9 +241,9 @@ fn history_has_the_write_that_the_monitor_reports_lost() {
 /// The diagram shows a server's role and id, and only the id is constant.
 #[test]
 fn servers_are_named_by_id() {
-    let session = session_at("replication:async;r1;s1", 100_000);
+    let session = session_at(&LAB, "replication:async;r1;s1", 100_000);
     let id = NodeId::server(2);
-    assert_eq!(session.node_name(id, faultscope_framework::lab::i18n::Lang::En), "n2");
+    assert_eq!(session.node_name(id, faultscope_lab::i18n::Lang::En), "n2");
     assert_shows(&session, id, "n2");
 }
 
@@ -249,8 +252,10 @@ fn old_primary_shows_what_it_has_not_heard_and_what_it_discards() {
     let spec = "replication:async;r1;s1;clients=1;operations=0;latency_us=5000-5000;@100000cut.n1_c1;\
         @101000do.c1.write;@102000do.c1.write;@1000000heal;@2000000do.c1.write";
     let old = NodeId::server(1);
-    assert_shows(&session_at(spec, 900_000), old, "split brain: still accepts writes");
-    assert_shows(&session_at(spec, 1_000_001), old, "unaware of the new epoch");
-    assert_shows(&session_at(spec, 1_900_000), old, "discarded a1…a2");
-    assert!(!node_labels(&session_at(spec, 2_500_000), old).iter().any(|label| label.contains("discarded")));
+    assert_shows(&session_at(&LAB, spec, 900_000), old, "split brain: still accepts writes");
+    assert_shows(&session_at(&LAB, spec, 1_000_001), old, "unaware of the new epoch");
+    assert_shows(&session_at(&LAB, spec, 1_900_000), old, "discarded a1…a2");
+    assert!(
+        !node_labels(&session_at(&LAB, spec, 2_500_000), old).iter().any(|label| label.contains("discarded"))
+    );
 }

@@ -1,9 +1,9 @@
 //! Oracles for the skills of primary–backup replication.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
 use faultscope_practice::figure::Item;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_replication::{LAB, SKILLS};
 
 fn confirmations_needed(shown: &Shown<'_>, standbys: usize) -> usize {
     match shown.caption(0) {
@@ -36,5 +36,5 @@ fn lost_writes(shown: &Shown<'_>) -> Response {
 
 #[test]
 fn answers_follow_the_textbook() {
-    check_lab("replication", &[("lost-writes", lost_writes), ("commit-latency", commit_latency)]);
+    check_lab(&LAB, SKILLS, &[("lost-writes", lost_writes), ("commit-latency", commit_latency)]);
 }

@@ -4,12 +4,12 @@
 pub(super) mod cli_tool;
 mod proxies;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
 use strings::{experiment, setting};
 
 mod strings {
-    include!(concat!(env!("OUT_DIR"), "/ring/experiments.rs"));
+    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
 pub(super) use proxies::{CONFIGURATION, NUMBERED_KEYS, PRODUCTS};

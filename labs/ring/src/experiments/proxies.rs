@@ -1,12 +1,12 @@
 //! Experiments that reproduce measurements of HAProxy and nutcracker: key movement after a config change, and
 //! the balance of numbered keys.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Placement, PlacementScheme, moved};
 
 use super::strings::{self, experiment};
-use crate::ring::model::{RingModel, product_scheme};
-use crate::ring::{BY_POSITION, RING, UNMIXED};
+use crate::model::{RingModel, product_scheme};
+use crate::{BY_POSITION, RING, UNMIXED};
 
 /// A typical HAProxy config without server IDs, from which the second server is removed.
 const HAPROXY: ProductPreset = ProductPreset {
@@ -48,7 +48,7 @@ const NUTCRACKER_CRC32: ProductPreset = ProductPreset {
     experiment_id: experiment::RING_NUMBERED_KEYS.id,
 };
 /// The presets that model real products.
-pub(in crate::ring) const PRODUCTS: &[ProductPreset] =
+pub(crate) const PRODUCTS: &[ProductPreset] =
     &[HAPROXY, HAPROXY_ID, HAPROXY_SDBM, HAPROXY_DJB2, NUTCRACKER, NUTCRACKER_CRC32];
 
 const KEYS: u32 = 1_000;
@@ -65,7 +65,7 @@ fn series(
 }
 
 /// The fraction of keys that move when the server list changes.
-pub(in crate::ring) static CONFIGURATION: Experiment =
+pub(crate) static CONFIGURATION: Experiment =
     experiment::RING_CONFIGURATION.build(100, Vec::new, configuration_series);
 
 fn configuration_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
@@ -101,7 +101,7 @@ fn moved_fraction(seed: u64, scheme: PlacementScheme, later: &[&str], excluded: 
 }
 
 /// The ratio of maximum to mean load for keys that differ only in a numeric suffix.
-pub(in crate::ring) static NUMBERED_KEYS: Experiment =
+pub(crate) static NUMBERED_KEYS: Experiment =
     experiment::RING_NUMBERED_KEYS.build(200, Vec::new, numbered_key_series);
 
 fn numbered_key_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {

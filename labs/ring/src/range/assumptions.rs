@@ -1,13 +1,13 @@
 //! What the variant assumes of faults, and how long it takes to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::model::{RangeModel, SPLIT_EVERY_US};
 use super::strings::setting;
-use crate::ring::strings::{DISKS_KEEP, STEWARD_RETURNS};
+use crate::strings::{DISKS_KEEP, STEWARD_RETURNS};
 
 pub(super) const ASSUMPTIONS: Assumptions =
-    Assumptions { other: &[DISKS_KEEP, STEWARD_RETURNS], ..crate::ring::assumptions::ASSUMPTIONS };
+    Assumptions { other: &[DISKS_KEEP, STEWARD_RETURNS], ..crate::assumptions::ASSUMPTIONS };
 
 /// The number of round trips that a move may take without copying a key.
 const IDLE_ROUND_TRIPS: u64 = 24;

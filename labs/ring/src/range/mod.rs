@@ -8,7 +8,7 @@ mod properties;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::RangeModel;

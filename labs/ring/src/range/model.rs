@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{
     Command, FIRST_ORDER, KeyPrefix, MAX_ORDER, OrderKey, Orders, Params, Ring, Rule,
 };
@@ -11,8 +11,8 @@ use faultscope_sim::ClientWorkload;
 use super::properties;
 use super::strings::command::Parsed;
 use super::strings::{command, setting};
-use crate::ring::model::{default_workload, slow_workload};
-use crate::ring::{COORDINATOR, STORE};
+use crate::model::{default_workload, slow_workload};
+use crate::{COORDINATOR, STORE};
 
 /// The number of servers that own a range at the start. One more is spare.
 const MEMBERS: u16 = 3;
@@ -25,7 +25,7 @@ const MAX_SCAN_ORDERS: u32 = 30;
 /// The interval between splits under the random workload, in microseconds.
 pub(super) const SPLIT_EVERY_US: u64 = 700_000;
 
-pub(in crate::ring) struct RangeModel;
+pub(crate) struct RangeModel;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     let orders =

@@ -1,11 +1,11 @@
 //! The property of scans, checked against the clients' commands and replies.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{Command, Reply, key_name};
 
-use crate::ring::properties::for_any_placement;
-use crate::ring::strings::{evidence, property};
-use crate::ring::{Step, World};
+use crate::properties::for_any_placement;
+use crate::strings::{evidence, property};
+use crate::{Step, World};
 
 pub(super) fn all() -> Vec<Property> {
     let mut properties = for_any_placement();

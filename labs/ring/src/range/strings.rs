@@ -2,4 +2,4 @@
 
 use faultscope_protocol::ring::{FIRST_ORDER, KeyPrefix, MAX_ORDER, Params};
 
-include!(concat!(env!("OUT_DIR"), "/ring/range/range.rs"));
+include!(concat!(env!("OUT_DIR"), "/range/range.rs"));

@@ -9,7 +9,8 @@ mod strings;
 
 use faultscope_practice::Skill;
 
-pub(crate) const SKILLS: &[Skill] = &[
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[
     Skill { id: "owner", title: strings::OWNER_TITLE, lesson: "hash-ring", propose: lookup::propose_owner },
     Skill { id: "join", title: strings::JOIN_TITLE, lesson: "hash-ring", propose: membership::propose_join },
     Skill {

@@ -1,12 +1,12 @@
 //! Summaries of servers and clients.
 
-use faultscope_framework::lab::i18n::status_label;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::i18n::status_label;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{Client, Ring, Store, key_name};
 
 use super::ownership::RingHistory;
-use crate::ring::query::{MemberStatus, items_of, newest_view, view_of};
-use crate::ring::{Node, World, strings};
+use crate::query::{MemberStatus, items_of, newest_view, view_of};
+use crate::{Node, World, strings};
 
 /// Returns a server's status in the newest view.
 fn member_status(world: World<'_>, server: NodeId) -> Option<MemberStatus> {

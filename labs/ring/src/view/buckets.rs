@@ -1,6 +1,6 @@
 //! Algorithms without a ring: a row of buckets, below the calculation that sends one key to its bucket.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::key_name;
 use faultscope_protocol::ring::placement::{Algorithm, jump_path};
 use faultscope_scene::{Identity, MarkRole, digest};
@@ -9,7 +9,7 @@ use super::appearance::{key_count, status_remark};
 use super::cluster::{Cluster, KeyLookup, tint};
 use super::parts::owned_by;
 use super::{panel, servers};
-use crate::ring::strings;
+use crate::strings;
 
 /// The number of keys from which the example is chosen when no key is being looked up.
 const EXAMPLE_KEYS: usize = 18;

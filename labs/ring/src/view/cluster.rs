@@ -1,20 +1,20 @@
 //! The cluster state shared by all parts of the diagram.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::Placement;
 use faultscope_protocol::ring::{FIRST_NAMED_KEY, KEY_NAMES, Params, Phase, View, key_name};
 
 use super::ownership::{KeyOwners, KeyTable, Ownership, RingHistory};
-use crate::ring::World;
-use crate::ring::model::HOT_KEY;
-use crate::ring::query::{has_load_bound, items_of, newest_view, read_members, view_of};
-use crate::ring::strings::{evidence, setting};
+use crate::World;
+use crate::model::HOT_KEY;
+use crate::query::{has_load_bound, items_of, newest_view, read_members, view_of};
+use crate::strings::{evidence, setting};
 
 /// The largest number of keys that are drawn with their names.
 pub(super) const MAX_NAMED_KEYS: u32 = 16;
 
 /// Returns a server's colour.
-pub(in crate::ring) fn tint(server: NodeId) -> Tint {
+pub(crate) fn tint(server: NodeId) -> Tint {
     Tint::owner(usize::from(server.number().saturating_sub(1)))
 }
 

@@ -1,6 +1,6 @@
 //! The running ring beside the placement that `hash(key) mod N` gives the same keys on the same servers.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::appearance::key_count;
 use super::cluster::{Cluster, tint};
@@ -8,7 +8,7 @@ use super::hash_ring::{self, RingGeometry};
 use super::ownership::KeyTable;
 use super::panel;
 use super::servers::NodePositions;
-use crate::ring::strings;
+use crate::strings;
 
 const HEADER_HEIGHT: f64 = 54.0;
 /// The width of the column beside the ring on a phone, in pixels. Its headers take one more line.

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::View;
 
-use crate::ring::query::newest_view;
-use crate::ring::strings::command_name;
-use crate::ring::{Node, World};
+use crate::query::newest_view;
+use crate::strings::command_name;
+use crate::{Node, World};
 
 /// Returns whether no change of members is under way. A request may be on its way before any view shows it.
 fn is_settled(world: World<'_>, view: &View) -> bool {

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{Client, Items, Operation, Phase, RejectReason, Ring, Store, View};
 use serde::Serialize;
 
-use crate::ring::query::{MemberStatus, durable_store};
-use crate::ring::{COORDINATOR, Node, strings};
+use crate::query::{MemberStatus, durable_store};
+use crate::{COORDINATOR, Node, strings};
 
 /// Owned keys are listed only in runs with at most this many keys.
 const MAX_LISTED_KEYS: u32 = 300;

@@ -2,8 +2,8 @@
 
 use std::f64::consts::TAU;
 
-use faultscope_framework::lab::diagram::HashRingArc;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::HashRingArc;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::key_name;
 
 use super::appearance::status_remark;
@@ -11,7 +11,7 @@ use super::cluster::{Cluster, KeyLookup, tint};
 use super::ownership::{ArcOwners, KeyOwners, KeyTable};
 use super::parts::owned_by;
 use super::servers::{NodePositions, ServerDisc};
-use crate::ring::strings;
+use crate::strings;
 
 /// The smallest width and height at which keys are named, in pixels.
 pub(super) const MIN_NAMED_SIZE: f64 = 232.0;

@@ -14,8 +14,8 @@ mod parts;
 mod servers;
 mod summary;
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{Client, Command, Message, Ring, key_name};
 
 use self::appearance::{client_appearance, item_count, server_appearance};

@@ -5,13 +5,13 @@
 
 use std::sync::{Arc, OnceLock};
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme};
 use faultscope_protocol::ring::{Command, Params, Ring, View, key_name};
 use faultscope_scene::unit_vector;
 
-use crate::ring::query::newest_view;
-use crate::ring::{Step, World};
+use crate::query::newest_view;
+use crate::{Step, World};
 
 /// The number of arcs above which the ring is sampled, since they would be thinner than two pixels.
 const MAX_ARCS: usize = 600;
@@ -21,7 +21,7 @@ const RECENT_READS: usize = 10;
 
 /// The history that the diagram records during a run.
 #[derive(Clone, Default)]
-pub(in crate::ring) struct RingHistory {
+pub(crate) struct RingHistory {
     /// The latest membership change, or the current view if there was none or it was aborted.
     pub(super) ownership: Option<Arc<Ownership>>,
     /// The newest view so far.

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Phase, key_name};
 
@@ -10,8 +10,8 @@ use super::appearance::rejected_last_command;
 use super::cluster::{Cluster, ServerLoad, tint};
 use super::ownership::KeyOwners;
 use super::parts::owned_by;
-use crate::ring::query::items_of;
-use crate::ring::strings::{self, property, setting};
+use crate::query::items_of;
+use crate::strings::{self, property, setting};
 
 /// The height of [`draw_summary`], in pixels.
 pub(super) const SUMMARY_HEIGHT: f64 = 44.0;
@@ -270,7 +270,7 @@ pub(super) fn draw_phases(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect
 }
 
 /// Draws the three phases of a move. `current` is 3 after the last.
-pub(in crate::ring) fn draw_phase_bar(diagram: &mut Diagram<'_>, rect: Rect, current: usize) {
+pub(crate) fn draw_phase_bar(diagram: &mut Diagram<'_>, rect: Rect, current: usize) {
     let names = match rect.width >= 250.0 {
         true => PHASES,
         false => [strings::PHASE_COPY_SHORT, strings::PHASE_SWITCH_SHORT, strings::PHASE_DELETE_SHORT],

@@ -1,6 +1,6 @@
 //! The names by which lessons light and hide pieces of the diagram.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 pub(super) const PARTS: &[&str] = &[
     // The servers' discs or buckets.

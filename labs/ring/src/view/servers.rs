@@ -3,7 +3,7 @@
 
 use std::f64::consts::TAU;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, Proxy};
 
 use super::cluster::{Cluster, tint};

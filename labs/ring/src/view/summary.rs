@@ -1,10 +1,10 @@
 //! The diagram's figures as JSON, which lessons quote as `{run.KEY}`.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::key_name;
 
 use super::cluster::Cluster;
-use crate::ring::strings::setting;
+use crate::strings::setting;
 
 /// Returns the figures of the latest membership change, of the members' loads and of the key being looked up.
 pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String, Value> {

@@ -11,7 +11,7 @@
     the keys, or 29% with explicit IDs.
   sources: [https://docs.haproxy.org/2.6/configuration.html, measured]
   model: Places servers by position or by identity. The presets emulate HAProxy's ring exactly.
-  tests: [labs/ring/experiments.rs::key_movement_matches_measurements]
+  tests: [labs/ring/tests/lab/experiments.rs::key_movement_matches_measurements]
 
 - items: [algorithm by-position]
   product: HAProxy 2.6.12
@@ -34,7 +34,7 @@
     - https://github.com/haproxy/haproxy/blob/v2.6.0/src/cfgparse-listen.c
     - measured
   model: Emulates the ring and these functions.
-  tests: [labs/ring/experiments.rs::only_mixing_hashes_balance_numbered_keys]
+  tests: [labs/ring/tests/lab/experiments.rs::only_mixing_hashes_balance_numbered_keys]
 
 - items:
     - preset nutcracker 0.5.0, ketama
@@ -52,8 +52,8 @@
     - findings/twemproxy-default-hash-skews-keys.sh
   model: Emulates its ring and hash functions, in the lab and with `ring --as nutcracker`.
   tests:
-    - labs/ring/experiments.rs::only_mixing_hashes_balance_numbered_keys
-    - labs/ring/tool.rs::owners_match_nutcracker
+    - labs/ring/tests/lab/experiments.rs::only_mixing_hashes_balance_numbered_keys
+    - labs/ring/tests/lab/tool.rs::owners_match_nutcracker
   difference: Failed servers are not ejected automatically.
 
 - items: [variant ketama, algorithm ketama]
@@ -61,7 +61,7 @@
   behavior: Hashes each server to many points, in proportion to its weight. A key belongs to the next point on the ring.
   sources: [https://github.com/RJ/ketama/blob/18cf9a7717da/README]
   model: Computes the same owners, with 160 points per server at equal weights.
-  tests: [labs/ring/tool.rs::weighted_owners_match_libketama]
+  tests: [labs/ring/tests/lab/tool.rs::weighted_owners_match_libketama]
   difference: Other implementations that are called ketama can give other owners, as nutcracker does by default.
 
 - items: [algorithm ketama, lesson fixed-ring-size]
@@ -73,7 +73,7 @@
     this way at 12 of 99 cluster sizes, first from six servers to seven.
   sources: [https://github.com/RJ/ketama/blob/06c870bdb7ce/libketama/ketama.c, measured]
   model: '`ring --algo ketama` gives the same counts: 3,071 of 20,000 keys move, 1,454 of them between servers that stay.'
-  tests: [labs/ring/tool.rs::weighted_ketama_moves_keys_between_servers_that_stay]
+  tests: [labs/ring/tests/lab/tool.rs::weighted_ketama_moves_keys_between_servers_that_stay]
   difference: Only the tool has weights. It rounds as libketama does, not as npm hashring.
 
 - items: [variant slots, algorithm slots]
@@ -81,7 +81,7 @@
   behavior: A key's slot is its CRC16 modulo 16,384, or that of its hash tag.
   sources: [https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/, measured]
   model: Computes the same slots and owners.
-  tests: [labs/ring/tool.rs::slot_owners_match_redis]
+  tests: [labs/ring/tests/lab/tool.rs::slot_owners_match_redis]
   difference: >-
     Slots are shared as evenly as possible, whereas redis-cli gives the remainder to the nodes that receive slots.
 
@@ -92,7 +92,7 @@
     slots, none between masters that stayed. The table then had 6, 10, 15 and 13 ranges.
   sources: [measured]
   model: '`ring --algo slots --then` moves the same numbers of slots.'
-  tests: [labs/ring/tool.rs::successive_rebalances_match_redis_cli]
+  tests: [labs/ring/tests/lab/tool.rs::successive_rebalances_match_redis_cli]
   difference: >-
     Its last table has 15 ranges. Ties depend on the order in which the cluster lists its nodes, which was not recorded.
 
@@ -164,7 +164,7 @@
     - https://github.com/envoyproxy/envoy/blob/0b54dfc26d9c/api/envoy/extensions/load_balancing_policies/ring_hash/v3/ring_hash.proto
     - measured
   model: Gives each of n servers 1,024/n points, rounded up.
-  tests: [../../protocol/tests/protocol/ring/placement.rs::fixed_total_moves_keys_between_remaining_nodes]
+  tests: [crates/protocol/tests/protocol/ring/placement.rs::fixed_total_moves_keys_between_remaining_nodes]
   difference: The hash function is SHA-1 instead of xxHash, so owners differ. There are no weights, and no Maglev.
 
 - items: [tool ring]
@@ -177,5 +177,5 @@
     - https://github.com/haproxy/haproxy/blob/v2.6.0/src/lb_chash.c
     - measured
   model: '`--as nginx` and `--as haproxy` read the config and compute the same owners.'
-  tests: [labs/ring/tool.rs::proxy_configs_give_the_recorded_owners]
+  tests: [labs/ring/tests/lab/tool.rs::proxy_configs_give_the_recorded_owners]
   difference: Other balancing methods, `include`, `server-template` and bounded loads are refused.

@@ -1,17 +1,16 @@
 //! Tests that the figures in the diagram agree with the nodes' state, and that it stays legible.
 
+use faultscope_conformance::testing::{observe, play, render_options, session_at, texts_at};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::ring::LAB;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::units::format_thousands;
 use faultscope_protocol::ring::KEY_NAMES;
 use faultscope_scene::{ColorToken, HitTarget, MarkRole, Point, Rect, Scene, Shape, out_of_view};
-
-use crate::testing::{observe, play, render_options, session_at, texts_at};
+use lab_ring::LAB;
 
 /// Twelve named keys on three named servers, which a fourth joins after 200 ms.
 const JOIN: &str = "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
@@ -29,7 +28,7 @@ fn texts(session: &Session) -> Vec<String> {
 
 #[test]
 fn moved_count_stays_after_the_join_and_old_servers_keep_their_places() {
-    let mut session = play(JOIN, 2_000_000);
+    let mut session = play(&LAB, JOIN, 2_000_000);
     let mut places = Vec::new();
     for (at_us, figure, caption) in
         [(2_000_000, "3 of 12", "keys moved"), (100_000, "12", "keys on 3 servers")]
@@ -52,7 +51,7 @@ fn loads_match_node_state() {
             "ring:{variant};r1;s1;keys=300;join_after_us=400000;leave_after_us=2500000;\
              @450000crash.n3;@700000restart.n3"
         );
-        let mut session = play(&spec, 4_500_000);
+        let mut session = play(&LAB, &spec, 4_500_000);
         for at_us in [4_500_000, 2_400_000, 300_000] {
             session.seek_time(at_us);
             let texts = texts(&session);
@@ -73,7 +72,7 @@ fn loads_match_node_state() {
 
 #[test]
 fn lookup_names_the_server_that_stores_the_key() {
-    let mut session = play(&format!("{JOIN};look_up=fox"), 2_000_000);
+    let mut session = play(&LAB, &format!("{JOIN};look_up=fox"), 2_000_000);
     for (at_us, remark) in [(2_000_000, "“fox” belongs to cache-4"), (100_000, "“fox” belongs to cache-3")]
     {
         session.seek_time(at_us);
@@ -95,7 +94,7 @@ fn crowded_diagrams_have_no_overlap_or_clipping() {
         format!("ring:rendezvous;r1;s1;{small}"),
     ];
     for spec in runs {
-        let mut session = play(&spec, 1_200_000);
+        let mut session = play(&LAB, &spec, 1_200_000);
         for at_us in [1_200_000, 260_000, 40_000] {
             session.seek_time(at_us);
             for size in [(1_200.0, 520.0), (570.0, 440.0), (540.0, 320.0), (390.0, 480.0), (344.0, 320.0)] {
@@ -111,7 +110,7 @@ fn crowded_diagrams_have_no_overlap_or_clipping() {
 
 #[test]
 fn lookup_keeps_case_and_punctuation() {
-    let session = session_at(&format!("{JOIN};look_up=_0046_ox_003a_1"), 100_000);
+    let session = session_at(&LAB, &format!("{JOIN};look_up=_0046_ox_003a_1"), 100_000);
     assert!(texts(&session).iter().any(|text| text.starts_with("“Fox:1” belongs to")));
 }
 
@@ -119,7 +118,7 @@ fn lookup_keeps_case_and_punctuation() {
 fn ring_shares_even_out_with_virtual_nodes() {
     let shares = |count: u32| {
         let spec = JOIN.replace("virtual_nodes=1", &format!("virtual_nodes={count}"));
-        let texts = texts(&session_at(&spec, 2_000_000));
+        let texts = texts(&session_at(&LAB, &spec, 2_000_000));
         let range = texts.iter().find_map(|text| text.strip_prefix("Ring shares: ")?.strip_suffix('%'));
         let (low, high) = range.and_then(|range| range.split_once('–')).unwrap();
         (low.parse::<u32>().unwrap(), high.parse::<u32>().unwrap())
@@ -131,7 +130,7 @@ fn ring_shares_even_out_with_virtual_nodes() {
 #[test]
 fn small_diagrams_show_key_counts_and_names() {
     for spec in [JOIN, "ring:ring;r1;s1;leave_after_us=0"] {
-        let session = session_at(spec, 2_400_000);
+        let session = session_at(&LAB, spec, 2_400_000);
         // A 346-pixel embed, and the two views of a phone in landscape.
         for size in [(346.0, 351.0), (367.0, 342.0), (431.0, 342.0)] {
             let texts = texts_at(&session, size);
@@ -156,7 +155,7 @@ fn body(session: &Session, size: (f64, f64), number: u16) -> Rect {
 #[test]
 fn named_servers_never_show_their_ids() {
     for (at_us, size) in [100_000, 2_000_000].into_iter().flat_map(|at| [(at, (860.0, 520.0)), (at, PHONE)]) {
-        let texts = texts_at(&session_at(JOIN, at_us), size);
+        let texts = texts_at(&session_at(&LAB, JOIN, at_us), size);
         for number in 1..=4 {
             assert!(texts.contains(&format!("cache-{number}")), "{size:?} at {at_us}: {texts:?}");
             assert!(!texts.contains(&format!("n{number}")), "{size:?} at {at_us}: {texts:?}");
@@ -168,17 +167,18 @@ fn named_servers_never_show_their_ids() {
 fn servers_keep_their_places_when_one_joins_or_leaves() {
     let spec = JOIN.replace("reads=slow", "reads=none") + ";@1000000do.n4.leave";
     for size in [(860.0, 520.0), PHONE] {
-        let [waiting, joined, left] = [100_000, 900_000, 2_000_000].map(|at_us| session_at(&spec, at_us));
+        let [waiting, joined, left] =
+            [100_000, 900_000, 2_000_000].map(|at_us| session_at(&LAB, &spec, at_us));
         assert_eq!(body(&waiting, size, 1), body(&joined, size, 1));
         assert_ne!(body(&waiting, size, 4).center(), body(&joined, size, 4).center());
         assert!(body(&left, size, 4).center().distance(body(&joined, size, 4).center()) < 1.0);
     }
-    assert!(texts(&session_at(&spec, 2_000_000)).iter().any(|text| text == "clockwise to cache-3"));
+    assert!(texts(&session_at(&LAB, &spec, 2_000_000)).iter().any(|text| text == "clockwise to cache-3"));
 }
 
 #[test]
 fn compared_ring_has_large_separate_servers_on_a_phone() {
-    let session = session_at("ring:ring;r1;s1;compare=mod-n;clients=1;leave_after_us=0", 2_000_000);
+    let session = session_at(&LAB, "ring:ring;r1;s1;compare=mod-n;clients=1;leave_after_us=0", 2_000_000);
     let bodies = [1, 2, 3, 4, 5, 6, 7, 8].map(|number| body(&session, PHONE, number));
     for (index, disc) in bodies.iter().enumerate() {
         assert!(disc.width >= 30.0, "{disc:?}");
@@ -191,7 +191,7 @@ fn summary_and_diagram_tell_moved_keys_from_missing_keys() {
     // With two replicas, some keys change to an owner that already has a copy.
     let spec =
         "ring:mod-n;r1;s2;leave_after_us=0;join_after_us=0;batch_keys=5;@200000join.n8;@200000do.n8.join";
-    let session = session_at(spec, 222_000);
+    let session = session_at(&LAB, spec, 222_000);
     let holds = |text: &str| {
         let predicate = session.parse_predicate(text).unwrap();
         predicate.holds(&session, session.state(), None).is_some()
@@ -208,7 +208,7 @@ fn summary_and_diagram_tell_moved_keys_from_missing_keys() {
 #[test]
 fn transfers_of_a_replicated_ring_count_replicas() {
     let spec = "ring:ring;r1;s1;reads=none;join_after_us=200000;leave_after_us=0;batch_keys=50";
-    let mut session = play(spec, 300_000);
+    let mut session = play(&LAB, spec, 300_000);
     let labels = (200..300).step_by(5).flat_map(|at_ms| {
         session.seek_time(at_ms * 1_000);
         texts(&session)
@@ -219,7 +219,7 @@ fn transfers_of_a_replicated_ring_count_replicas() {
 
 #[test]
 fn key_that_a_new_server_displaces_keeps_its_order() {
-    let scene = scene(&session_at(JOIN, 2_000_000), PHONE, Lang::En);
+    let scene = scene(&session_at(&LAB, JOIN, 2_000_000), PHONE, Lang::En);
     let x_of = |key: &str| {
         scene.marks().find_map(|mark| match &mark.shape {
             Shape::Text(text) if text.content == key => Some(text.at.x),
@@ -233,7 +233,7 @@ fn key_that_a_new_server_displaces_keeps_its_order() {
 fn servers_show_the_key_that_the_user_wrote_whatever_its_value() {
     let shows_value = |actions: &str, value: &str| {
         let session =
-            session_at(&format!("ring:ring;r1;s1;join_after_us=0;leave_after_us=0;{actions}"), 400_000);
+            session_at(&LAB, &format!("ring:ring;r1;s1;join_after_us=0;leave_after_us=0;{actions}"), 400_000);
         texts(&session).iter().any(|text| text.ends_with(&format!(" = {value}")))
     };
     assert!(shows_value("reads=none;@100000do.c1.put.70.1", "1"));
@@ -244,7 +244,7 @@ fn servers_show_the_key_that_the_user_wrote_whatever_its_value() {
 fn replication_messages_show_a_small_value_that_the_user_wrote() {
     let variant = LAB.variant("ring").expect("the variant should exist");
     let mut is_shown = false;
-    observe("ring:ring;r1;s1;reads=none;@20000do.c1.put.70.1", 100_000, |state, _| {
+    observe(&LAB, "ring:ring;r1;s1;reads=none;@20000do.c1.put.70.1", 100_000, |state, _| {
         for message in state.world.messages_in_flight() {
             let style = variant.message_style(&state.world, message, Lang::En);
             is_shown |= style.label == "Replicate" && style.payload.is_some_and(|chip| chip.label == "1");
@@ -263,7 +263,7 @@ fn phone_shows_what_lessons_describe() {
         ("ring:ring;r1;s1;compare=mod-n;reads=none;@20000do.n3.leave", 60_000, "Copy keys"),
     ] {
         let spec = spec.replacen("s1;", "s1;join_after_us=0;leave_after_us=0;", 1);
-        let texts = texts_at(&session_at(&spec, at_us), PHONE);
+        let texts = texts_at(&session_at(&LAB, &spec, at_us), PHONE);
         assert!(texts.iter().any(|shown| shown.contains(text)), "{spec}: {texts:?}");
     }
 }
@@ -278,7 +278,7 @@ fn dots_travel_from_their_old_bucket_to_their_new_one() {
             scene.marks().filter(|mark| mark.hit_target == target && mark.identity.role == MarkRole::Datum);
         dots.map(|mark| mark.bounds().center()).collect()
     };
-    let (mut session, mut motion) = (session_at(spec, 400_000), Motion::default());
+    let (mut session, mut motion) = (session_at(&LAB, spec, 400_000), Motion::default());
     let bucket = body(&session, PHONE, 8);
     let (mut most_outside, mut settled) = (0, Vec::new());
     for at_us in (30_000..400_000).step_by(20_000) {
@@ -297,7 +297,7 @@ fn quoted_load_is_the_drawn_one_while_keys_move() {
     let spec = "ring:bounded-load;r1;s1;join_after_us=0;leave_after_us=0;batch_keys=50;clients=1;reads=none;\
                 @100000do.n7.leave";
     for at_us in (100_000..400_000).step_by(20_000) {
-        let session = session_at(spec, at_us);
+        let session = session_at(&LAB, spec, at_us);
         let (figures, shown) =
             (session.variant().summary(session.state(), session.settings()), texts_at(&session, PHONE));
         let bound = figures["load_bound"].as_u64().unwrap();
@@ -316,7 +316,7 @@ fn every_change_shows_its_three_phases_in_order() {
             "ring:ring;r1;s1;nodes=4;keys=100;batch_keys=100;replication_factor={replicas};reads=none;\
              join_after_us=0;leave_after_us=0;@10000join.n5;@10000do.n5.join;@500000do.n3.leave"
         );
-        let mut session = session_at(&spec, 1_000_000);
+        let mut session = session_at(&LAB, &spec, 1_000_000);
         let mut shown = Vec::new();
         for step in 10..=session.cursor_position().step {
             session.seek_step(step);
@@ -335,7 +335,7 @@ fn every_change_shows_its_three_phases_in_order() {
 fn the_only_client_keeps_its_name_on_a_phone() {
     for variant in ["ring", "mod-n"] {
         let texts =
-            texts_at(&session_at(&format!("ring:{variant};r1;s1;clients=1;reads=none"), 10_000), PHONE);
+            texts_at(&session_at(&LAB, &format!("ring:{variant};r1;s1;clients=1;reads=none"), 10_000), PHONE);
         assert!(texts.iter().any(|text| text == "Client"), "{variant}: {texts:?}");
     }
 }
@@ -349,7 +349,7 @@ fn lit_scene(session: &mut Session, numbers: &[u16], part: &str) -> Scene {
 
 #[test]
 fn beat_lights_one_servers_keys_or_those_that_move() {
-    let mut session = session_at(&JOIN.replace("reads=slow", "reads=none"), 2_000_000);
+    let mut session = session_at(&LAB, &JOIN.replace("reads=slow", "reads=none"), 2_000_000);
     for (numbers, part, expected) in
         [(&[1][..], "share", ["ape", "eagle", "frog"]), (&[], "moving", ["dog", "fawn", "fox"])]
     {
@@ -369,7 +369,7 @@ fn beat_lights_one_servers_keys_or_those_that_move() {
 
 #[test]
 fn beat_marks_every_virtual_node_of_a_lit_server() {
-    let mut session = session_at("ring:ring;r1;s1;virtual_nodes=10;reads=none", 20_000);
+    let mut session = session_at(&LAB, "ring:ring;r1;s1;virtual_nodes=10;reads=none", 20_000);
     let mut diamonds = |part| {
         let scene = lit_scene(&mut session, &[3], part);
         scene.marks().filter(|mark| matches!(mark.shape, Shape::Diamond { .. })).count()
@@ -380,6 +380,7 @@ fn beat_marks_every_virtual_node_of_a_lit_server() {
 #[test]
 fn keys_are_missing_when_the_only_other_server_is_removed() {
     let settings = JOIN.replace("nodes=3", "nodes=2").replace("join_after_us=200000", "join_after_us=0");
-    let texts = texts(&session_at(&format!("{settings};@100000crash.n2;@200000do.n1.remove.n2"), 400_000));
+    let texts =
+        texts(&session_at(&LAB, &format!("{settings};@100000crash.n2;@200000do.n1.remove.n2"), 400_000));
     assert!(texts.iter().any(|text| text.starts_with("Missing from their owner")), "{texts:?}");
 }

@@ -1,8 +1,9 @@
 //! Tests the experiments against formulas and against measurements of real proxies.
 
-use faultscope_labs::ring::LAB;
-
-use crate::testing::{all_series, mean_and_error, reference_value, trial_mean, trial_median, trial_values};
+use faultscope_conformance::testing::{
+    all_series, mean_and_error, reference_value, trial_mean, trial_median, trial_values,
+};
+use lab_ring::LAB;
 
 #[test]
 fn formulas_hold_at_arbitrary_settings() {

@@ -4,24 +4,26 @@
 mod diagram;
 mod experiments;
 mod range;
+mod skills;
 mod tool;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultscope_conformance::testing::{
+    body_of, is_satisfied, is_triggered, oracle_trials, play, property_of, random_trial, violations_of,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::lab::Correctness;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::ring::LAB;
+use faultscope_lab::Correctness;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Params, Phase, Reply, Stable, StableStore, Version, View};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
+use lab_ring::LAB;
 
-use crate::testing::{
-    body_of, is_satisfied, is_triggered, oracle_trials, play, property_of, random_trial, violations_of,
-};
+faultscope_conformance::tests!(lab_ring::LAB);
 
 #[test]
 fn correct_variants_hold_non_vacuously() {
@@ -61,7 +63,7 @@ fn naive_variants_violate_all_their_claims() {
         let Correctness::Naive { broken_by: spec, .. } = variant.info().correctness else {
             continue;
         };
-        let session = play(spec, 2_000_000);
+        let session = play(&LAB, spec, 2_000_000);
         let claims: BTreeSet<&str> = variant.info().claims.iter().map(|claim| claim.as_str()).collect();
         assert_eq!(violations_of(session.run()), claims, "{spec}");
     }
@@ -166,7 +168,7 @@ const ORACLE_PROPERTIES: [&str; 3] = ["one-owner", "no-miss", "within-bound"];
 fn verdicts_match_disk_oracle() {
     for trial in oracle_trials(&LAB, &[], 5, 6_000_000) {
         let spec = trial.spec();
-        let session = play(&spec.to_string(), 6_000_000);
+        let session = play(&LAB, &spec.to_string(), 6_000_000);
         let from_monitors: BTreeSet<&str> =
             violations_of(session.run()).into_iter().filter(|id| ORACLE_PROPERTIES.contains(id)).collect();
         assert_eq!(oracle_violations(&session), from_monitors, "{spec}");
@@ -174,7 +176,7 @@ fn verdicts_match_disk_oracle() {
     // Both also detect a key lost in a correct variant.
     let lost = "ring:ring;r1;s1;replication_factor=1;join_after_us=0;leave_after_us=0;\
                 @100000crash.n3;@200000do.n1.remove.n3";
-    let session = play(lost, 20_000_000);
+    let session = play(&LAB, lost, 20_000_000);
     assert_eq!(violations_of(session.run()), BTreeSet::from(["one-owner", "no-miss"]));
     assert_eq!(oracle_violations(&session), violations_of(session.run()));
 }
@@ -182,7 +184,8 @@ fn verdicts_match_disk_oracle() {
 #[test]
 fn hashing_keys_does_not_fix_mod_n() {
     assert!(
-        violations_of(play("ring:mod-n;r1;s1;keys_are=hashed", 1_000_000).run()).contains("only-what-must")
+        violations_of(play(&LAB, "ring:mod-n;r1;s1;keys_are=hashed", 1_000_000).run())
+            .contains("only-what-must")
     );
 }
 
@@ -190,12 +193,13 @@ fn hashing_keys_does_not_fix_mod_n() {
 fn named_keys_and_servers_rebalance_in_every_correct_variant() {
     let names = "keys=20;key_names=words;server_names=hosts;join_after_us=100000;leave_after_us=0";
     for variant in ["ring", "ketama", "jump", "rendezvous", "bounded-load", "slots"] {
-        let session = play(&format!("ring:{variant};r1;s1;{names}"), 1_000_000);
+        let session = play(&LAB, &format!("ring:{variant};r1;s1;{names}"), 1_000_000);
         assert_eq!(violations_of(session.run()), BTreeSet::new(), "{variant}");
         assert!(is_satisfied(&session, "placed"), "{variant}");
     }
     assert!(
-        violations_of(play(&format!("ring:mod-n;r1;s1;{names}"), 1_000_000).run()).contains("only-what-must")
+        violations_of(play(&LAB, &format!("ring:mod-n;r1;s1;{names}"), 1_000_000).run())
+            .contains("only-what-must")
     );
 }
 
@@ -204,11 +208,11 @@ fn named_keys_and_servers_rebalance_in_every_correct_variant() {
 fn lost_keys_are_detected() {
     let spec = "ring:ring;r1;s1;replication_factor=1;join_after_us=0;leave_after_us=0;\
                 @100000crash.n3;@200000do.n1.remove.n3";
-    let session = play(spec, 20_000_000);
+    let session = play(&LAB, spec, 20_000_000);
     assert_eq!(violations_of(session.run()), BTreeSet::from(["one-owner", "no-miss"]));
     assert_eq!(property_of(&session, "placed").status, MonitorStatus::Undecided);
     // With two replicas, the same run satisfies every property.
-    let session = play(&spec.replace("factor=1", "factor=2"), 20_000_000);
+    let session = play(&LAB, &spec.replace("factor=1", "factor=2"), 20_000_000);
     assert_eq!(violations_of(session.run()), BTreeSet::new());
     assert!(is_satisfied(&session, "placed"));
 }
@@ -216,15 +220,15 @@ fn lost_keys_are_detected() {
 #[test]
 fn change_waits_for_crashed_members() {
     let spec = "ring:ring;r1;s1;leave_after_us=0;@100000crash.n3";
-    let session = play(spec, 5_000_000);
+    let session = play(&LAB, spec, 5_000_000);
     assert_eq!(property_of(&session, "placed").status, MonitorStatus::Undecided);
-    let session = play(&format!("{spec};@5000000restart.n3"), 8_000_000);
+    let session = play(&LAB, &format!("{spec};@5000000restart.n3"), 8_000_000);
     assert!(is_satisfied(&session, "placed"));
 }
 
 #[test]
 fn balance_depends_on_virtual_nodes() {
-    let seen = |spec: &str| is_triggered(&play(spec, 300_000), "overloaded");
+    let seen = |spec: &str| is_triggered(&play(&LAB, spec, 300_000), "overloaded");
     assert!(seen("ring:ring;r1;s1;virtual_nodes=1"));
     assert!(!seen("ring:ring;r1;s1;virtual_nodes=200;keys=10000"));
     assert!(!seen("ring:mod-n;r1;s1"));
@@ -232,7 +236,7 @@ fn balance_depends_on_virtual_nodes() {
 
 #[test]
 fn state_lists_keys_only_in_small_runs() {
-    let session = play("ring:ring;r1;s1;keys=300;@1900000crash.n2;@1900000crash.c1", 2_000_000);
+    let session = play(&LAB, "ring:ring;r1;s1;keys=300;@1900000crash.n2;@1900000crash.c1", 2_000_000);
     let mut owned = 0;
     for node in session.run().head().world.nodes() {
         let fields = session.variant().state(node);
@@ -240,7 +244,7 @@ fn state_lists_keys_only_in_small_runs() {
         owned += fields.get("owned").and_then(|list| list.as_array()).map_or(0, Vec::len);
     }
     assert_eq!(owned, 300, "every key has one owner");
-    let session = play("ring:ring;r1;s1", 1_000_000);
+    let session = play(&LAB, "ring:ring;r1;s1", 1_000_000);
     for node in session.run().head().world.nodes() {
         let fields = session.variant().state(node);
         assert!(!fields.contains_key("owned") && serde_json::Value::Object(fields).to_string().len() < 500);

@@ -1,12 +1,12 @@
 //! Tests of the `range` variant: an oracle for its scans, and the figures in its diagram.
 
+use faultscope_conformance::testing::{
+    body_of, observe, oracle_seeds, random_trial, session_at, step_notes, texts_at, violations_of,
+};
 use faultscope_protocol::ring::{Command, Note, Reply, key_name};
 use faultscope_sim::StepKind;
 
 use super::LAB;
-use crate::testing::{
-    body_of, observe, oracle_seeds, random_trial, session_at, step_notes, texts_at, violations_of,
-};
 
 /// What the oracle found in the scans of one run.
 #[derive(Default)]
@@ -22,7 +22,7 @@ fn judge(spec: &str) -> Scans {
     let mut acknowledged: Vec<(u64, String)> =
         (1001..=1012).map(|number| (0, format!("order-{number}"))).collect();
     let (mut started, mut is_moving, mut scans) = (Vec::new(), false, Scans::default());
-    let run = observe(spec, 6_000_000, |_, step| {
+    let run = observe(&LAB, spec, 6_000_000, |_, step| {
         for note in step_notes::<Note>(step) {
             is_moving = (is_moving || matches!(note, Note::ChangeStarted { .. }))
                 && !matches!(note, Note::ChangeFinished { .. });
@@ -88,14 +88,14 @@ fn scan_must_return_every_key_of_an_insert() {
     // Only the last of the six keys is named in the reply, and it is outside the scan.
     let spec = "ring:range;r1;s1;reads=none;@10000do.c1.insert.1013.6.none;@500000crash.n3;@510000wipe.n3;\
                 @520000restart.n3;@600000do.c1.scan.1013.3.none";
-    assert!(violations_of(&observe(spec, 1_000_000, |_, _| ())).contains("scan-once"));
+    assert!(violations_of(&observe(&LAB, spec, 1_000_000, |_, _| ())).contains("scan-once"));
 }
 
 #[test]
 fn diagram_compares_ranges_with_hashing() {
     let spec =
         "ring:range;r1;s1;clients=1;reads=none;@10000do.c1.scan.1002.4.none;@100000do.c1.insert.1013.6.none";
-    let session = session_at(spec, 500_000);
+    let session = session_at(&LAB, spec, 500_000);
     let count = |size, text: &str| texts_at(&session, size).iter().filter(|shown| *shown == text).count();
     for (size, text, expected) in [
         ((870.0, 570.0), "A scan of 1002–1005 asks 1 server", 1),

@@ -1,9 +1,9 @@
 //! The rules of consistent hashing, applied to the figures.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
 use faultscope_practice::figure::{Item, ItemShape};
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_ring::{LAB, SKILLS};
 
 /// Returns the servers' positions, clockwise from a key.
 fn successors<'a>(shown: &'a Shown<'_>, key: &str) -> Vec<&'a Item> {
@@ -44,7 +44,8 @@ fn replicas(shown: &Shown<'_>) -> Response {
 #[test]
 fn answers_follow_the_rules() {
     check_lab(
-        "ring",
+        &LAB,
+        SKILLS,
         &[
             ("owner", owner),
             ("join", moved_keys),

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_labs::ring::LAB;
+use faultscope_conformance::testing::tool_output;
 use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme, SLOTS};
+use lab_ring::LAB;
 use serde_json::{Value, json};
-
-use crate::testing::tool_output;
 
 fn run_tool(args: &str, files: &[(&str, &str)]) -> Result<String, String> {
     tool_output(&LAB, &args.split_whitespace().collect::<Vec<_>>(), |path| {

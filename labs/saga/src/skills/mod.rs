@@ -7,7 +7,8 @@ mod strings;
 use faultscope_practice::prelude::*;
 use faultscope_protocol::saga::{Message, Saga};
 
-pub(crate) const SKILLS: &[Skill] = &[compensation::SKILL, retries::SKILL];
+/// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
+pub const SKILLS: &[Skill] = &[compensation::SKILL, retries::SKILL];
 
 type Run = Simulation<Saga>;
 

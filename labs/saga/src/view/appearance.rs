@@ -1,10 +1,10 @@
 //! The summaries shown outside the diagram. The tint identifies the order.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::saga::{Order, OrderService, Params, Service, StepAction};
 
-use crate::saga::strings::{self, dollars};
-use crate::saga::{World, query};
+use crate::strings::{self, dollars};
+use crate::{World, query};
 
 /// Summarises the order service and returns its newest open order.
 pub(super) fn describe_orders(

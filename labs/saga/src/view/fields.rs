@@ -1,11 +1,11 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::saga::{OrderService, PAYMENT, Saga, Service};
 
-use crate::saga::Node;
-use crate::saga::query::{current_state, newest_open_order, reserved_amount};
-use crate::saga::strings::signed;
+use crate::Node;
+use crate::query::{current_state, newest_open_order, reserved_amount};
+use crate::strings::signed;
 
 /// Serialises a node's state, from disk if it is down.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {

@@ -1,10 +1,10 @@
 //! The orders that the diagram shows. A service records only whether a step is in effect, so whether it was
 //! rejected or applied and then undone is taken from the run's steps.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::saga::{Message, Note, Order, Reply, Saga, Service, State};
 
-use crate::saga::{Step, World, query};
+use crate::{Step, World, query};
 
 /// The number of orders kept.
 const MAX_ORDERS: usize = 32;
@@ -30,7 +30,7 @@ pub(super) struct OrderRecord {
 
 /// The recent orders, and which of them the diagram shows.
 #[derive(Clone, Debug, Default)]
-pub(in crate::saga) struct OrderHistory {
+pub(crate) struct OrderHistory {
     /// The latest orders, oldest first.
     records: Vec<OrderRecord>,
     /// The order shown. It keeps the focus until it has ended and another begins, or until another causes a

@@ -7,7 +7,7 @@ mod history;
 mod service;
 mod steps;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, Message, ORDER_SERVICE, PAYMENT_SERVICE, Params, Saga, State, price,
 };

@@ -1,13 +1,13 @@
 //! The box of a payment service or seller: its balance and stock, and its ledger for one order.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::saga::{CoordinationStyle, Message, PAYMENT, Params, Rule, Saga, Service, State};
 use faultscope_scene::Style as Stroke;
 
 use super::history::{OrderRecord, ledger};
 use super::{BACKWARD, FORWARD};
-use crate::saga::strings::{self, dollars, signed_dollars};
-use crate::saga::{Node, World, query};
+use crate::strings::{self, dollars, signed_dollars};
+use crate::{Node, World, query};
 
 /// How long an order must stall before the service that awaits a lost event is marked, in microseconds.
 const STALL_US: u64 = 100_000;

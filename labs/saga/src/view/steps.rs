@@ -2,15 +2,15 @@
 //! upper row is Try and the lower is Confirm or Cancel. While the order is open, a step is drawn as done only once
 //! the orchestrator knows that it is.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, ORDER_SERVICE, Order, PAYMENT_SERVICE, Params, Saga, State, StepAction,
 };
 
 use super::history::OrderRecord;
 use super::{BACKWARD, FORWARD, is_rolling_back};
-use crate::saga::strings::{self, dollars};
-use crate::saga::{World, query};
+use crate::strings::{self, dollars};
+use crate::{World, query};
 
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,

@@ -9,7 +9,7 @@
     - https://github.com/temporalio/documentation/blob/0217b7180e97/docs/encyclopedia/detecting-activity-failures.mdx
     - measured
   model: Does the same, unless a service rejects a step that arrives after its compensation.
-  tests: [conformance/real_systems.rs::compensation_overtakes_a_timed_out_step]
+  tests: [labs/saga/tests/lab/real_systems.rs::compensation_overtakes_a_timed_out_step]
   difference: A workflow as a whole has no deadline.
 
 - items: [lesson try-after-cancel]
@@ -22,8 +22,8 @@
     - https://github.com/apache/incubator-seata/blob/2853ae91bfa9/spring/src/main/java/org/apache/seata/rm/fence/SpringFenceHandler.java
   model: The correct TCC variant keeps such a record.
   tests:
-    - conformance/real_systems.rs::cancel_without_try_needs_its_rule
-    - conformance/lessons_and_traces.rs::every_lesson_passes
+    - labs/saga/tests/lab/real_systems.rs::cancel_without_try_needs_its_rule
+    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
   difference: >-
     Seata also rejects a repeated Try, and queues the record for deletion after either rejection. Here the record is
     kept.

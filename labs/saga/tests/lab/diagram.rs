@@ -1,15 +1,14 @@
 //! Tests that compare the diagram with the nodes' state.
 
-use faultscope_core::NodeId;
-use faultscope_labs::saga::LAB;
-use faultscope_protocol::saga::Saga;
-use faultscope_scene::Shape;
-use faultscope_sim::MonitorStatus;
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     DESKTOP, any_contains, assert_shows, diagram_at, marks_of, node_labels, play, session_at,
     visit_random_run,
 };
+use faultscope_core::NodeId;
+use faultscope_protocol::saga::Saga;
+use faultscope_scene::Shape;
+use faultscope_sim::MonitorStatus;
+use lab_saga::LAB;
 
 #[test]
 fn diagram_matches_the_services_under_faults() {
@@ -43,7 +42,7 @@ fn diagram_marks_each_flaw_at_its_service() {
         ("saga:suspended-try;r1;s1;@1100000latency.exponential.9409-106059", "never released"),
         ("saga:dual-write;r1;s1;@500000cut.n3;@700000heal", "never arrived"),
     ] {
-        let mut session = play(spec, 3_000_000);
+        let mut session = play(&LAB, spec, 3_000_000);
         let violation = session.properties().iter().find_map(|property| match property.status {
             MonitorStatus::Triggered { step, .. } if property.is_violated() => Some(step),
             _ => None,
@@ -60,7 +59,7 @@ fn duplicate_refund_adds_coins() {
     let spec = "saga:no-idempotence;r1;s1;clients=1;orders=0;rooms=0;latency_us=10000-10000;disk_us=1000-1000;\
                 @20000do.c1.book;@130000oneway.n2.n1;@150000heal";
     let coins = |at_us, balance| {
-        let (session, payment) = (session_at(spec, at_us), NodeId::server(2));
+        let (session, payment) = (session_at(&LAB, spec, at_us), NodeId::server(2));
         assert_shows(&session, payment, balance);
         marks_of(&diagram_at(&session, DESKTOP), payment)
             .filter(|mark| matches!(mark.shape, Shape::Path(_)))
@@ -73,12 +72,12 @@ fn duplicate_refund_adds_coins() {
 fn ledger_shows_that_a_repeated_request_was_ignored() {
     let spec = "saga:orchestrated;r1;s1;clients=1;orders=0;latency_us=10000-10000;disk_us=1000-1000;\
                 @20000do.c1.book;@64000crash.n1;@80000restart.n1";
-    assert_shows(&session_at(spec, 95_000), NodeId::server(2), "repeat ignored");
+    assert_shows(&session_at(&LAB, spec, 95_000), NodeId::server(2), "repeat ignored");
 }
 
 #[test]
 fn ledger_shows_an_empty_cancel() {
     let spec = "saga:tcc;r1;s1;clients=1;orders=0;latency_us=10000-10000;disk_us=1000-1000;\
                 @10000oneway.n1.n2;@20000do.c1.book;@60000heal";
-    assert_shows(&session_at(spec, 200_000), NodeId::server(2), "nothing to undo");
+    assert_shows(&session_at(&LAB, spec, 200_000), NodeId::server(2), "nothing to undo");
 }

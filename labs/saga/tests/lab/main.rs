@@ -1,22 +1,25 @@
 //! Tests of the monitors against an independent oracle, of recovery, and of the money total.
 
 mod diagram;
+mod real_systems;
+mod skills;
 
 use std::collections::BTreeSet;
 
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::saga::LAB;
-use faultscope_protocol::saga::Saga;
-use faultscope_sim::{Node, World};
-
-use crate::testing::{
+use faultscope_conformance::testing::{
     observe, oracle_seeds, oracle_trials, play, random_trial, render_options, texts_of, violated_properties,
     violations_of,
 };
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::i18n::Lang;
+use faultscope_protocol::saga::Saga;
+use faultscope_sim::{Node, World};
+use lab_saga::LAB;
+
+faultscope_conformance::tests!(lab_saga::LAB);
 
 fn violations_in(spec: &str) -> BTreeSet<&'static str> {
-    violated_properties(spec, 10).into_iter().collect()
+    violated_properties(&LAB, spec, 10).into_iter().collect()
 }
 
 /// Returns a node's in-memory state, or its durable state if it is down.
@@ -49,7 +52,7 @@ fn monitors_agree_with_balance_oracle() {
     for trial in oracle_trials(&LAB, &[("clients", "1")], 6, 8_000_000) {
         let text = trial.spec().to_string();
         let mut found = BTreeSet::new();
-        let run = observe(&text, 8_000_000, |state, _| found.extend(find_inconsistency(&state.world)));
+        let run = observe(&LAB, &text, 8_000_000, |state, _| found.extend(find_inconsistency(&state.world)));
         let mut violated = violations_of(&run);
         violated.retain(|id| trial.variant.claims(id));
         let has = |ids: &[&str]| ids.iter().any(|id| violated.contains(id));
@@ -66,7 +69,7 @@ fn monitors_agree_with_balance_oracle() {
 fn money_total_is_always_visible() {
     for variant in LAB.variants {
         let text = format!("saga:{};r1;s3;@700000crash.n1;@900000restart.n1", variant.info().id);
-        let mut session = play(&text, 1_500_000);
+        let mut session = play(&LAB, &text, 1_500_000);
         for (class, width, height) in [
             (ScreenClass::Desktop, 760.0, 520.0),
             (ScreenClass::Tablet, 570.0, 443.0),

@@ -1,12 +1,12 @@
 //! The rules of compensation and idempotence.
 
+use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
 use faultscope_practice::Response;
-
-use crate::harness::{Shown, check_lab, label, numbers};
+use lab_saga::{LAB, SKILLS};
 
 #[test]
 fn answers_follow_the_rules() {
-    check_lab("saga", &[("compensation", compensation), ("retries", retries)]);
+    check_lab(&LAB, SKILLS, &[("compensation", compensation), ("retries", retries)]);
 }
 
 fn compensation(shown: &Shown<'_>) -> Response {

@@ -1,7 +1,7 @@
 //! The parts of the code panel that offer and describe a compiled program.
 
 use faultscope_controller::program::binary::{BUILD_COMMAND, format_size};
-use faultscope_framework::lab::coding_task::CodingTask;
+use faultscope_lab::coding_task::CodingTask;
 
 use super::draft;
 use crate::components::binary_picker::binary_picker;

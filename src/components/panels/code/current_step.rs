@@ -2,7 +2,7 @@
 
 use faultscope_controller::program::failure::Failure;
 pub(super) use faultscope_controller::program::latest_call;
-use faultscope_framework::lab::coding_task::HandlerCall;
+use faultscope_lab::coding_task::HandlerCall;
 
 use crate::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The user's own program for a task, kept in local storage. Only the user's edits change it, never a link.
 
-use faultscope_framework::lab::{code_setting, text_setting};
+use faultscope_lab::{code_setting, text_setting};
 use faultscope_sim::hash_text;
 
 use crate::platform::storage;

@@ -2,7 +2,7 @@
 
 use faultscope_controller::intent::{ErasedValue, HistoryInput};
 use faultscope_controller::program::failure::Failure;
-use faultscope_framework::lab::failure_trace::TracedStep;
+use faultscope_lab::failure_trace::TracedStep;
 
 use super::current_step;
 use crate::components::history_dialog::HistoryProps;

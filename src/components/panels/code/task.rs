@@ -1,7 +1,7 @@
 //! The choice of a coding task, its statement and the node API.
 
 use faultscope_controller::intent::LessonIntent;
-use faultscope_framework::lab::coding_task::CodingTask;
+use faultscope_lab::coding_task::CodingTask;
 
 use super::binary;
 use crate::components::panels::PanelProps;

@@ -1,7 +1,7 @@
 //! Tests that a search finds the same with its caches as when it runs every transition and monitor.
 
-use faultscope_labs::LABS;
-use faultscope_labs::catalogue::open_at_start;
+use faultscope_catalogue::LABS;
+use faultscope_catalogue::open_at_start;
 use faultscope_sim::{Bounds, DiskModel, Progress, Search, StopCondition};
 use faultscope_testing::by_tier;
 

@@ -5,7 +5,7 @@ use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_sim::{Bounds, DiskModel, MonitorStatus, PropertyKind, SearchVerdict, StopCondition};
 
 fn explore(spec: &str, bounds: Bounds) -> (Explorer, Vec<ExploredProperty>) {
-    let session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    let session = faultscope_catalogue::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     let mut explorer = Explorer::new(&session, bounds);
     while !explorer.run(10_000).is_done {}
     let explored = explorer.results();
@@ -24,7 +24,7 @@ fn assert_replays(explored: &[ExploredProperty], id: &str) -> String {
     assert!(found.is_reproduced, "{}", found.spec);
     let spec = found.spec.to_string();
     println!("  {spec}");
-    let session = faultscope_labs::open(&spec).expect("the counterexample should open");
+    let session = faultscope_catalogue::open(&spec).expect("the counterexample should open");
     let property =
         session.properties().iter().find(|property| property.id == id).expect("the property should exist");
     assert!(
@@ -55,15 +55,14 @@ fn finds_two_leaders_in_one_term() {
 
 /// Returns the Figure 8 run up to n1's second term as leader, with the partition then healed.
 fn figure_8() -> String {
-    let (prefix, _) = faultscope_labs::raft::FIGURE_8
-        .split_once("@400000")
-        .expect("the run should contain n1's second crash");
+    let (prefix, _) =
+        lab_raft::FIGURE_8.split_once("@400000").expect("the run should contain n1's second crash");
     format!("{prefix}@252000heal")
 }
 
 #[test]
 fn finds_lost_committed_entry() {
-    let mut session = faultscope_labs::open(&figure_8()).expect("the run spec should open");
+    let mut session = faultscope_catalogue::open(&figure_8()).expect("the run spec should open");
     session.seek_time(270_000);
     assert_eq!(session.variant().timeline_epoch(session.world()), 3);
     let bounds = Bounds { states: 2_000_000, symmetry: false, ..bounds_for("leader-completeness") };

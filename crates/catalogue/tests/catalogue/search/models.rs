@@ -23,7 +23,7 @@ pub(crate) struct ModelCase {
 /// Returns the state counts of Faultscope's search.
 pub(crate) fn count_with_faultscope(model: &ModelCase) -> Progress {
     let session =
-        faultscope_labs::open(model.spec).unwrap_or_else(|error| panic!("{}: {error:?}", model.spec));
+        faultscope_catalogue::open(model.spec).unwrap_or_else(|error| panic!("{}: {error:?}", model.spec));
     let steps = session.run().steps_until(0);
     let bounds = Bounds {
         crashes: None,
@@ -49,7 +49,7 @@ pub(crate) fn count_with_faultscope(model: &ModelCase) -> Progress {
 /// Returns Stateright's unique and generated state counts.
 pub(crate) fn count_with_stateright(model: &ModelCase) -> (u64, u64) {
     let session =
-        faultscope_labs::open(model.spec).unwrap_or_else(|error| panic!("{}: {error:?}", model.spec));
+        faultscope_catalogue::open(model.spec).unwrap_or_else(|error| panic!("{}: {error:?}", model.spec));
     (model.count_with_stateright)(&session, model.faults, model.depth)
 }
 

@@ -1,27 +1,27 @@
 //! Tests that the variants' default scenarios refute the naive variants, and only those.
 
+use faultscope_catalogue::LABS;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, seek_scenario_start};
-use faultscope_framework::lab::search_scenario::SearchScenario;
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_labs::{LABS, commit, paxos, raft};
+use faultscope_lab::search_scenario::SearchScenario;
+use faultscope_lab::{Correctness, Lab};
 use faultscope_sim::{IncompleteReason, SearchVerdict};
 use faultscope_testing::by_tier;
 
 /// Each naive variant that violates safety, and the correct variant from which it differs.
 const PAIRS: [(&Lab, &str, &str); 13] = [
-    (&raft::LAB, "commit-by-counting", "basic"),
-    (&raft::LAB, "forget-vote", "basic"),
-    (&raft::LAB, "no-log-check", "basic"),
-    (&raft::LAB, "local-read", "read-index"),
-    (&raft::LAB, "eager-membership", "membership"),
-    (&paxos::LAB, "forgetful-acceptor", "single"),
-    (&paxos::LAB, "ignores-accepted", "single"),
-    (&paxos::LAB, "counts-across-ballots", "single"),
-    (&commit::LAB, "impatient", "2pc"),
-    (&commit::LAB, "forgetful-coordinator", "2pc"),
-    (&commit::LAB, "silence-is-consent", "2pc"),
-    (&commit::LAB, "one-phase", "2pc"),
-    (&commit::LAB, "rollback-on-error", "2pc"),
+    (&lab_raft::LAB, "commit-by-counting", "basic"),
+    (&lab_raft::LAB, "forget-vote", "basic"),
+    (&lab_raft::LAB, "no-log-check", "basic"),
+    (&lab_raft::LAB, "local-read", "read-index"),
+    (&lab_raft::LAB, "eager-membership", "membership"),
+    (&lab_paxos::LAB, "forgetful-acceptor", "single"),
+    (&lab_paxos::LAB, "ignores-accepted", "single"),
+    (&lab_paxos::LAB, "counts-across-ballots", "single"),
+    (&lab_commit::LAB, "impatient", "2pc"),
+    (&lab_commit::LAB, "forgetful-coordinator", "2pc"),
+    (&lab_commit::LAB, "silence-is-consent", "2pc"),
+    (&lab_commit::LAB, "one-phase", "2pc"),
+    (&lab_commit::LAB, "rollback-on-error", "2pc"),
 ];
 
 /// Searches until the search ends or has passed `depth`. Returns it with the results of the claimed properties.
@@ -32,7 +32,8 @@ fn search(
     depth: u32,
 ) -> (Explorer, Vec<ExploredProperty>) {
     let spec = scenario.spec(lab.id, variant).expect("the scenario should parse");
-    let mut session = faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    let mut session =
+        faultscope_catalogue::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     seek_scenario_start(&mut session);
     let mut explorer = Explorer::new(&session, scenario.bounds());
     while !explorer.run(1_000).is_done && explorer.progress().depth <= depth {}
@@ -60,7 +61,8 @@ fn naive_variants_are_refuted_and_their_corrections_are_not() {
 /// The search does not check liveness, which is all that fixed timeouts violate.
 #[test]
 fn only_fixed_timeouts_have_no_scenario() {
-    let variants = [&raft::LAB, &paxos::LAB, &commit::LAB].into_iter().flat_map(|lab| lab.variants);
+    let variants =
+        [&lab_raft::LAB, &lab_paxos::LAB, &lab_commit::LAB].into_iter().flat_map(|lab| lab.variants);
     let naive =
         variants.map(|variant| variant.info()).filter(|info| info.correctness != Correctness::Correct);
     let others = naive.map(|info| info.id).filter(|id| PAIRS.iter().all(|(_, listed, _)| listed != id));

@@ -1,10 +1,10 @@
 //! Tests that symmetry reduction visits fewer states with the same verdicts, and that declared symmetries are
 //! real.
 
+use faultscope_catalogue::LABS;
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
 use faultscope_sim::{
     Action, Bounds, DiskModel, KeyedRandom, Search, SearchVerdict, StopCondition, Symmetry,
     SymmetryOffReason, count_symmetry_classes,
@@ -21,7 +21,7 @@ const THREE_PARTICIPANTS: &str = "commit:2pc;r1;s1;participants=3;clients=1;tran
     @0+5do.c1.transfer.10.n2.n3.n4";
 
 fn booted_session(spec: &str) -> Session {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    let mut session = faultscope_catalogue::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
     // Execute the boots and commands, which all occur at time 0.
     session.seek_time(0);
     session
@@ -62,7 +62,7 @@ fn assert_same_verdicts(spec: &str, bounds: &Bounds, percent: u64) {
         if let Some(found) = &one.run {
             assert!(found.is_reproduced, "{}", found.spec);
             let reopened =
-                faultscope_labs::open(&found.spec.to_string()).expect("the counterexample should open");
+                faultscope_catalogue::open(&found.spec.to_string()).expect("the counterexample should open");
             let property = reopened
                 .properties()
                 .iter()
@@ -225,15 +225,15 @@ fn count_asymmetric_paths(spec: &str, disks: DiskModel) -> u32 {
 fn declared_symmetries_hold_on_random_paths() {
     for disks in [DiskModel::Immediate, DiskModel::Pending] {
         for spec in [RAFT, TWO_PHASE, THREE_PARTICIPANTS, FOUR_PARTICIPANTS] {
-            let lab = faultscope_labs::open(spec).expect("the run spec should open").lab();
+            let lab = faultscope_catalogue::open(spec).expect("the run spec should open").lab();
             for variant in lab.variants {
                 let id = variant.info().id;
                 let base_id =
-                    faultscope_labs::open(spec).expect("the run spec should open").variant().info().id;
+                    faultscope_catalogue::open(spec).expect("the run spec should open").variant().info().id;
                 // With a single acceptor, the same number of nodes boot before the command as in 2PC.
                 let faults = if id == "paxos-commit" { ";s1;faults=0" } else { ";s1" };
                 let spec = spec.replacen(base_id, id, 1).replacen(";s1", faults, 1);
-                let declares = faultscope_labs::open(&spec)
+                let declares = faultscope_catalogue::open(&spec)
                     .expect("the run spec should open")
                     .run()
                     .config()
@@ -259,7 +259,7 @@ fn all_symmetric_labs_are_covered() {
         .filter(|lab| {
             lab.variants.iter().any(|variant| {
                 let declares = |spec: &str| {
-                    faultscope_labs::open(spec).map(|session| session.run().config().symmetry.is_some())
+                    faultscope_catalogue::open(spec).map(|session| session.run().config().symmetry.is_some())
                 };
                 let name = format!("{}:{};r1;s1", lab.id, variant.info().id);
                 let bare = declares(&format!("{name};clients=0")).or_else(|_| declares(&name));

@@ -1,6 +1,6 @@
 //! A browser-independent state machine for taps and drags on the hotspots of a lab's diagram.
 
-use faultscope_framework::lab::interaction::{Hotspot, Interaction, PlacedHotspot};
+use faultscope_lab::interaction::{Hotspot, Interaction, PlacedHotspot};
 use faultscope_scene::Point;
 
 use super::gesture::DRAG_THRESHOLD_PX;

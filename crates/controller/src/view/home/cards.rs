@@ -1,8 +1,8 @@
 //! The order of the lab cards.
 
+use faultscope_catalogue::LabSummary;
 use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::LabFamily;
-use faultscope_labs::LabSummary;
+use faultscope_lab::LabFamily;
 
 /// Groups labs by family, in family order, omitting empty families.
 pub fn group_by_family(labs: &[&'static LabSummary]) -> Vec<(LabFamily, Vec<&'static LabSummary>)> {
@@ -19,7 +19,7 @@ pub fn group_by_family(labs: &[&'static LabSummary]) -> Vec<(LabFamily, Vec<&'st
 
 #[cfg(test)]
 mod tests {
-    use faultscope_labs::{LAB_SUMMARIES, LABS};
+    use faultscope_catalogue::{LAB_SUMMARIES, LABS};
 
     use super::*;
 
@@ -35,7 +35,7 @@ mod tests {
         for (lab, card) in LABS.iter().zip(LAB_SUMMARIES) {
             assert_eq!((card.id, card.default_variant), (lab.id, lab.variants[0].info().id));
             for text in [lab.opening, card.preview] {
-                assert!(faultscope_labs::open(text).is_ok(), "{text}");
+                assert!(faultscope_catalogue::open(text).is_ok(), "{text}");
             }
         }
     }

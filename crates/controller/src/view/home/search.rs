@@ -1,7 +1,7 @@
 //! Searches labs, lessons and glossary terms.
 
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::{LAB_SUMMARIES, LabSummary};
+use faultscope_catalogue::{LAB_SUMMARIES, LabSummary};
+use faultscope_lab::i18n::Lang;
 use faultscope_search::{Document, Index, Kind, Target};
 
 /// Indexes the text of the cards in all languages.

@@ -2,9 +2,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::units::format_time;
 use faultscope_sim::{Action, ArmedTimer, InFlightMessage, InboxOrder, Node, Status};
 use serde_json::Value;
 
@@ -321,8 +321,8 @@ mod tests {
 
     #[test]
     fn every_node_and_message_has_actions() {
-        for lab in faultscope_labs::LABS {
-            let session = faultscope_labs::open(lab.preview_spec).unwrap();
+        for lab in faultscope_catalogue::LABS {
+            let session = faultscope_catalogue::open(lab.preview_spec).unwrap();
             for lang in Lang::ALL {
                 for node in session.world().nodes() {
                     assert!(

@@ -2,14 +2,14 @@
 
 use std::io;
 
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::render::export::{AnimationOptions, Answers, Timeline};
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::step_range::StepRange;
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_scene::Theme;
 
 use crate::strings;
@@ -146,7 +146,7 @@ impl LessonFormat {
 
     /// Generates the file for a lesson whose text is `source`, or returns a localised error.
     pub fn generate(self, lesson: &Lesson, source: &str, lang: Lang, theme: Theme) -> Result<String, String> {
-        let lab = faultscope_labs::catalogue::lab_of(&lesson.run).map_err(|error| error.message(lang))?;
+        let lab = faultscope_catalogue::lab_of(&lesson.run).map_err(|error| error.message(lang))?;
         let frame = diagram_frame(lang);
         match self {
             Self::Source => Ok(source.to_owned()),
@@ -202,7 +202,7 @@ impl EncodedFormat {
 
     /// Returns the timeline of a lesson, or a localised error.
     pub fn plan_lesson(self, lesson: &Lesson, lang: Lang) -> Result<Timeline, String> {
-        let lab = faultscope_labs::catalogue::lab_of(&lesson.run).map_err(|error| error.message(lang))?;
+        let lab = faultscope_catalogue::lab_of(&lesson.run).map_err(|error| error.message(lang))?;
         Timeline::of_lesson(lab, lesson, &encoded_frame(lang), self.frame_ms())
             .map_err(|error| error.message(lang))
     }
@@ -307,8 +307,8 @@ pub fn parse_window(from_ms: &str, until_ms: &str) -> Option<TimeWindow> {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_framework::lab::units::format_scaled;
-    use faultscope_labs::LABS;
+    use faultscope_catalogue::LABS;
+    use faultscope_lab::units::format_scaled;
 
     use super::*;
 
@@ -331,7 +331,7 @@ mod tests {
     fn every_lab_exports_in_every_format() {
         for lab in LABS {
             let text = format!("{}:{};r1;s7;t40", lab.id, lab.variants[0].info().id);
-            let session = faultscope_labs::open(&text).unwrap();
+            let session = faultscope_catalogue::open(&text).unwrap();
             let window = TimeWindow::around_cursor(&session);
             for export in ExportFormat::ALL {
                 let output =

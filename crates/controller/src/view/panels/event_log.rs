@@ -121,7 +121,7 @@ mod tests {
 
     #[test]
     fn cache_grows_with_run_and_resets_on_change() {
-        let mut session = faultscope_labs::open("raft:basic;r1;s7").unwrap();
+        let mut session = faultscope_catalogue::open("raft:basic;r1;s7").unwrap();
         let filter = Filter { category: Some(EventCategory::Timers), ..Filter::default() };
         let mut cache = FilterCache::default();
         cache.update(&session, &filter);

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::units::format_duration;
 use faultscope_framework::run::attempt::{Attempt, AttemptState, Report};
 use faultscope_framework::run::lesson::{ButtonGroup, Exercise};
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_lab::units::format_duration;
 use faultscope_sim::{Action, ActiveFault};
 
 use crate::intent::{Intent, LessonIntent, Tool};

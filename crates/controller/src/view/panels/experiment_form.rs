@@ -1,8 +1,8 @@
 //! The form that configures an experiment.
 
-use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_lab::experiment::Experiment;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::schema::Settings;
 
 use crate::strings;
 use crate::worker::request::{ExperimentOptions, Request};
@@ -53,7 +53,7 @@ impl ExperimentForm {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_labs::catalogue::experiments;
+    use faultscope_catalogue::experiments;
 
     use super::*;
 

@@ -2,9 +2,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::units::parse_scaled;
 use faultscope_framework::run::session::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults, Session};
+use faultscope_lab::i18n::LocalizedText;
+use faultscope_lab::units::parse_scaled;
 use faultscope_sim::{Action, FaultKind, Latency, LatencyDistribution, LinkSelector, NodeAction, World};
 
 use crate::strings;

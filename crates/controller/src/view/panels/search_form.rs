@@ -1,7 +1,7 @@
 //! The bounds of a counterexample search, as entered in its form.
 
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::search_scenario::SearchScenario;
+use faultscope_lab::i18n::LocalizedText;
+use faultscope_lab::search_scenario::SearchScenario;
 
 use crate::strings;
 use crate::worker::request::{Request, SearchOptions};
@@ -88,23 +88,23 @@ mod tests {
         use crate::worker::handlers::handle_request;
         let respond =
             |request| serde_json::from_str::<serde_json::Value>(&handle_request(request).unwrap()).unwrap();
-        let lab = faultscope_labs::LABS[0];
+        let lab = faultscope_catalogue::LABS[0];
         let mut naive = lab
             .variants
             .iter()
-            .filter(|variant| variant.info().correctness != faultscope_framework::lab::Correctness::Correct);
+            .filter(|variant| variant.info().correctness != faultscope_lab::Correctness::Correct);
         let variant = naive.find(|variant| variant.search_scenario().is_some()).unwrap();
         let run = format!("{}:{}", lab.id, variant.info().id);
         let inputs = default_inputs(variant.search_scenario());
         let id = respond(open_request(&run, &inputs, false, true))["id"].as_u64().unwrap();
         assert_eq!(respond(Request::RunSearch { id, states: 100_000 })["done"], true);
-        let result = respond(Request::SearchResult { id, lang: faultscope_framework::lab::i18n::Lang::En });
+        let result = respond(Request::SearchResult { id, lang: faultscope_lab::i18n::Lang::En });
         assert!(result["properties"].as_array().unwrap().iter().any(|property| property["broken"] == true));
     }
 
     #[test]
     fn worker_accepts_default_bounds() {
-        let lab = faultscope_labs::LABS[0];
+        let lab = faultscope_catalogue::LABS[0];
         let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
         let inputs = default_inputs(None);
         let response =

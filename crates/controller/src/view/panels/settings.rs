@@ -1,9 +1,9 @@
 //! Converts between settings and the text of their form fields.
 
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::{Setting, SettingKind, Unit};
-use faultscope_framework::lab::text_setting::max_word_len;
-use faultscope_framework::lab::units::{format_scaled, parse_scaled};
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::schema::{Setting, SettingKind, Unit};
+use faultscope_lab::text_setting::max_word_len;
+use faultscope_lab::units::{format_scaled, parse_scaled};
 
 use crate::strings;
 
@@ -71,8 +71,7 @@ pub fn describe_valid_values(setting: &Setting, lang: Lang) -> String {
             ("unit", unit_symbol(unit).to_owned()),
         ]
     };
-    let format_bounds = |text: faultscope_framework::lab::i18n::LocalizedText,
-                         bounds: [(&str, String); 3]| {
+    let format_bounds = |text: faultscope_lab::i18n::LocalizedText, bounds: [(&str, String); 3]| {
         let args: Vec<(&str, &str)> = bounds.iter().map(|(name, value)| (*name, value.as_str())).collect();
         text.fill(lang, &args).replace(" .", ".").replace(" 。", "。")
     };
@@ -95,7 +94,7 @@ pub const fn next_seed(seed: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_framework::lab::i18n::LocalizedText;
+    use faultscope_lab::i18n::LocalizedText;
 
     use super::*;
 

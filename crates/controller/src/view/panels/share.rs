@@ -1,8 +1,8 @@
 //! Snippets that embed a run in another page.
 
-use faultscope_framework::lab::units::format_scaled;
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::units::format_scaled;
 use faultscope_sim::RunSpec;
 
 use crate::url;
@@ -72,9 +72,9 @@ mod tests {
 
     #[test]
     fn clip_starts_before_the_first_action_and_ends_at_the_cursor() {
-        let lab = faultscope_labs::LABS[0];
+        let lab = faultscope_catalogue::LABS[0];
         let run = format!("{}:{};r1;s42;@400000crash.n2", lab.id, lab.variants[0].info().id);
-        let mut session = faultscope_labs::open(&format!("{run};t110")).unwrap();
+        let mut session = faultscope_catalogue::open(&format!("{run};t110")).unwrap();
         for (now_us, lines) in [(900_500, "start 350ms\nend 900.5ms"), (400_000, "start 350ms")] {
             session.advance(now_us, u64::MAX);
             let (spec, options) = clip(&session);

@@ -1,7 +1,7 @@
 //! Summaries and differences of JSON values from node state and messages.
 
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::units::format_thousands;
 use serde_json::Value;
 
 use crate::strings;

@@ -2,9 +2,9 @@
 
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyVerdict};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::units::format_thousands;
 use faultscope_sim::{Property, PropertyKind};
 
 use crate::strings;
@@ -55,16 +55,16 @@ pub fn verdict_label(outcome: &PropertyVerdict, mode: PropertyKind, cursor: u64,
 
 #[cfg(test)]
 mod tests {
-    use faultscope_framework::lab::Correctness;
+    use faultscope_lab::Correctness;
     use faultscope_sim::Evidence;
 
     use super::*;
 
     #[test]
     fn violated_property_comes_first() {
-        for variant in faultscope_labs::LABS[0].variants {
+        for variant in faultscope_catalogue::LABS[0].variants {
             let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
-            let session = faultscope_labs::open(broken_by).unwrap();
+            let session = faultscope_catalogue::open(broken_by).unwrap();
             let is_violated = |property: &Property| verdict::for_session(&session, property).is_violated();
             let listed = groups(&session).concat();
             assert_eq!(listed.len(), session.properties().len());

@@ -1,8 +1,8 @@
 //! Commands that reorder, collapse and hide lanes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::render::spacetime::LaneLayout;
+use faultscope_lab::i18n::LocalizedText;
 
 use crate::strings;
 

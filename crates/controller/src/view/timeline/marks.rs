@@ -1,11 +1,11 @@
 //! Computes the timeline's content: epochs, branches, actions, decisions, violations and message density.
 
 use faultscope_core::collections::sort_by;
-use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::format_time;
 use faultscope_framework::render::spacetime::sampled;
 use faultscope_framework::run::session::{BranchId, Session};
+use faultscope_lab::i18n;
+use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::units::format_time;
 use faultscope_sim::{Action, MonitorStatus, NodeAction, PropertyKind, StepEntries, StepKind};
 
 use super::scale::Scale;
@@ -275,8 +275,8 @@ fn extrapolate(count: usize, sample_size: usize, population: usize) -> f64 {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_catalogue::LABS;
     use faultscope_core::NodeId;
-    use faultscope_labs::LABS;
 
     use super::*;
 
@@ -290,7 +290,7 @@ mod tests {
     fn sessions() -> impl Iterator<Item = Session> {
         LABS.iter().map(|lab| {
             let text = format!("{}:{}", lab.id, lab.variants[0].info().id);
-            let mut session = faultscope_labs::open(&text).unwrap();
+            let mut session = faultscope_catalogue::open(&text).unwrap();
             session.play_ahead(3_000_000, 100_000);
             session
         })

@@ -1,6 +1,6 @@
 //! Converts between virtual time and positions on the timeline.
 
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_lab::units::format_thousands;
 
 /// The distance past the right end at which a drag reaches about twice the span.
 const OVERSHOOT_PX: f64 = 24.0;

@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 
 use faultscope_framework::analysis::experiment::{ExperimentRun, chart};
-use faultscope_framework::lab::experiment::TrialSample;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::experiment::TrialSample;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::{ColorToken, SvgOptions, Theme, svg};
 use serde_json::{Value, json};
 
@@ -39,7 +39,7 @@ pub(super) fn result(lang: Lang, width_px: u64) -> Result<Value, String> {
 
 pub(super) fn open(options: &ExperimentOptions) -> Result<Value, String> {
     let ExperimentOptions { id, trials, seed, settings, lang, .. } = options;
-    let experiment = faultscope_labs::catalogue::open_experiment(id, settings, Some(*trials), *seed)
+    let experiment = faultscope_catalogue::open_experiment(id, settings, Some(*trials), *seed)
         .map_err(|error| error.message(*lang))?;
     let samples = vec![TrialSample::Discarded; experiment.total_trials() as usize];
     let active = ActiveExperiment { experiment, samples, completed: 0 };
@@ -88,7 +88,7 @@ impl ActiveExperiment {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_labs::catalogue::experiments;
+    use faultscope_catalogue::experiments;
 
     use super::*;
 
@@ -114,7 +114,7 @@ mod tests {
         assert_eq!(run(1_000).unwrap()["played"], total);
         let response = result(Lang::Zh, 400).unwrap();
         // Running the trials in batches must give the same result as running them at once.
-        let experiment = faultscope_labs::catalogue::open_experiment(&options().id, &[], Some(3), 1).unwrap();
+        let experiment = faultscope_catalogue::open_experiment(&options().id, &[], Some(3), 1).unwrap();
         let samples: Vec<TrialSample> = (0..total).map(|number| experiment.trial(number)).collect();
         assert_eq!(response["rows"], json!(experiment.report(&samples).rows(Lang::Zh)));
     }

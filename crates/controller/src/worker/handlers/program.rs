@@ -2,12 +2,12 @@
 
 use std::cell::RefCell;
 
+use faultscope_catalogue as catalogue;
 use faultscope_framework::analysis::program::{
     DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, trials,
 };
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::operation_cost::OperationCost;
-use faultscope_labs::catalogue;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::operation_cost::OperationCost;
 use serde_json::{Value, json};
 
 thread_local! {

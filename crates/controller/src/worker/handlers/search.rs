@@ -4,8 +4,8 @@ use std::cell::{Cell, RefCell};
 
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, seek_scenario_start};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{Bounds, DiskModel, PropertyKind, SearchVerdict, StopCondition};
 use serde_json::{Value, json};
 
@@ -157,7 +157,7 @@ mod tests {
     }
 
     fn open_small_search() -> u64 {
-        let lab = faultscope_labs::LABS[0];
+        let lab = faultscope_catalogue::LABS[0];
         let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
         let opened = open_with(&run, &[("timers", "2"), ("crashes", "0"), ("states", "500")]).unwrap();
         assert_eq!(opened["done"], false);

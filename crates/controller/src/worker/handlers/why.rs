@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 
 use faultscope_framework::analysis::explain::{Cause, CauseSearch};
-use faultscope_framework::lab::failure_trace::TracedStep;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_lab::failure_trace::TracedStep;
+use faultscope_lab::i18n::Lang;
 use serde_json::{Value, json};
 
 thread_local! {
@@ -48,9 +48,9 @@ fn advance(analysis: &mut CauseSearch, replays: u32, lang: Lang) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_catalogue::LABS;
     use faultscope_framework::analysis::verdict;
-    use faultscope_framework::lab::Correctness;
-    use faultscope_labs::LABS;
+    use faultscope_lab::Correctness;
 
     use super::*;
 
@@ -61,7 +61,7 @@ mod tests {
             _ => None,
         });
         let spec = spec.expect("the first lab should have a counterexample");
-        let mut session = faultscope_labs::open(spec).unwrap();
+        let mut session = faultscope_catalogue::open(spec).unwrap();
         session.play_ahead(10_000_000, 100_000);
         let mut properties = session.properties().iter();
         let violated =

@@ -1,6 +1,8 @@
 //! Renders an experiment report as a chart with one row per series: sample spread, estimates with confidence
 //! intervals, and reference values.
 
+use faultscope_lab::experiment::Statistic;
+use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_scene::{
     ColorToken, FontFamily, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle, Weight, text_width,
 };
@@ -8,8 +10,6 @@ use faultscope_scene::{
 use super::SampleUnit;
 use super::estimate::Estimate;
 use super::report::{ReferencePosition, Report, SeriesReport};
-use crate::lab::experiment::Statistic;
-use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
 
 const ROW_HEIGHT: f64 = 34.0;
@@ -310,13 +310,15 @@ fn draw_legend(scene: &mut Scene, report: &Report, lang: Lang) -> f64 {
 
 fn legend_items(report: &Report) -> Vec<(LegendItem, LocalizedText)> {
     let reported = report.series.first().map(|series| series.estimates.as_slice()).unwrap_or_default();
-    let marker =
-        |(index, (reported, _)): (usize, &(crate::lab::experiment::ReportedStatistic, Option<Estimate>))| {
-            (
-                LegendItem::Statistic(MarkerShape::for_statistic(index, reported.statistic)),
-                reported.statistic.name(),
-            )
-        };
+    let marker = |(index, (reported, _)): (
+        usize,
+        &(faultscope_lab::experiment::ReportedStatistic, Option<Estimate>),
+    )| {
+        (
+            LegendItem::Statistic(MarkerShape::for_statistic(index, reported.statistic)),
+            reported.statistic.name(),
+        )
+    };
     let mut items: Vec<(LegendItem, LocalizedText)> = reported.iter().enumerate().map(marker).collect();
     if report
         .series

@@ -1,6 +1,6 @@
 //! Point estimates with 95% confidence intervals, allowing for right-censored samples.
 
-use crate::lab::experiment::Statistic;
+use faultscope_lab::experiment::Statistic;
 
 /// A point estimate with its 95% confidence interval.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -1,13 +1,13 @@
 //! Experiment reports and their text, JSON and CSV formats.
 
+use faultscope_lab::experiment::{
+    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+};
+use faultscope_lab::i18n::{Lang, LocalizedText};
 use serde_json::{Map, Value, json};
 
 use super::ExperimentRun;
 use super::estimate::{Estimate, SortedSamples, estimate};
-use crate::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
 
 /// The position of a reference value relative to a confidence interval.
@@ -142,7 +142,7 @@ impl Report {
                 out += &format!(
                     "{},{},{},{},{},{},{reference},{},{}\n",
                     escape_csv(&series.name),
-                    series.measure.key(),
+                    unit_key(series.measure),
                     series.trials,
                     series.censored,
                     reported.statistic.key(),
@@ -249,7 +249,7 @@ impl SeriesReport {
         });
         json!({
             "line": self.name,
-            "unit": self.measure.key(),
+            "unit": unit_key(self.measure),
             "trials": self.trials,
             "unended": self.censored,
             "least": self.sorted.first(),
@@ -259,13 +259,12 @@ impl SeriesReport {
     }
 }
 
-impl SampleUnit {
-    const fn key(self) -> &'static str {
-        match self {
-            Self::Time => "us",
-            Self::Count => "count",
-            Self::Fraction => "share",
-        }
+/// Returns a unit's name in JSON and CSV.
+const fn unit_key(unit: SampleUnit) -> &'static str {
+    match unit {
+        SampleUnit::Time => "us",
+        SampleUnit::Count => "count",
+        SampleUnit::Fraction => "share",
     }
 }
 

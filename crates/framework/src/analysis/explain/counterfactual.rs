@@ -1,8 +1,7 @@
 //! Counterfactual edits to a run spec.
 
+use faultscope_lab::Lab;
 use faultscope_sim::{Action, RunSpec, ScheduledAction, sort_by_time};
-
-use crate::lab::Lab;
 
 /// An edit that removes one possible cause from a run.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,15 +1,15 @@
 //! Formats an explanation as one sentence per cause.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Correctness;
+use faultscope_lab::i18n::{self, Lang, fill};
+use faultscope_lab::schema::{SettingValue, Unit};
+use faultscope_lab::units::{format_millis, format_scaled};
 use faultscope_sim::{Action, RunSpec, ScheduledAction, Step, StepKind};
 
 use super::{Cause, CauseFactor, CauseSearch, CounterfactualEdit, Explanation, apply_changes};
 use crate::analysis::shrink::repairs;
 use crate::analysis::verdict::{PropertyVerdict, evaluate_property};
-use crate::lab::Correctness;
-use crate::lab::i18n::{Lang, fill};
-use crate::lab::schema::{SettingValue, Unit};
-use crate::lab::units::{format_millis, format_scaled};
 use crate::strings;
 
 impl CauseSearch {
@@ -176,7 +176,7 @@ fn quoted(text: String) -> String {
 }
 
 fn describe_partition(from: &[NodeId], to: &[NodeId], one_way: bool, lang: Lang) -> String {
-    let comma = strings::LIST_SEPARATOR.get(lang);
+    let comma = i18n::LIST_SEPARATOR.get(lang);
     let list = |nodes: &[NodeId]| nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(comma);
     let text = match (one_way, to.is_empty()) {
         (false, true) => strings::EXPLAIN_ISOLATION,

@@ -19,6 +19,10 @@ use std::ops::Range;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
+use faultscope_lab::coding_task::{CodingTask, ProbeKind};
+use faultscope_lab::config_builder::{at, nemesis};
+use faultscope_lab::liveness_timeout_us;
+use faultscope_lab::random_stream::RandomStream;
 use faultscope_sim::{Action, Latency, LinkSelector, MessageId, Nemesis, ScheduledAction};
 
 pub(super) use self::excerpt::Excerpt;
@@ -27,10 +31,6 @@ use self::requests::Item;
 use self::traffic::{Event, Traffic};
 use crate::analysis::check::{RunningTrial, Trial};
 use crate::analysis::program::{CheckPlan, FaultLevel};
-use crate::analysis::random_stream::RandomStream;
-use crate::lab::coding_task::{CodingTask, ProbeKind};
-use crate::lab::config_builder::{at, nemesis};
-use crate::lab::liveness_timeout_us;
 
 const LASTING_LOSS_PPM: u32 = 300_000;
 /// The bounds of the wait for a new leader, in microseconds.

@@ -1,16 +1,16 @@
 //! Measures a program's messages per operation and stable latency, under the conditions of its task's goals.
 
+use faultscope_lab::coding_task::{EfficiencyGoal, EfficiencyTest};
+use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::operation_cost::OperationCost;
+use faultscope_lab::schema::{Settings, with_presets};
+use faultscope_lab::{Lab, code_setting};
 use faultscope_sim::{RunSpec, Step, StepKind};
 use serde_json::{Value, json};
 
 use super::remark::{Remark, describe_result};
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial};
 use crate::analysis::verdict::PropertyResult;
-use crate::lab::coding_task::{EfficiencyGoal, EfficiencyTest};
-use crate::lab::i18n::{Lang, fill};
-use crate::lab::operation_cost::OperationCost;
-use crate::lab::schema::{Settings, with_presets};
-use crate::lab::{Lab, code_setting};
 use crate::run::session::Session;
 use crate::strings;
 

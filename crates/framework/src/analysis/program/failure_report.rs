@@ -1,5 +1,8 @@
 //! Describes the failure of a user's program, with the steps that led to it, for the page and the CLI alike.
 
+use faultscope_lab::Lab;
+use faultscope_lab::failure_trace::{FailureTrace, TracedStep};
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::Property;
 use serde_json::Value;
 
@@ -7,9 +10,6 @@ use super::describe_failure;
 use crate::analysis::explain::CauseSearch;
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::evaluate_property;
-use crate::lab::Lab;
-use crate::lab::failure_trace::{FailureTrace, TracedStep};
-use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
 /// The description of a shrunk failure.

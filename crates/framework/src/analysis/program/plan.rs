@@ -1,10 +1,11 @@
 //! Which fault levels a check runs, and which of them a program must pass.
 
+use faultscope_lab::Variant;
+use faultscope_lab::coding_task::{MaelstromTest, maelstrom_test};
+use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::schema::Settings;
+
 use super::{DEFAULT_SEEDS, FaultLevel};
-use crate::lab::Variant;
-use crate::lab::coding_task::{MaelstromTest, maelstrom_test};
-use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::schema::Settings;
 use crate::strings;
 
 /// The default number of seeds per level under Maelstrom's conventions, because compiled programs are slower.

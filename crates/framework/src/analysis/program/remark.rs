@@ -1,10 +1,10 @@
 //! Violations of rules that go beyond a challenge. They are reported, but neither fail a check nor end a run.
 
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::RunSpec;
 
 use crate::analysis::verdict::PropertyResult;
-use crate::lab::Lab;
-use crate::lab::i18n::Lang;
 use crate::run::session::with_display_ids;
 
 /// A run's violation of a property that the challenge does not demand.

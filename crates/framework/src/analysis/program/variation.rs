@@ -1,9 +1,10 @@
 //! The settings and the duration of each run of a check.
 
+use faultscope_lab::coding_task::Workload;
+use faultscope_lab::schema::{Preset, Settings, with_presets};
+
 use super::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
 use crate::analysis::check::{FaultPlan, Trial};
-use crate::lab::coding_task::Workload;
-use crate::lab::schema::{Preset, Settings, with_presets};
 use crate::run::session::Session;
 
 /// Of the seeds with lasting or random faults, those below this one keep the session's settings.

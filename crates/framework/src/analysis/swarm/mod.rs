@@ -11,6 +11,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
+use faultscope_lab::MIN_SETTLE_TIME_US;
+use faultscope_lab::config_builder::{at, build_config, nemesis, validate_actions};
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::random_stream::RandomStream;
+use faultscope_lab::request_liveness::ANSWERED;
+use faultscope_lab::schema::{ArgumentKind, CommandSchema, CommandTarget, SettingValue, engine};
 use faultscope_sim::{
     Action, ActiveFault, FaultKind, LinkSelector, Nemesis, Run, ScheduledAction, SimConfig, StepKind,
     hash_parts, sort_by_time,
@@ -20,14 +26,8 @@ use self::settings::MAX_COUNT;
 use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::{AssumptionViolation, drop_crashes_during_recovery, is_excused};
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult, is_required};
-use crate::analysis::random_stream::RandomStream;
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
-use crate::lab::MIN_SETTLE_TIME_US;
-use crate::lab::config_builder::{at, build_config, nemesis, validate_actions};
-use crate::lab::open_error::OpenError;
-use crate::lab::request_liveness::ANSWERED;
-use crate::lab::schema::{ArgumentKind, CommandSchema, CommandTarget, SettingValue, engine};
 
 /// The maximum number of commands in a trial.
 const MAX_COMMANDS: u64 = 3;
@@ -305,9 +305,10 @@ fn draw_command(
 
 #[cfg(test)]
 mod tests {
+    use faultscope_lab::schema::Settings;
+
     use super::*;
     use crate::examples::ball::LAB;
-    use crate::lab::schema::Settings;
     use crate::run::session::Session;
 
     #[test]

@@ -3,11 +3,12 @@
 //! Most trials scale a few settings and stay within the variant's constraints. The others go where bugs tend to
 //! hide: to the ends of a setting's range, to the boundary of a constraint, or beyond it.
 
+use faultscope_lab::config_builder::{build_config, parse_settings};
+use faultscope_lab::random_stream::RandomStream;
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings, Unit, engine};
+use faultscope_lab::{SettingConstraint, Variant};
+
 use crate::analysis::assumptions::{is_satisfied, tolerates_network};
-use crate::analysis::random_stream::RandomStream;
-use crate::lab::config_builder::{build_config, parse_settings};
-use crate::lab::schema::{Setting, SettingKind, SettingValue, Settings, Unit, engine};
-use crate::lab::{SettingConstraint, Variant};
 
 /// The mean number of settings that a trial scales.
 const MEAN_CHANGES: u64 = 3;

@@ -1,10 +1,10 @@
 //! What the variants assume of faults.
 
+use faultscope_lab::Assumptions;
+use faultscope_lab::model::LabAssumptions;
 use faultscope_sim::FaultKind;
 
 use super::model::BallModel;
-use crate::lab::Assumptions;
-use crate::lab::model::LabAssumptions;
 
 /// Messages may be lost, but no player crashes.
 pub(super) const ASSUMPTIONS: Assumptions =

@@ -11,13 +11,13 @@ mod protocol;
 mod strings;
 mod view;
 
+use faultscope_lab::{Lab, Variant};
 use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::BallModel;
 use self::protocol::Player;
 use self::strings::{property, variant};
-use crate::lab::{Lab, Variant};
 
 type World<'a> = TypedWorld<'a, Player>;
 type Node<'a> = TypedNode<'a, Player>;

@@ -1,13 +1,13 @@
 //! The model: settings and cluster.
 
+use faultscope_lab::ClusterSpec;
+use faultscope_lab::model::{LabModel, TypedCluster};
+use faultscope_lab::schema::{Setting, Settings};
 use faultscope_sim::{Property, TypedFactory};
 
 use super::properties;
 use super::protocol::{Params, Player};
 use super::strings::setting;
-use crate::lab::ClusterSpec;
-use crate::lab::model::{LabModel, TypedCluster};
-use crate::lab::schema::{Setting, Settings};
 
 /// A variant with or without retries.
 pub(super) struct BallModel {

@@ -9,6 +9,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
+use faultscope_lab::{Correctness, Lab, LabFamily, Variant, VariantInfo, VariantTraits};
 use faultscope_sim::{
     DiskConfig, Latency, NetworkConfig, NodeSpec, Run, SimConfig, TypedFactory, TypedNode, TypedWorld,
 };
@@ -16,7 +17,6 @@ use faultscope_sim::{
 use self::assumptions::ASSUMPTIONS;
 use self::model::LargeClusterModel;
 use self::protocol::{BenchNode, KINDS, Params, SendPattern};
-use crate::lab::{Correctness, Lab, LabFamily, Variant, VariantInfo, VariantTraits};
 use crate::strings;
 
 type World<'a> = TypedWorld<'a, BenchNode>;

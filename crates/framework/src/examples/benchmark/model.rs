@@ -1,11 +1,11 @@
 //! The model: 1,000 nodes, without settings or properties.
 
+use faultscope_lab::ClusterSpec;
+use faultscope_lab::model::{LabModel, TypedCluster};
+use faultscope_lab::schema::{Setting, Settings};
 use faultscope_sim::{Property, TypedFactory};
 
 use super::protocol::{BenchNode, SendPattern};
-use crate::lab::ClusterSpec;
-use crate::lab::model::{LabModel, TypedCluster};
-use crate::lab::schema::{Setting, Settings};
 
 pub(super) struct LargeClusterModel;
 

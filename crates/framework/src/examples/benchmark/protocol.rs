@@ -1,9 +1,8 @@
 //! A protocol in which nodes send datagrams on a timer and count those that they receive.
 
 use faultscope_core::{Effects, Input, Message, Protocol, Timer, Uninhabited};
+use faultscope_lab::MessageKind;
 use serde::Serialize;
-
-use crate::lab::MessageKind;
 
 /// The messages that a node sends on each timer tick.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

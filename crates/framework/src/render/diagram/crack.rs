@@ -1,9 +1,8 @@
 //! The jagged line along which a partition breaks the disc on which a cluster stands.
 
 use faultscope_core::collections::sort;
+use faultscope_lab::diagram::{Diagram, NodePlacement};
 use faultscope_scene::{Point, Rect, unit_vector};
-
-use crate::lab::diagram::{Diagram, NodePlacement};
 
 /// The sideways displacement of each corner of the line, in radii of the disc.
 const JAGS: [f64; 9] = [0.0, 0.03, -0.035, 0.04, -0.02, 0.04, -0.035, 0.03, 0.0];

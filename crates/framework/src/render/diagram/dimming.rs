@@ -5,9 +5,9 @@
 //! legible contrast. Faults and backgrounds are never dimmed.
 
 use faultscope_core::NodeId;
+use faultscope_lab::diagram::{Diagram, parts};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, MarkRole, Rect, Shape, Text, Weight};
 
-use crate::lab::diagram::{Diagram, parts};
 use crate::run::focus::Focus;
 
 /// The font size from which a lower contrast is enough, in pixels (WCAG 2.2, 1.4.3).

@@ -1,9 +1,8 @@
 //! Moves dragged nodes, with their data, after the lab has drawn them in their default places.
 
 use faultscope_core::NodeId;
+use faultscope_lab::diagram::Diagram;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style};
-
-use crate::lab::diagram::Diagram;
 
 /// Moves each dragged node as near to its requested position as it can go without covering anything.
 pub(super) fn apply(diagram: &mut Diagram<'_>) {

@@ -2,10 +2,10 @@
 //!
 //! Groups of nodes that lie apart are joined by corridors along their links, so that a side is always one shape.
 
+use faultscope_lab::diagram::{Diagram, NodePlacement};
 use faultscope_scene::{Pen, Point, Rect, Segment, Style, edge_distance};
 
 use super::route::Route;
-use crate::lab::diagram::{Diagram, NodePlacement};
 
 /// The largest number of groups that are joined, which bounds the frame time.
 const MAX_JOINED_GROUPS: usize = 12;

@@ -1,18 +1,18 @@
 //! The diagram's legend: a sample of each symbol with its meaning. Labs describe their own symbols in
-//! [`crate::lab::Lab::legend`]; the common ones are described here.
+//! [`faultscope_lab::Lab::legend`]; the common ones are described here.
 
+use faultscope_lab::Lab;
+use faultscope_lab::appearance::{LegendSymbol, Outline};
+use faultscope_lab::diagram::{
+    Chip, ChipState, HashRingArc, Lanes, NodeStyle, Seats, StripWindow, Tint, Vote, VoteState, WidgetPainter,
+    draw_badge, draw_disc, draw_timer_arc, solid,
+};
+use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene};
 use faultscope_sim::Status;
 
 use super::pills::Look;
 use super::{messages, partitions};
-use crate::lab::Lab;
-use crate::lab::appearance::{LegendSymbol, Outline};
-use crate::lab::diagram::{
-    Chip, ChipState, HashRingArc, Lanes, NodeStyle, Seats, StripWindow, Tint, Vote, VoteState, WidgetPainter,
-    draw_badge, draw_disc, draw_timer_arc, solid,
-};
-use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
 
 /// One entry of the legend.

@@ -1,11 +1,11 @@
 //! Draws the links that mean something: those that a lab has chosen, and those that an action has altered.
 
 use faultscope_core::NodeId;
+use faultscope_lab::diagram::Diagram;
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, MarkRole, Style};
 use faultscope_sim::{Node, World};
 
 use super::route::Route;
-use crate::lab::diagram::Diagram;
 
 /// The stroke width from which a link is a stream, whose colour has a meaning of its own, in pixels.
 const MIN_STREAM_WIDTH: f32 = 3.0;

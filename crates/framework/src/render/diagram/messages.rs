@@ -6,6 +6,10 @@
 //! have left their senders.
 
 use faultscope_core::collections::{sort, sort_by_key};
+use faultscope_lab::Variant;
+use faultscope_lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
+use faultscope_lab::interaction::{Hotspot, Interaction};
+use faultscope_lab::node_name;
 use faultscope_scene::{
     ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Shape, Style, digest,
 };
@@ -16,11 +20,7 @@ use super::partitions::PartitionShape;
 use super::pills::{ALL_FORMS, Flight, Look, Pill};
 use super::route::Route;
 use super::{links, places};
-use crate::lab::Variant;
-use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
-use crate::lab::interaction::{Hotspot, Interaction};
 use crate::run::focus::Focus;
-use crate::run::session::node_name;
 use crate::strings;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.

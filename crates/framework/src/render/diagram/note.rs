@@ -2,11 +2,11 @@
 //!
 //! The note is placed before the messages are drawn, so that it stands still while they pass under it.
 
+use faultscope_lab::diagram::{Diagram, font, parts};
 use faultscope_scene::{Anchor, ColorToken, HitTarget, Layer, Mark, Point, Rect, Segment, Shape, Style};
 
 use super::dimming::{is_background, owner_of, parts_of};
 use super::places;
-use crate::lab::diagram::{Diagram, font, parts};
 use crate::run::focus::FocusNote;
 
 /// The distance between two lines of text, in pixels.

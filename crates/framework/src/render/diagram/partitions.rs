@@ -6,13 +6,13 @@
 //! while the run plays.
 
 use faultscope_core::NodeId;
+use faultscope_lab::diagram::{Diagram, NodePlacement, font};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Pen, Point, Rect, Style, unit_vector};
 use faultscope_sim::{NetworkPartition, World};
 
 use super::crack::Crack;
 use super::enclosure::Enclosure;
 use super::route::Route;
-use crate::lab::diagram::{Diagram, NodePlacement, font};
 use crate::strings;
 
 /// The largest number of blocked links that get a bar each.

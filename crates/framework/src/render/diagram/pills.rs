@@ -4,11 +4,11 @@
 //! of its route on which that form covers no label. If there is no such part, the message travels as a dot, and its pill
 //! stands beside the route as a callout.
 
+use faultscope_lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
 use faultscope_scene::{ColorToken, Identity, MarkRole, Pen, Point, Rect, Style, TextStyle};
 
 use super::places;
 use super::route::Route;
-use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
 
 /// The number of forms that a message can have.
 pub(super) const ALL_FORMS: usize = 3;
@@ -251,9 +251,9 @@ fn bounds_at(route: &Route, progress: f64, width: f64, view: Rect) -> Rect {
 #[cfg(test)]
 mod tests {
     use faultscope_core::NodeId;
+    use faultscope_lab::diagram::NodePlacement;
 
     use super::*;
-    use crate::lab::diagram::NodePlacement;
 
     #[test]
     fn message_keeps_one_form_and_stays_clear_of_labels() {

@@ -3,10 +3,9 @@
 use std::ops::Range;
 
 use faultscope_core::NodeId;
+use faultscope_lab::diagram::{Diagram, NodePlacement};
 use faultscope_scene::{Pen, Point, Rect, Segment, Style};
 use faultscope_sim::InFlightMessage;
-
-use crate::lab::diagram::{Diagram, NodePlacement};
 
 /// The node count above which routes ignore obstacles, to keep frames cheap.
 const MAX_ROUTED_NODES: usize = 40;

@@ -9,14 +9,14 @@ mod timeline;
 mod writer;
 
 use faultscope_core::collections::VecMap;
+use faultscope_lab::Lab;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_scene::{Layer, SvgParts, Theme, svg_parts};
 pub use gif_encoder::{GIF_FRAME_MS, GifEncoder};
 pub use timeline::{Picture, Timeline};
 
 use super::svg_options;
-use crate::lab::Lab;
-use crate::lab::appearance::RenderOptions;
-use crate::lab::i18n::{Lang, fill};
 use crate::render::spacetime::TimeWindow;
 use crate::run::lesson::{Lesson, LessonError};
 use crate::run::session::Session;

@@ -3,14 +3,14 @@
 //! Each step is a `.step` with the id `LESSON-NUMBER`. It has one or more `.passage`s, each a paragraph and its figure,
 //! followed by its question or solution. A [`Medium`] draws the figures.
 
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::diagram::parts;
+use faultscope_lab::i18n::{Lang, LocalizedText, format_list};
+use faultscope_lab::units::format_duration;
+use faultscope_lab::{GlossaryEntry, Lab};
 use faultscope_scene::{HitTarget, Scene, formulas, push_escaped};
 use faultscope_sim::{MonitorStatus, Property, ScheduledAction};
 
-use crate::lab::appearance::{RenderOptions, ScreenClass};
-use crate::lab::diagram::parts;
-use crate::lab::i18n::{Lang, LocalizedText, format_list};
-use crate::lab::units::format_duration;
-use crate::lab::{GlossaryEntry, Lab};
 use crate::render::annotated_text::{TextSegment, name_colors, split_segments};
 use crate::render::diagram;
 use crate::render::sentence::color_names;

@@ -1,12 +1,12 @@
 //! Exports a lesson, or one of its steps, as a contact sheet, for judging its beats and movement on paper.
 
+use faultscope_lab::Lab;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::units::format_millis;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Scene, Style, TextStyle, Theme, svg};
 
 use super::svg_options;
-use crate::lab::Lab;
-use crate::lab::appearance::RenderOptions;
-use crate::lab::i18n::Lang;
-use crate::lab::units::format_millis;
 use crate::render::diagram::{self, Motion};
 use crate::run::lesson::{Lesson, LessonError, Player};
 use crate::run::playback::{Playback, PlaybackTarget};

@@ -1,11 +1,11 @@
 //! Exports a lesson as one printable HTML file, with each beat's frame beside its sentence.
 
+use faultscope_lab::Lab;
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_scene::{SvgOptions, Theme, svg, theme};
 
 use super::article::{Article, Figure, Medium, element, escape};
 use super::svg_options;
-use crate::lab::Lab;
-use crate::lab::appearance::RenderOptions;
 use crate::run::lesson::{Lesson, LessonError, Player};
 use crate::strings;
 

@@ -2,10 +2,10 @@
 
 use std::io::{self, Write};
 
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_sim::{Step, StepKind};
 
 use super::try_for_each_step;
-use crate::lab::i18n::{Lang, fill};
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 use crate::strings;

@@ -2,10 +2,10 @@
 
 use std::io::{self, Write};
 
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::StepKind;
 
 use super::try_for_each_step;
-use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 use crate::run::vector_clock::{VectorClock, VectorClocks};

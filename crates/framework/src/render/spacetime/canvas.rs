@@ -1,13 +1,13 @@
 //! The coordinate system that the parts of a space-time diagram share.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Lab;
 use faultscope_scene::{Rect, Scene};
 use faultscope_sim::NetworkPartition;
 
 use super::lane_layout::{LanePlacement, total_height};
 use super::model::MessageArrow;
 use super::{TimeWindow, x_within};
-use crate::lab::Lab;
 
 /// The scene and coordinate system of a diagram being drawn.
 pub(super) struct Canvas<'a> {

@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
+use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::units::format_thousands;
 use faultscope_sim::StepKind;
 
 use super::TimeWindow;
-use crate::lab::i18n::{Lang, fill};
-use crate::lab::units::format_thousands;
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 use crate::run::vector_clock::{VectorClock, VectorClocks};

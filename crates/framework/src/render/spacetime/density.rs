@@ -3,11 +3,11 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{IndexEntry, StepEntries, StepKind};
 
 use super::model::{Lane, LaneSegment, intervention_for, lane_segment, same_appearance};
 use super::{Intervention, TimeWindow};
-use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
 /// The approximate number of steps sampled per column.

@@ -2,6 +2,10 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecSet, sort_by_key};
+use faultscope_lab::Lab;
+use faultscope_lab::appearance::Outline;
+use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::units::{format_millis, format_thousands};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, Style, TextStyle};
 use faultscope_sim::Status;
 
@@ -14,10 +18,6 @@ use super::model::{
     EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, SpacetimeChart,
 };
 use super::{SpacetimeOptions, TimeWindow, arrows, x_within};
-use crate::lab::Lab;
-use crate::lab::appearance::Outline;
-use crate::lab::i18n::{Lang, fill};
-use crate::lab::units::{format_millis, format_thousands};
 use crate::run::session::Session;
 use crate::strings;
 

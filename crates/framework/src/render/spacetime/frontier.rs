@@ -7,12 +7,12 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_lab::ConservedQuantity;
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Style};
 use faultscope_sim::{Payload, StepKind};
 
 use super::canvas::Canvas;
-use crate::lab::ConservedQuantity;
-use crate::lab::i18n::{Lang, fill};
 use crate::run::session::Session;
 use crate::strings;
 

@@ -2,14 +2,14 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort_by_key};
+use faultscope_lab::appearance::Outline;
+use faultscope_lab::i18n::{self, Lang};
 use faultscope_sim::{
     Action, DeliveryOutcome, InFlightMessage, NetworkPartition, NodeAction, Payload, SimState, Status, Step,
     StepKind, World,
 };
 
 use super::{MAX_STEPS, TimeWindow, TooManySteps, lanes};
-use crate::lab::appearance::Outline;
-use crate::lab::i18n::{self, Lang};
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 

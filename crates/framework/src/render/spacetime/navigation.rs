@@ -63,10 +63,11 @@ pub fn receiving_step(chart: &SpacetimeChart, step: u64) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_lab::i18n::Lang;
+
     use super::super::{TimeWindow, chart};
     use super::*;
     use crate::examples::open;
-    use crate::lab::i18n::Lang;
 
     fn session() -> Session {
         let mut session = open("ball:again;r1;s7;hold_us=20000").unwrap();

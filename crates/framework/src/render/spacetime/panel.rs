@@ -3,6 +3,7 @@
 //! It draws either part of a wider chart, so that panning needs no replay, or a zoomed-out density view.
 
 use faultscope_core::collections::sort_by_key;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle};
 
 use super::canvas::Canvas;
@@ -14,7 +15,6 @@ use super::labels::Labels;
 use super::lane_layout::{LanePlacement, total_height};
 use super::model::{EventMarker, MarkKind, MessageOutcome, SpacetimeChart};
 use super::{TimeWindow, arrows, frontier, x_within};
-use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
 /// The height of the intervention row above the lanes, in pixels.

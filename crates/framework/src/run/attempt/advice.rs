@@ -1,8 +1,8 @@
 //! Tells the learner which moves can be made now, and why another cannot.
 
+use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_sim::{Action, Status};
 
-use crate::lab::i18n::{Lang, LocalizedText};
 use crate::run::lesson::{ButtonGroup, Exercise, has_effect, is_free_action};
 use crate::run::session::Session;
 use crate::strings;

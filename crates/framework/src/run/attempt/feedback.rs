@@ -1,12 +1,12 @@
 //! Puts an attempt into words: where the goal stands, what the learner did, what followed and why it failed.
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_list};
+use faultscope_lab::units::format_duration;
 use faultscope_sim::{Action, IndexEntry, ScheduledAction, Status, World};
 
 use super::forecast::{Outcome, Plan};
 use super::{Attempt, AttemptState};
-use crate::lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_list};
-use crate::lab::units::format_duration;
 use crate::run::lesson::Exercise;
 use crate::run::session::{Session, join_moves};
 use crate::strings;

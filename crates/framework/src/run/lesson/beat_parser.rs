@@ -1,13 +1,13 @@
 //! Parses a `beat` block, and the lines that name nodes, parts and message types.
 
 use faultscope_i18n::Entry;
+use faultscope_lab::i18n::LocalizedString;
 
 use super::directive::{Bindings, Directive, parse_directive, resolve_node};
 use super::model::{Beat, Spotlight, Word};
 use super::sentence::{append_sentence, strip_markup};
 use super::syntax::{EntryExt, Translations, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind};
-use crate::lab::i18n::LocalizedString;
 
 const KEYWORDS: &[&str] =
     &["text:", "en:", "zh:", "until", "do", "assert", "focus", "note", "hold", "interactive"];

@@ -1,12 +1,12 @@
 //! A lesson being recorded: captions at moments of a run, from which a lesson file is generated.
 
 use faultscope_core::collections::sort_by_key;
+use faultscope_lab::i18n::LocalizedString;
+use faultscope_lab::units::format_scaled;
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction};
 use serde::{Deserialize, Serialize};
 
 use super::{Lesson, MAX_UNTIL_US, Player};
-use crate::lab::i18n::LocalizedString;
-use crate::lab::units::format_scaled;
 use crate::run::session::{NodeName, Session};
 
 /// A lesson being recorded, as captions on a run.
@@ -179,12 +179,12 @@ impl Draft {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_lab::i18n::Lang;
     use faultscope_sim::Action;
 
     use super::*;
     use crate::examples::ball::LAB;
     use crate::examples::open;
-    use crate::lab::i18n::Lang;
 
     fn add(draft: &mut Draft, session: &Session, text: &str) {
         let index = draft.add_caption(session);

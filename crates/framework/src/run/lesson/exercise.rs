@@ -3,6 +3,7 @@
 //! The menus, the buttons and the controller's check of every action all ask the same `Exercise`.
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::{Lang, LocalizedString, describe_action, fill};
 use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, Status, World};
 
 use super::directive::{Directive, DirectiveKind, parse_predicate};
@@ -12,7 +13,6 @@ use super::miss::{MOVED, Miss, Situation};
 use super::model::{Goal, Offer};
 use super::placeholders::{self, Placeholder};
 use super::player::{Player, execute_directive};
-use crate::lab::i18n::{Lang, LocalizedString, describe_action, fill};
 use crate::run::predicate::Predicate;
 use crate::run::session::{CursorPosition, Session};
 use crate::strings;

@@ -2,13 +2,13 @@
 
 use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
+use faultscope_lab::units::parse_duration_us;
 use faultscope_sim::{Action, ParseErrorKind};
 
 use super::directive::{Bindings, Directive, DirectiveKind, build_directive, parse_predicate};
 use super::model::{Goal, Offer};
 use super::syntax::{EntryExt, canonical, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_US, Miss};
-use crate::lab::units::parse_duration_us;
 
 /// The time limit of a goal that specifies none, in microseconds.
 const DEFAULT_LIMIT_US: u64 = 10_000_000;
@@ -107,7 +107,8 @@ fn parse_solution(entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Directiv
 
 #[cfg(test)]
 mod tests {
-    use crate::lab::i18n::Lang;
+    use faultscope_lab::i18n::Lang;
+
     use crate::run::lesson::Lesson;
 
     const LESSON: &str = "\

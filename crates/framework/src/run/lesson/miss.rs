@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_sim::{Action, ParseErrorKind, Run, ScheduledAction, SimState};
 
 use super::directive::{
@@ -9,7 +10,6 @@ use super::directive::{
 };
 use super::syntax::{EntryExt, parse_translations};
 use super::{LessonError, LessonErrorKind};
-use crate::lab::i18n::LocalizedString;
 use crate::run::predicate::PredicateMatcher;
 use crate::run::session::Session;
 

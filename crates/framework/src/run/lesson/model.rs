@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
+use faultscope_lab::i18n::LocalizedString;
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::{Action, NodeAction, RunSpec, SimConfig};
 
 use super::directive::Directive;
 use super::{LessonError, LessonErrorKind, Miss, is_free_action};
-use crate::lab::i18n::LocalizedString;
-use crate::lab::open_error::OpenError;
 use crate::run::playback::Pace;
 use crate::run::session::NodeName;
 use crate::run::session::Session;

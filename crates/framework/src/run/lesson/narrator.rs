@@ -12,12 +12,12 @@ mod forecast;
 mod script;
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use self::forecast::Forecast;
 pub use self::script::{Challenge, Script};
 use self::script::{Line, Role};
 use super::sentence::{MarkedText, reading_us};
-use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::move_log::{Move, MoveKind, MoveLog, applied_actions};
 use crate::run::session::{NodeName, Session};
 use crate::strings;

@@ -1,9 +1,9 @@
 //! Finds the numerals in a lesson's text that nothing ties to its run.
 
 use faultscope_i18n::Entry;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::units::parse_scaled;
 
-use crate::lab::i18n::Lang;
-use crate::lab::units::parse_scaled;
 use crate::strings;
 
 /// A numeral that could contradict the run without failing the lesson.
@@ -64,7 +64,7 @@ fn collect_numbers(entry: &Entry<'_>, known: &mut Vec<u64>) {
         return;
     }
     for word in entry.rest.split(|ch: char| !ch.is_ascii_alphanumeric()) {
-        known.extend(crate::lab::units::parse_duration_us(word).or_else(|| word.parse().ok()));
+        known.extend(faultscope_lab::units::parse_duration_us(word).or_else(|| word.parse().ok()));
     }
     for child in &entry.children {
         collect_numbers(child, known);

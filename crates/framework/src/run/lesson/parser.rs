@@ -1,6 +1,7 @@
 //! Parses and validates lesson files.
 
 use faultscope_i18n::Entry;
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::RunSpec;
 
 use super::beat_parser::{parse_beat, parse_words};
@@ -9,7 +10,6 @@ use super::goal_parser::parse_goal;
 use super::model::{Beat, Choice, Lesson, LessonStep, Question, Spotlight};
 use super::syntax::{EntryExt, Translations, canonical, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
-use crate::lab::open_error::OpenError;
 use crate::run::playback::Pace;
 use crate::run::session::NodeName;
 
@@ -260,8 +260,9 @@ fn parse_choice(block: &Entry<'_>) -> Result<Choice, LessonError> {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_lab::i18n::Lang;
+
     use super::*;
-    use crate::lab::i18n::Lang;
 
     const VALID_LESSON: &str = "\
 # A comment.

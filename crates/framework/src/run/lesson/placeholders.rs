@@ -1,10 +1,10 @@
 //! Fills the placeholders of a lesson's text, such as `{L}` and `{L.term}`, from a run.
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::{Lang, format_list};
+use faultscope_lab::units::{format_duration, format_thousands};
 use serde_json::Value;
 
-use crate::lab::i18n::{Lang, format_list};
-use crate::lab::units::{format_duration, format_thousands};
 use crate::run::predicate::Query;
 use crate::run::session::{Session, push_name};
 use crate::strings;

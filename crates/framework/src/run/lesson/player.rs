@@ -9,6 +9,9 @@ pub use beats::PlayedBeat;
 use beats::StepRun;
 pub use clip::LessonClip;
 use faultscope_core::NodeId;
+use faultscope_lab::control::Control;
+use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::{Lab, Variant};
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction, SimState};
 
 use super::directive::{Directive, DirectiveKind, parse_predicate, resolve_node};
@@ -17,9 +20,6 @@ use super::placeholders::{self, Placeholder};
 use super::sentence::{MarkedText, append_sentence};
 use super::step_focus::Named;
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, Miss, is_free_action};
-use crate::lab::control::Control;
-use crate::lab::i18n::{Lang, LocalizedString};
-use crate::lab::{Lab, Variant};
 use crate::run::focus::Focus;
 use crate::run::playback::{CursorTransition, Pace};
 use crate::run::predicate::{Predicate, PredicateMatcher};
@@ -359,7 +359,7 @@ impl Player {
         masked.filter_map(|(line, name)| resolve_node(name, self.bindings(), *line).ok()).collect()
     }
 
-    /// Returns the [parts](crate::lab::diagram::parts) that would reveal the answer to the current question.
+    /// Returns the [parts](faultscope_lab::diagram::parts) that would reveal the answer to the current question.
     pub fn masked_parts(&self) -> Vec<String> {
         self.step()
             .filter(|step| step.question.is_some())

@@ -2,20 +2,20 @@
 //! derives the [`Focus`] of steps and beats from them.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Variant;
+use faultscope_lab::diagram::parts;
+use faultscope_lab::i18n::LocalizedString;
 
 use super::beat_parser::NOTE_SYNTAX;
 use super::directive::{Directive, DirectiveKind, resolve_node};
 use super::model::{Lesson, LessonStep, Spotlight, Word};
 use super::{LessonError, LessonErrorKind};
-use crate::lab::Variant;
-use crate::lab::diagram::parts;
-use crate::lab::i18n::LocalizedString;
 use crate::run::focus::{Focus, FocusNote, spells_type};
 use crate::run::session::Session;
 
 /// The word for a `mask` that hides nothing.
 const NO_MASK: &str = "none";
-/// The word for a `mask` that hides [whatever may be an answer](crate::lab::Variant::answer_parts).
+/// The word for a `mask` that hides [whatever may be an answer](faultscope_lab::Variant::answer_parts).
 const ANSWERS: &str = "answers";
 
 /// The things that a line names.

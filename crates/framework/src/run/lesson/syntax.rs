@@ -1,9 +1,9 @@
 //! What all blocks of a lesson file share: keywords, arguments and translations.
 
 use faultscope_i18n::Entry;
+use faultscope_lab::i18n::LocalizedString;
 
 use super::{LessonError, LessonErrorKind};
-use crate::lab::i18n::LocalizedString;
 
 /// Resolves an alias to its keyword.
 pub(super) fn canonical(keyword: &str) -> &str {

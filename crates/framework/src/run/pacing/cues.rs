@@ -4,15 +4,15 @@ use std::hash::Hasher;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_lab::Variant;
+use faultscope_lab::diagram::Tint;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{
     Action, InFlightMessage, IndexEntry, Node, Payload, Run, ScheduledAction, StableHasher, Step, StepKind,
     World, stable_hash,
 };
 
 use super::CUE_US;
-use crate::lab::Variant;
-use crate::lab::diagram::Tint;
-use crate::lab::i18n::Lang;
 use crate::run::focus::Focus;
 use crate::run::session::CursorPosition;
 

@@ -1,9 +1,9 @@
 //! Finds what an operator sees in a part of a run: the changes of the on-call dashboard, which shows no messages.
 
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{World, stable_hash};
 
 use super::cues::{Cue, Source, letters};
-use crate::lab::i18n::Lang;
 use crate::run::session::CursorPosition;
 
 /// The maximum number of times that the dashboard is read, which bounds the cost of planning.

@@ -5,12 +5,12 @@
 //! the action just taken or of starting a user's program, or else the next hundred or so steps. Users' programs and
 //! runs with more than 64 nodes look less far ahead.
 
+use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::Run;
 
 use super::cues::{Cue, CueKind, MAX_FOLLOWED_MESSAGES, Source};
 use super::repetition::{Series, find_series};
 use super::{CursorTransition, Pace, schedule};
-use crate::lab::liveness_timeout_us;
 use crate::run::session::{CursorPosition, Session};
 
 /// The maximum number of steps searched for an action's effects.

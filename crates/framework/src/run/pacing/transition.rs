@@ -7,13 +7,13 @@ use std::borrow::Cow;
 pub(crate) use beats::BeatPlan;
 pub use beats::BeatTiming;
 use beats::Beats;
+use faultscope_lab::i18n::Lang;
 use faultscope_sim::{IndexEntry, Run, RunStats, StepKind};
 
 use super::cues::{Cue, CueKind, Source};
 use super::repetition::{self, Detail};
 use super::schedule::{self, IDLE_US_PER_LATENCY, Segment, Subject, scale};
 use super::{MAX_STEPS_PER_FRAME, MAX_TRANSITION_US, Pace, dashboard};
-use crate::lab::i18n::Lang;
 use crate::run::session::{CursorPosition, Session};
 
 /// The real time between showing a text and starting its animation, in microseconds.
@@ -63,7 +63,7 @@ impl FastForward {
     /// Returns a label such as `AppendEntries × 14` for a repetition. It is the same in every language.
     pub fn count_label(self) -> Option<String> {
         let Self::Repetition(name, count) = self else { return None };
-        Some(format!("{name} × {}", crate::lab::units::format_thousands(count)))
+        Some(format!("{name} × {}", faultscope_lab::units::format_thousands(count)))
     }
 }
 

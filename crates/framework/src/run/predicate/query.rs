@@ -1,14 +1,14 @@
 //! Queries: the parts of a predicate that have a value, such as `n1.term`.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Variant;
+use faultscope_lab::schema::Settings;
 use faultscope_sim::{SimState, Status};
 use serde_json::Value;
 
 use super::{
     FieldTest, RUN, SETTING, field_test, parse_path, setting_value, status_name, tokenize, value_at,
 };
-use crate::lab::Variant;
-use crate::lab::schema::Settings;
 
 /// A value of a run's state: `time`, `n1.log.len`, `run.missing_keys`, `setting.servers` or `count role = leader`.
 #[derive(Clone, Debug, PartialEq, Eq)]

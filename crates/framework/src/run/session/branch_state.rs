@@ -2,19 +2,11 @@
 
 use std::sync::OnceLock;
 
+use faultscope_lab::Variant;
+use faultscope_lab::cursor::CursorPosition;
 use faultscope_sim::{Run, ScheduledAction, SimState};
 
 use super::EpochSpan;
-use crate::lab::Variant;
-
-/// A cursor position within a run. Positions are ordered as playback visits them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct CursorPosition {
-    /// The number of steps before the cursor.
-    pub step: u64,
-    /// The virtual time in microseconds, at or after the last of those steps.
-    pub now_us: u64,
-}
 
 /// A run, its cursor and the epochs observed while simulating it.
 #[derive(Clone)]

@@ -13,21 +13,22 @@
 
 mod rewrite;
 
+use faultscope_lab::cursor::CursorPosition;
+use faultscope_lab::i18n::{self, Lang};
+use faultscope_lab::liveness_timeout_us;
+use faultscope_lab::obligation::stalled_since_us;
+use faultscope_lab::units::format_scaled;
 use faultscope_sim::{
     Action, MAX_POSITIONS, MonitorStatus, NodePosition, Property, PropertyKind, Run, RunSpec,
     ScheduledAction, StepKind,
 };
 pub use rewrite::SavedBranch;
 
-use super::branch_state::{BranchState, CursorPosition};
+use super::branch_state::BranchState;
 use super::random_faults::RandomFaults;
 use super::{
     EventRow, MAX_LINK_CURSOR, MAX_LOOKAHEAD_STEPS, OpenError, Session, SessionEvent, validate_action,
 };
-use crate::lab::i18n::{self, Lang};
-use crate::lab::liveness_timeout_us;
-use crate::lab::obligation::stalled_since_us;
-use crate::lab::units::format_scaled;
 use crate::strings;
 
 /// The maximum number of branches in a session.

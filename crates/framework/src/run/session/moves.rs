@@ -2,11 +2,11 @@
 //! command would do nothing.
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::{Lang, LocalizedText, fill, format_list, format_percent};
+use faultscope_lab::units::format_duration;
 use faultscope_sim::{Action, LinkSelector, Payload, Status};
 
 use super::Session;
-use crate::lab::i18n::{Lang, LocalizedText, fill, format_list, format_percent};
-use crate::lab::units::format_duration;
 use crate::strings;
 
 impl Session {

@@ -1,16 +1,16 @@
 //! Role names, such as "Bank A", in place of node ids in text.
 //!
-//! If a variant [has display ids](crate::lab::VariantTraits::has_display_ids), such as `n0` and `seq-kv`, they also
+//! If a variant [has display ids](faultscope_lab::VariantTraits::has_display_ids), such as `n0` and `seq-kv`, they also
 //! replace the ids in exports and in the CLI. A display id may be the id of another node, so text must pass through either
 //! [`Session::with_display_ids`] or [`Session::with_node_names`], exactly once. Links, arguments and the id fields of JSON
 //! keep the simulator's ids.
 
 use faultscope_core::NodeId;
-use faultscope_sim::{MonitorStatus, Property, RunSpec, World};
+use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::{Lab, node_name};
+use faultscope_sim::{MonitorStatus, Property, RunSpec};
 
 use super::{BranchInfo, Session};
-use crate::lab::i18n::{Lang, LocalizedString};
-use crate::lab::{Lab, Variant};
 
 /// A custom name that a lesson's author gave to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,16 +92,6 @@ impl Session {
 /// Like [`Session::with_display_ids`], for a run that is not open.
 pub fn with_display_ids(lab: &'static Lab, spec: &RunSpec, text: &str) -> String {
     Session::for_display_ids(lab, spec).map_or_else(|| text.to_owned(), |it| it.with_display_ids(text))
-}
-
-/// Returns the name that a lab gives a node. See [`Session::node_name`].
-pub fn node_name(variant: &dyn Variant, world: &World, id: NodeId, lang: Lang) -> String {
-    let name_of = |node| variant.node_name(world, node, lang);
-    let Some(name) = world.node(id).map(name_of).filter(|name| !name.is_empty()) else {
-        return id.to_string();
-    };
-    let is_shared = world.nodes().any(|other| other.id != id && name_of(other) == name);
-    if is_shared { format!("{name} {id}") } else { name }
 }
 
 /// Returns the length in bytes of the quotation that starts `text`: either “…”, which may be nested, or a JSON string,

@@ -1,10 +1,10 @@
 //! The roles of a run's nodes, for deciding whether an action keeps its meaning in another run.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Lab;
 use faultscope_sim::{Action, RunSpec};
 
 use super::Session;
-use crate::lab::Lab;
 
 /// The nodes of a run, and the display ids of those that [never fail](faultscope_sim::SimConfig::may_fail).
 ///

@@ -1,9 +1,8 @@
 //! Random fault injection requested by the user.
 
+use faultscope_lab::Variant;
+use faultscope_lab::schema::Settings;
 use faultscope_sim::{FaultKind, Nemesis, ScheduledAction, SimConfig};
-
-use crate::lab::Variant;
-use crate::lab::schema::Settings;
 
 /// Options for injecting random faults.
 #[derive(Clone, Debug, PartialEq, Eq)]

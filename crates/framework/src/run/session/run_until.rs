@@ -1,12 +1,12 @@
 //! Seeking to the next message, note, decision or match of a predicate.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Variant;
+use faultscope_lab::i18n::{Lang, unknown_name_message};
+use faultscope_lab::schema::Settings;
 use faultscope_sim::{IndexEntry, Status, Step, StepKind};
 
 use super::Session;
-use crate::lab::Variant;
-use crate::lab::i18n::{Lang, unknown_name_message};
-use crate::lab::schema::Settings;
 use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher, RenamedField, RunDefinition};
 use crate::strings;
 

@@ -1,12 +1,12 @@
 //! What each node has received in each phase: proposals, tallies and certificates.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{PeerTactic, Phase, Proposal, Rule, Stage};
 
 use super::history::{Column, buyer, index};
 use super::layout::{Layout, tint};
 use super::text::buyer_name;
-use crate::byzantine::pbft::strings;
+use crate::pbft::strings;
 
 /// Draws one column of a loyal replica's lane.
 pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, column: Column) {

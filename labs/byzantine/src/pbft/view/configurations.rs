@@ -6,11 +6,11 @@
 use std::sync::{Arc, OnceLock};
 
 use faultscope_core::DisabledRules;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Message, PbftNode, Phase, Replica, Slot, Stage};
 
-use crate::byzantine::pbft::{Node, Step, World, query};
-use crate::byzantine::strings::timer_name;
+use crate::pbft::{Node, Step, World, query};
+use crate::strings::timer_name;
 
 /// The number of configurations that a [`Path`] keeps.
 pub(super) const MAX_VISITS: usize = 3;

@@ -1,10 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{PbftNode, Phase, Replica, Slot};
 
-use crate::byzantine::pbft::strings::digest;
-use crate::byzantine::pbft::{Node, query};
+use crate::pbft::strings::digest;
+use crate::pbft::{Node, query};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let state = match query::state(node) {

@@ -1,13 +1,13 @@
 //! The outcome of the round, a tab for each recent round, and the column headings.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::Rule;
 
 use super::history::{Column, MAX_ROUNDS, Round, Rounds, buyer};
 use super::layout::{Layout, part, selection};
 use super::text::buyer_name;
-use crate::byzantine::pbft::strings;
-use crate::byzantine::strings::{evidence, property};
+use crate::pbft::strings;
+use crate::strings::{evidence, property};
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, rounds: &Rounds) {
     diagram.part("headline", |diagram| draw_outcome(diagram, layout, rounds));

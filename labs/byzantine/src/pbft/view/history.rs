@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{
     Message, NewView, Note, PbftNode, Phase, Proposal, ReceivedReply, Replica, Request, Slot, Stage,
 };
 
-use crate::byzantine::pbft::{Step, World};
+use crate::pbft::{Step, World};
 
 pub(super) const MAX_ROUNDS: usize = 4;
 

@@ -1,10 +1,10 @@
 //! The grid of lanes and columns. A narrow diagram shows one column at a time, across its whole width.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::Params;
 
 use super::history::{Arrow, Column, Round, Rounds, index};
-use crate::byzantine::pbft::World;
+use crate::pbft::World;
 
 /// Where each [`Column`] starts and ends, as fractions of the width.
 const SPANS: [(f64, f64); 8] = [

@@ -11,7 +11,7 @@ mod layout;
 mod text;
 mod tree;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Command, Message, Params, PbftNode, Stage, VoteTactic};
 
 use self::configurations::{Path, is_explored, received_prepares};
@@ -21,11 +21,11 @@ use self::text::buyer_name;
 use super::model::PbftModel;
 use super::strings::{self, command_name, setting};
 use super::{Node, Step, World, query};
-use crate::byzantine::strings::{CONTROL_FOUR, CONTROL_THREE, SAME_TACTIC, timer_name};
+use crate::strings::{CONTROL_FOUR, CONTROL_THREE, SAME_TACTIC, timer_name};
 
 /// The past that either picture shows.
 #[derive(Clone, Default)]
-pub(in crate::byzantine) struct PbftHistory {
+pub(crate) struct PbftHistory {
     rounds: Rounds,
     path: Path,
 }

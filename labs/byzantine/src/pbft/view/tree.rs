@@ -1,14 +1,14 @@
 //! The tree of configurations from the proof of the FLP theorem. The run goes from left to right, with the moves that
 //! were not taken as branches, and the replicas are an inset.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Message, Stage};
 
 use super::configurations::{Branch, MAX_VISITS, Milestone, Path, Progress, Valence, Visit, first_slot};
 use super::history::{buyer, index};
 use super::layout::tint;
 use super::text::buyer_name;
-use crate::byzantine::pbft::{World, strings};
+use crate::pbft::{World, strings};
 
 /// The radius from which a configuration holds the initial of its winner.
 const LETTERED_RADIUS: f64 = 11.0;

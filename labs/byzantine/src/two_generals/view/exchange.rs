@@ -1,10 +1,10 @@
 //! A round's messages as arrows from top to bottom, each with what its receiver learns and a button to drop it.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::{Message, sender};
 
 use super::history::{Fate, Messenger, Round};
-use crate::byzantine::two_generals::strings::{self, setting};
+use crate::two_generals::strings::{self, setting};
 
 /// The number of copies of the plan in the part `copies`.
 const COPIES: usize = 3;

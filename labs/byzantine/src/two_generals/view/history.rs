@@ -3,7 +3,7 @@
 use faultscope_protocol::byzantine::two_generals::{General, Note, sender};
 use faultscope_sim::{History, MessageId};
 
-use crate::byzantine::two_generals::{Step, World};
+use crate::two_generals::{Step, World};
 
 /// What has become of a message.
 #[derive(Clone, Copy, PartialEq)]
@@ -26,7 +26,7 @@ pub(super) struct Messenger {
 
 /// The latest round for which a plan was sent.
 #[derive(Clone, Default)]
-pub(in crate::byzantine) struct Round {
+pub(crate) struct Round {
     pub(super) number: i64,
     /// The plan and its acknowledgements.
     pub(super) messengers: Vec<Messenger>,

@@ -4,14 +4,14 @@ mod exchange;
 mod fields;
 mod history;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::{General, Message, sender};
 
 use self::history::{Fate, Round};
 use super::model::TwoGeneralsModel;
 use super::strings::{self, setting::ACKNOWLEDGEMENTS};
 use super::{Node, World};
-use crate::byzantine::strings::evidence::coordinated_attack::ROUND;
+use crate::strings::evidence::coordinated_attack::ROUND;
 
 impl LabView for TwoGeneralsModel {
     type History = Round;

@@ -1,8 +1,8 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
-use crate::clocks::commit_wait::Node;
+use crate::commit_wait::Node;
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let state = node.machine().map(|server| {

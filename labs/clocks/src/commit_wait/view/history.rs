@@ -1,10 +1,10 @@
 //! The post and comment that the diagram shows, with the true times that the servers do not know.
 
 use faultscope_core::signed_us;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::{Interval, Note, POST_SERVER, Server};
 
-use crate::clocks::commit_wait::{Step, World};
+use crate::commit_wait::{Step, World};
 
 /// One transaction.
 #[derive(Clone, Copy)]
@@ -21,7 +21,7 @@ pub(super) struct Transaction {
 /// A post and the comment on it. Newer posts are skipped while its message is in flight, so that a slow network
 /// still shows complete pairs.
 #[derive(Clone, Default)]
-pub(in crate::clocks) struct Exchange {
+pub(crate) struct Exchange {
     pub(super) post: Option<Transaction>,
     /// The id of the message sent when the post committed.
     pub(super) message: Option<u64>,

@@ -6,8 +6,8 @@ mod history;
 mod replay;
 mod timelines;
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::SettingKey;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::SettingKey;
 use faultscope_protocol::clocks::commit_wait::{Message, Rule, Server};
 
 use self::history::Exchange;
@@ -15,7 +15,7 @@ use self::timelines::Panel;
 use super::model::CommitWaitModel;
 use super::strings::{self, millis, setting, variant};
 use super::{Node, World};
-use crate::clocks::strings::evidence::external_consistency::{EARLIER, LATER};
+use crate::strings::evidence::external_consistency::{EARLIER, LATER};
 
 /// The height from which a wide diagram has room for two panels, in pixels.
 const COMPARISON_HEIGHT: f64 = 480.0;

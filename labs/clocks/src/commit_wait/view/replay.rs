@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use faultscope_core::{DisabledRules, signed_us};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::{COMMENT_SERVER, POST_SERVER, Params, Rule, Server};
 use faultscope_sim::{ActionTime, LatencyDistribution, NetworkConfig, SimConfig};
 
 use super::history::{Exchange, Transaction};
-use crate::clocks::commit_wait::World;
+use crate::commit_wait::World;
 
 /// A time that no exchange reaches, but a timer can: about four years.
 const NEVER_US: u64 = 1 << 47;

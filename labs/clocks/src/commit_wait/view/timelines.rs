@@ -1,13 +1,13 @@
 //! The two servers' timelines on an axis of true time, each with its TrueTime interval and commit wait.
 
 use faultscope_core::signed_us;
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::schema::engine::LATENCY_US;
+use faultscope_lab::prelude::*;
+use faultscope_lab::schema::engine::LATENCY_US;
 use faultscope_protocol::clocks::commit_wait::{Interval, POST_SERVER};
 
 use super::history::{Exchange, Transaction};
-use crate::clocks::commit_wait::strings::{self, millis, setting};
-use crate::clocks::commit_wait::{Node, World};
+use crate::commit_wait::strings::{self, millis, setting};
+use crate::commit_wait::{Node, World};
 
 /// The space beyond the window for the label of a timestamp.
 const STAMP_WIDTH: f64 = 76.0;

@@ -1,11 +1,11 @@
 //! The clocks, and setting one by its hand. The selection is the number of the node whose clock is being set.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Correction, LAPTOP, PHONE, SERVER};
 
 use super::history::rounded_us;
-use crate::clocks::ntp::strings::{self, command_name, millis, with_millis};
-use crate::clocks::ntp::{MAX_ADJUSTMENT_MS, Node, World, query};
+use crate::ntp::strings::{self, command_name, millis, with_millis};
+use crate::ntp::{MAX_ADJUSTMENT_MS, Node, World, query};
 
 /// The smallest box whose own dial has room for ten targets.
 const MIN_SETTABLE: (f64, f64) = (230.0, 132.0);

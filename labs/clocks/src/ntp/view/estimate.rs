@@ -1,11 +1,11 @@
 //! The client's arithmetic, and its estimate beside the true offset.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Rule, Sample};
 
 use super::dials::tint;
 use super::history::Estimate;
-use crate::clocks::ntp::strings::{self, millis, with_millis};
+use crate::ntp::strings::{self, millis, with_millis};
 
 pub(super) fn draw_arithmetic(estimate: Option<Estimate>, rect: Rect, diagram: &mut Diagram<'_>) {
     let lang = diagram.lang();

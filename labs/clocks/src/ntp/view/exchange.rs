@@ -1,13 +1,13 @@
 //! The space-time diagram of one exchange, and the sliders for its latencies.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, Message, PHONE, SERVER};
 use faultscope_sim::LinkSelector;
 
 use super::dials::{name, tint};
 use super::history::{Exchange, rounded_us};
-use crate::clocks::ntp::World;
-use crate::clocks::ntp::strings::{self, command_name, millis, with_millis};
+use crate::ntp::World;
+use crate::ntp::strings::{self, command_name, millis, with_millis};
 
 const LEG_LABELS: [LocalizedText; 2] = [strings::REQUEST_LATENCY, strings::REPLY_LATENCY];
 const SLIDER_STOPS: usize = 6;

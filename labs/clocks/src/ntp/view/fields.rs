@@ -1,11 +1,11 @@
 //! Node state and the figures of the run as JSON fields.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::SERVER;
 
 use super::history::NtpHistory;
-use crate::clocks::ntp::strings::millis;
-use crate::clocks::ntp::{Node, query};
+use crate::ntp::strings::millis;
+use crate::ntp::{Node, query};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let latest = node.machine().and_then(|machine| machine.latest);

@@ -1,9 +1,9 @@
 //! Each client's latest exchange, with the true times that no node knows.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, Measurement, Message, NtpNode, PHONE, Rule, SERVER, Sample};
 
-use crate::clocks::ntp::{Step, World, query};
+use crate::ntp::{Step, World, query};
 
 /// Rounds to whole milliseconds.
 pub(super) fn rounded_us(time_us: i64) -> i64 {
@@ -59,7 +59,7 @@ impl Exchange {
 }
 
 #[derive(Clone, Default)]
-pub(in crate::clocks) struct NtpHistory {
+pub(crate) struct NtpHistory {
     exchanges: [Exchange; 2],
     shows_phone: bool,
     pub(super) latest_estimate: Option<Estimate>,

@@ -6,7 +6,7 @@ mod exchange;
 mod fields;
 mod history;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, NtpNode, PHONE, SERVER};
 
 use self::history::NtpHistory;

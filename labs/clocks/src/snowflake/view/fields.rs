@@ -1,9 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::snowflake::Node::{Application, Worker};
 
-use crate::clocks::snowflake::Node;
+use crate::snowflake::Node;
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     merge_fields([match node.machine() {

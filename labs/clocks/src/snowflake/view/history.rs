@@ -1,11 +1,11 @@
 //! What has recently happened at each worker.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::clocks::snowflake::{Id, Node, Note};
 use faultscope_sim::ClockSkew;
 
-use crate::clocks::snowflake::query::{RecentIds, worker_index};
-use crate::clocks::snowflake::{Step, WORKERS, World};
+use crate::snowflake::query::{RecentIds, worker_index};
+use crate::snowflake::{Step, WORKERS, World};
 
 /// The most lines that a diagram shows for one worker.
 const MAX_ENTRIES: usize = 12;
@@ -47,7 +47,7 @@ impl WorkerHistory {
 
 /// The recent past of all workers, in order.
 #[derive(Clone, Default)]
-pub(in crate::clocks) struct IdHistory {
+pub(crate) struct IdHistory {
     pub(super) workers: [WorkerHistory; WORKERS],
 }
 

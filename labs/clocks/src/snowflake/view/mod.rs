@@ -3,8 +3,8 @@
 mod fields;
 mod history;
 
-use faultscope_framework::lab::prelude::*;
-use faultscope_framework::lab::units::format_signed;
+use faultscope_lab::prelude::*;
+use faultscope_lab::units::format_signed;
 use faultscope_protocol::clocks::snowflake::{self, APPLICATION, FIELD_BITS, Id, Message, Rule};
 
 use self::history::{Entry, IdHistory, WorkerHistory};

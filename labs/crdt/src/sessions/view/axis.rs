@@ -2,13 +2,13 @@
 //!
 //! Versions with a gap in their writes were never true. They stand below the axis, at their latest write.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{Guarantee, Key, REPLICAS, Versions};
 
 use super::history::{Read, Recent, TrueState, Verdict, write_count};
 use super::nodes;
-use crate::crdt::sessions::strings;
-use crate::crdt::sessions::{World, query};
+use crate::sessions::strings;
+use crate::sessions::{World, query};
 
 const MARKER_RADIUS: f64 = 8.5;
 

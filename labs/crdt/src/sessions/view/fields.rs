@@ -1,9 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::sessions::Sessions;
 
-use crate::crdt::sessions::{Node, query};
+use crate::sessions::{Node, query};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let state = match query::state(node) {

@@ -1,10 +1,10 @@
 //! What the diagram remembers: the latest writes in their true order, and the latest reads with their anomalies.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{Guarantee, Key, Note, Sessions, Versions};
 
-use crate::crdt::sessions::properties::Past;
-use crate::crdt::sessions::{Step, World, query, strings};
+use crate::sessions::properties::Past;
+use crate::sessions::{Step, World, query, strings};
 
 const MAX_STATES: usize = 16;
 const MAX_READS: usize = 6;
@@ -63,7 +63,7 @@ pub(super) struct Read {
 }
 
 #[derive(Clone)]
-pub(in crate::crdt) struct Recent {
+pub(crate) struct Recent {
     written: Past,
     read: Past,
     /// The latest versions that any replica has applied.

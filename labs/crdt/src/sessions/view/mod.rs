@@ -9,7 +9,7 @@ mod history;
 mod nodes;
 
 use faultscope_core::Message as _;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Message, REPLICAS, Sessions};
 
 use self::history::{Recent, write_count};
@@ -17,7 +17,7 @@ use super::model::SessionsModel;
 use super::strings::setting::Scenario;
 use super::strings::{self, command_name, setting};
 use super::{GUARANTEE_IDS, Node, World, query};
-use crate::crdt::strings::property;
+use crate::strings::property;
 
 impl LabView for SessionsModel {
     type History = Recent;

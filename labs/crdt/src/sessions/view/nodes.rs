@@ -3,13 +3,13 @@
 //! Between them, the selection is the client's index followed by [`READ`] or [`WRITE`]. To fetch a write from the axis,
 //! it is the number of writes up to that one, followed by [`FETCH`].
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Key, LOGGED_VERSIONS, Replica, Versions};
 
 use super::history::{Recent, Verdict, write_count};
-use crate::crdt::sessions::strings::setting::{self, Scenario};
-use crate::crdt::sessions::strings::{self, command_name};
-use crate::crdt::sessions::{KEY_IDS, World, query};
+use crate::sessions::strings::setting::{self, Scenario};
+use crate::sessions::strings::{self, command_name};
+use crate::sessions::{KEY_IDS, World, query};
 
 const READ: u32 = 0;
 const WRITE: u32 = 1;

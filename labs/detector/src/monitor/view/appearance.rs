@@ -1,8 +1,8 @@
 //! The ids and names of the monitoring nodes.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
-use crate::detector::monitor::strings;
+use crate::monitor::strings;
 
 pub(super) const MONITOR_ID: NodeId = NodeId::server(1);
 pub(super) const NOTIFIER_ID: NodeId = NodeId::server(2);

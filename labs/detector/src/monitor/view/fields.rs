@@ -1,11 +1,11 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{Monitor, MonitoringNode, SampleStatus};
 
 use super::appearance::{CART_ID, DATABASE_ID, SEARCH_ID};
-use crate::detector::monitor::Node;
-use crate::detector::monitor::strings::format_alerts;
+use crate::monitor::Node;
+use crate::monitor::strings::format_alerts;
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let value = match node.machine() {

@@ -2,14 +2,14 @@
 
 use std::collections::VecDeque;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Message, MonitoringNode, SERVICE_COUNT, SHOP, SampleStatus, Service, SpanStatus,
 };
 
 use super::appearance::MONITOR_ID;
-use crate::detector::monitor::strings::timer_name;
-use crate::detector::monitor::{Node, Step, World};
+use crate::monitor::strings::timer_name;
+use crate::monitor::{Node, Step, World};
 
 /// The number of scrape rounds shown.
 pub(super) const MAX_SCRAPES: usize = 12;
@@ -46,7 +46,7 @@ impl ErrorLog {
 
 /// The recent scrapes and errors of each service, in the order of their ids.
 #[derive(Clone, Default)]
-pub(in crate::detector) struct MonitorHistory {
+pub(crate) struct MonitorHistory {
     /// The outcomes of the recent scrape rounds, oldest first.
     pub(super) scrapes: VecDeque<[SampleStatus; SERVICE_COUNT as usize]>,
     pub(super) logs: [ErrorLog; SERVICE_COUNT as usize],

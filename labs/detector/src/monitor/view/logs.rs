@@ -1,12 +1,12 @@
 //! The services' error logs. A service writes a line when one of its calls fails, so a faulty service that calls
 //! no other writes none.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{SERVICE_COUNT, SHOP, SpanStatus};
 
 use super::appearance::name;
 use super::history::{ErrorLog, MonitorHistory};
-use crate::detector::monitor::strings;
+use crate::monitor::strings;
 
 /// The height of a line, in pixels.
 const LINE_HEIGHT: f64 = 14.0;

@@ -7,7 +7,7 @@ mod history;
 mod logs;
 mod table;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Alert, AlertKind, Localization, Message, MonitoringNode, Rule, SHOP, SpanStatus,
 };
@@ -19,8 +19,8 @@ use self::table::StatusTable;
 use super::model::MonitorModel;
 use super::strings::{self, alert_title, command, command_name};
 use super::{Node, World};
-use crate::detector::strings::property;
-use crate::detector::view::heal;
+use crate::strings::property;
+use crate::view::heal;
 
 /// The calls between services, from caller to callee.
 const CALLS: [(NodeId, NodeId); 4] =

@@ -1,14 +1,14 @@
 //! The monitor's table. Each service has a row with its scrapes, the data from which the root cause is chosen, and
 //! its alerts.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Localization, Monitor, Params, Rule, SampleStatus, SpanStatus, Target, Trace,
 };
 
 use super::appearance::name;
 use super::history::{MAX_SCRAPES, MonitorHistory};
-use crate::detector::monitor::strings::{self, alert_title};
+use crate::monitor::strings::{self, alert_title};
 
 /// The number of traces that the shop reports.
 const MAX_TRACES: usize = 6;

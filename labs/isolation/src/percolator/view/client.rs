@@ -1,11 +1,11 @@
 //! A client's box: the stages of its transaction, and buttons that step and crash it.
 
 use faultscope_core::Command as _;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{Client, Command, Ending, Message, Stage, Transaction};
 
-use crate::isolation::percolator::model::build_params;
-use crate::isolation::percolator::{World, query, strings};
+use crate::percolator::model::build_params;
+use crate::percolator::{World, query, strings};
 
 /// Returns a client's status, and whether it is a warning.
 pub(super) fn status(client: &Client, lang: Lang) -> (String, bool) {

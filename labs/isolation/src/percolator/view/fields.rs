@@ -1,9 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{ORACLE, Percolator, ROWS};
 
-use crate::isolation::percolator::{Node, query};
+use crate::percolator::{Node, query};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let state = match node.machine() {

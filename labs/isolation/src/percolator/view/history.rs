@@ -1,13 +1,13 @@
 //! What the diagram remembers: the latest snapshot and note, and how far a crashed client got.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{CLIENTS, Ending, Note, Percolator, Transaction};
 
-use crate::isolation::percolator::query::{self, TOTAL};
-use crate::isolation::percolator::{Step, World};
+use crate::percolator::query::{self, TOTAL};
+use crate::percolator::{Step, World};
 
 #[derive(Clone, Default)]
-pub(in crate::isolation) struct Recent {
+pub(crate) struct Recent {
     /// Each client's latest transaction.
     pub(super) transactions: [Transaction; 2],
     /// The timestamp and balances of the first inconsistent snapshot, or else of the latest.

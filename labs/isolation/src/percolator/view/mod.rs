@@ -5,7 +5,7 @@ mod fields;
 mod history;
 mod row;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{CLIENTS, Command, Message, ORACLE, Percolator, ROWS};
 
 use self::history::Recent;
@@ -13,7 +13,7 @@ use super::model::PercolatorModel;
 use super::query::{self, TOTAL};
 use super::strings::{self, setting};
 use super::{Node, World};
-use crate::isolation::strings::evidence::{atomic_commit, first_committer_wins};
+use crate::strings::evidence::{atomic_commit, first_committer_wins};
 
 impl LabView for PercolatorModel {
     type History = Recent;

@@ -1,11 +1,11 @@
 //! A row's `data`, `lock` and `write` columns, with the newest timestamp first, as in the paper's Figure 4.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::percolator::Row;
 
-use crate::isolation::percolator::query::{self, row_key};
-use crate::isolation::percolator::{Node, strings};
-use crate::isolation::strings::evidence::atomic_commit;
+use crate::percolator::query::{self, row_key};
+use crate::percolator::{Node, strings};
+use crate::strings::evidence::atomic_commit;
 
 /// The number of timestamps shown, which is enough for two versions.
 const LINES: usize = 4;

@@ -4,8 +4,8 @@
 use faultscope_protocol::paxos::multi::{Entry, Message, Vote};
 use faultscope_sim::StepKind;
 
-use crate::paxos::multi::{Step, World};
-use crate::paxos::properties::vote_tracker::{self, VoteTracker};
+use crate::multi::{Step, World};
+use crate::properties::vote_tracker::{self, VoteTracker};
 
 /// The votes and chosen entries of a run, by slot.
 #[derive(Clone, Default, Hash)]

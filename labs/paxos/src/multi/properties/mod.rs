@@ -2,8 +2,8 @@
 
 mod acceptance_tracker;
 
-use faultscope_framework::lab::linearizability::HistoryAdapter;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::linearizability::HistoryAdapter;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::Ballot;
 use faultscope_protocol::paxos::multi::{
     Command, Entry, Message, MultiPaxosNode, Note, Phase, Reply, Value, key_name,
@@ -12,7 +12,7 @@ use faultscope_protocol::paxos::multi::{
 use self::acceptance_tracker::AcceptanceTracker;
 use super::strings::{format_entry, setting};
 use super::{Step, World};
-use crate::paxos::strings::{evidence, property};
+use crate::strings::{evidence, property};
 
 /// Returns the variant's properties.
 pub(super) fn all() -> Vec<Property> {

@@ -1,16 +1,16 @@
 //! The summary of each node in Multi-Paxos, with its newest slots for the log table.
 
-use faultscope_framework::lab::appearance::LogCell;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::appearance::LogCell;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::multi::{BySlot, Entry, Phase, Proposer, Vote};
 
 use super::is_chosen;
-use crate::paxos::multi::query::durable_acceptor_state;
-use crate::paxos::multi::strings::{self, format_entry};
-use crate::paxos::multi::{Node, World};
-use crate::paxos::strings as shared;
-use crate::paxos::view::appearance::ballot_appearance;
-use crate::paxos::view::ballot_epoch;
+use crate::multi::query::durable_acceptor_state;
+use crate::multi::strings::{self, format_entry};
+use crate::multi::{Node, World};
+use crate::strings as shared;
+use crate::view::appearance::ballot_appearance;
+use crate::view::ballot_epoch;
 
 pub(super) fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lang) -> NodeAppearance {
     let (outline, text, severity) = match proposer.phase {

@@ -1,15 +1,15 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::multi::{
     Acceptor, BySlot, Client, Command, Entry, Learner, LogReplica, MultiPaxosNode, Proposer, Stable, Vote,
     key_name,
 };
 use faultscope_protocol::paxos::{Ballot, LEARNER, PROPOSER};
 
-use crate::paxos::multi::Node;
-use crate::paxos::multi::query::durable_acceptor_state;
-use crate::paxos::query::role_key;
+use crate::multi::Node;
+use crate::multi::query::durable_acceptor_state;
+use crate::query::role_key;
 
 const MAX_LISTED_SLOTS: usize = 24;
 

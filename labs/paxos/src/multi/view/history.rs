@@ -1,15 +1,15 @@
 //! The responses to each proposer's latest ballot, which the diagram shows.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::multi::{Message, MultiPaxosNode, Phase};
 
-use crate::paxos::multi::{Step, World};
-use crate::paxos::view::diagram::BallotResponses;
+use crate::multi::{Step, World};
+use crate::view::diagram::BallotResponses;
 
 /// The promises for each proposer's ballot and the acceptances for its newest slot. The proposer itself
 /// discards them once they reach a majority.
 #[derive(Clone, Default)]
-pub(in crate::paxos) struct MultiPaxosHistory(pub(super) VecMap<NodeId, BallotResponses>);
+pub(crate) struct MultiPaxosHistory(pub(super) VecMap<NodeId, BallotResponses>);
 
 impl History<MultiPaxosNode> for MultiPaxosHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {

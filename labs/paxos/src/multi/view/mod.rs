@@ -4,7 +4,7 @@ mod appearance;
 mod fields;
 mod history;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::multi::{BySlot, Entry, Message, MultiPaxosNode, Phase, Vote};
 use faultscope_protocol::paxos::{Ballot, PROPOSER};
 
@@ -14,13 +14,13 @@ use super::model::MultiPaxosModel;
 use super::query::durable_acceptor_state;
 use super::strings::{self, command, format_entry};
 use super::{Node, World};
-use crate::paxos::strings::evidence;
-use crate::paxos::view::appearance::{client_appearance, role_name};
-use crate::paxos::view::controls::{crash_acceptor, running};
-use crate::paxos::view::diagram::{
+use crate::strings::evidence;
+use crate::view::appearance::{client_appearance, role_name};
+use crate::view::controls::{crash_acceptor, running};
+use crate::view::diagram::{
     self, BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint,
 };
-use crate::paxos::view::{ballot_epoch, epoch_label};
+use crate::view::{ballot_epoch, epoch_label};
 
 struct MultiPaxosDiagramSource<'a> {
     world: World<'a>,

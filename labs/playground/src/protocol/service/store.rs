@@ -55,9 +55,9 @@ fn sorted(value: &Value) -> Value {
 
 /// One version or replica of a service's data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(in crate::playground) struct Store {
+pub(crate) struct Store {
     /// Each key's value, with the `clock` of its write.
-    pub(in crate::playground) entries: PersistentMap<Arc<str>, (u64, Arc<str>)>,
+    pub(crate) entries: PersistentMap<Arc<str>, (u64, Arc<str>)>,
     /// A Lamport clock that counts writes.
     clock: u64,
     bytes: u64,

@@ -1,12 +1,12 @@
 //! Traces the anomalies of logs and transactions to the operations that their checkers name.
 
-use faultscope_framework::lab::prelude::*;
 use faultscope_history::workload::transactions::{self, Model};
+use faultscope_lab::prelude::*;
 
 use super::{Failure, Tracer};
-use crate::playground::protocol::kafka::Offsets;
-use crate::playground::protocol::{Operation, message_id};
-use crate::playground::strings::property;
+use crate::protocol::kafka::Offsets;
+use crate::protocol::{Operation, message_id};
+use crate::strings::property;
 
 impl Tracer<'_> {
     /// Adds the operations with these ids, and the faults since the first of them.

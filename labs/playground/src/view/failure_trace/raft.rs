@@ -1,11 +1,11 @@
 //! Traces the failures of the Raft challenge through the servers' reports.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 
 use super::{Failure, Tracer};
-use crate::playground::protocol::{Note, Operation};
-use crate::playground::strings::{self, property};
-use crate::playground::view::transcript::Moment;
+use crate::protocol::{Note, Operation};
+use crate::strings::{self, property};
+use crate::view::transcript::Moment;
 
 /// The maximum number of elections listed.
 const MAX_ELECTIONS: usize = 4;

@@ -1,19 +1,19 @@
 //! The look of messages in the Raft challenge. Programs choose their own names, so the meaning of an RPC is inferred from
 //! words in its type and from the types of its fields.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
+use faultscope_lab_shared::raft_diagram::strings::VOTE_REFUSED;
 use faultscope_sandbox::Role;
 
-use crate::playground::protocol::{Message, abbreviate};
-use crate::playground::view::reports::status_of;
-use crate::playground::{World, strings};
-use crate::raft_diagram::strings::VOTE_REFUSED;
+use crate::protocol::{Message, abbreviate};
+use crate::view::reports::status_of;
+use crate::{World, strings};
 
 /// The error code with which a server that does not lead refuses a request.
 pub(super) const NOT_LEADER_CODE: u64 = 11;
 
 /// Adds a payload and a colour to the `named` style of a message, and puts it in the background if it is routine.
-pub(in crate::playground::view) fn message_style(
+pub(in crate::view) fn message_style(
     world: World<'_>,
     sent: InFlight<'_, Message>,
     body: &Value,

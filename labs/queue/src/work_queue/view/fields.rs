@@ -1,10 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::work_queue::WorkQueueNode;
 
-use crate::queue::work_queue::Node;
-use crate::queue::work_queue::query::{flushed_count, queued_messages};
+use crate::work_queue::Node;
+use crate::work_queue::query::{flushed_count, queued_messages};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let value = match node.machine() {

@@ -1,11 +1,11 @@
 //! The history that the work queue's diagram needs: messages that were lost or processed twice.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::RecordId;
 use faultscope_protocol::queue::work_queue::{Message, Note, Rule, WorkQueueNode};
 
-use crate::queue::work_queue::query::queued_messages;
-use crate::queue::work_queue::{Step, World};
+use crate::work_queue::query::queued_messages;
+use crate::work_queue::{Step, World};
 
 /// The maximum length of each list in the history.
 const MAX_ENTRIES: usize = 48;
@@ -21,7 +21,7 @@ pub(super) struct TrackedMessage {
 
 /// The recent messages, by outcome. Each list is ordered oldest first.
 #[derive(Clone, Default)]
-pub(in crate::queue) struct WorkQueueHistory {
+pub(crate) struct WorkQueueHistory {
     unprocessed: Vec<TrackedMessage>,
     processed: Vec<RecordId>,
     /// The messages that were lost in a fault or dropped at the delivery limit.

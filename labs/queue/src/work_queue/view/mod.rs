@@ -5,8 +5,8 @@
 mod fields;
 mod history;
 
-use faultscope_framework::lab::diagram::layout::Tier;
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::diagram::layout::Tier;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{BROKER, Message, WORKER, WorkQueueNode};
 
 use self::fields::state;
@@ -15,8 +15,8 @@ use super::model::WorkQueueModel;
 use super::query::{flushed_count, queued_messages};
 use super::strings::{self, command};
 use super::{MAX_VALUE, Node, World};
-use crate::queue::strings::{ACK, timer_name};
-use crate::queue::view::{MIN_FLOW_WIDTH, work_progress};
+use crate::strings::{ACK, timer_name};
+use crate::view::{MIN_FLOW_WIDTH, work_progress};
 
 impl LabView for WorkQueueModel {
     type History = WorkQueueHistory;

@@ -1,6 +1,6 @@
 //! Key placement as computed by HAProxy 2.6 for a backend with `hash-type consistent`.
 
-use faultscope_framework::lab::cli_tool::ToolError;
+use faultscope_lab::cli_tool::ToolError;
 use faultscope_protocol::ring::placement::{Placement, Proxy};
 
 use super::{InputLine, input_lines, select_pool};

@@ -17,16 +17,16 @@ mod redis;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
-use faultscope_framework::lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{
     Algorithm, BalanceStats, KETAMA_DIGESTS, MovedKey, Placement, PlacementScheme, SLOTS, moved,
 };
 
 use self::nutcracker::KeyHasher;
-use crate::ring::strings;
+use crate::strings;
 
-pub(in crate::ring) const TOOL: Tool = Tool {
+pub(crate) const TOOL: Tool = Tool {
     name: "ring",
     about: strings::PLACES_KEYS,
     usage: "--algo ring|ketama|jump|rendezvous|bounded-load|slots|mod-n|mod-360|off-by-ring|by-position|unmixed|fixed-total \

@@ -2,7 +2,7 @@
 //!
 //! A server has 160 points per unit of weight. Each is the CRC-32 of its host, its port and the previous point.
 
-use faultscope_framework::lab::cli_tool::ToolError;
+use faultscope_lab::cli_tool::ToolError;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, crc32};
 
 use super::{InputLine, input_lines, select_pool};

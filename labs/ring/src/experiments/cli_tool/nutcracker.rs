@@ -3,7 +3,7 @@
 //! It differs from libketama in what it hashes. A server's points derive from its name, or else from its
 //! address, omitting port 11211. Keys use the configured hash (`fnv1a_64` by default), truncated to 32 bits.
 
-use faultscope_framework::lab::cli_tool::unknown_name_message;
+use faultscope_lab::cli_tool::unknown_name_message;
 use faultscope_protocol::ring::placement::{
     Algorithm, FNV_64, KETAMA_DIGESTS, Placement, PlacementScheme, crc32, crc32_short, fnv,
 };

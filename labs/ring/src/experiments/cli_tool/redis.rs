@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, SLOTS};
 
 use super::InputLine;

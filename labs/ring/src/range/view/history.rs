@@ -1,17 +1,17 @@
 //! What the diagram remembers: where the latest writes went, and the latest scan.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{Command, Message, Note, Orders, Reply, Ring};
 
-use crate::ring::query::items_of;
-use crate::ring::{Step, World};
+use crate::query::items_of;
+use crate::{Step, World};
 
 /// The number of writes that are remembered, and of orders that a button adds or scans.
 pub(super) const RECENT_WRITES: usize = 6;
 
 /// The history that the diagram records during a run.
 #[derive(Clone, Default)]
-pub(in crate::ring) struct RangeHistory {
+pub(crate) struct RangeHistory {
     /// The keys that were written last, oldest first, each with the server that accepted it.
     pub(super) writes: Vec<(u32, NodeId)>,
     /// The orders of the latest scan, until a split makes its cost out of date.

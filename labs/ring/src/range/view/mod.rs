@@ -4,7 +4,7 @@ mod history;
 mod picture;
 mod table;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{MAX_ORDER, Message, OrderKey, RangeTable, Ring};
 
@@ -13,10 +13,10 @@ use self::picture::Picture;
 use self::table::{order_number, short_name, stored_keys};
 use super::model::RangeModel;
 use super::strings::{self, command_name, setting};
-use crate::ring::model::RingModel;
-use crate::ring::query::newest_view;
-use crate::ring::view::tint;
-use crate::ring::{Node, World};
+use crate::model::RingModel;
+use crate::query::newest_view;
+use crate::view::tint;
+use crate::{Node, World};
 
 /// The view of the other variants, which describes the same nodes.
 const RING: RingModel = RingModel { algorithm: Algorithm::Ring };

@@ -1,15 +1,15 @@
 //! The diagram: a row of sorted keys above their servers, once by range and once as a hash ring would place them.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{FIRST_ORDER, OrderKey, Params, Phase, View, key_name};
 
 use super::history::{RECENT_WRITES, RangeHistory};
 use super::table::{Cell, MAX_CELLS, cells, order_number, short_name, stored_keys};
-use crate::ring::World;
-use crate::ring::query::{items_of, newest_view};
-use crate::ring::range::strings;
-use crate::ring::strings::evidence;
-use crate::ring::view::{draw_phase_bar, tint};
+use crate::World;
+use crate::query::{items_of, newest_view};
+use crate::range::strings;
+use crate::strings::evidence;
+use crate::view::{draw_phase_bar, tint};
 
 /// The heights of a panel's heading, of its brackets with their labels, and of its keys, in pixels.
 const HEADER_HEIGHTS: [f64; 3] = [24.0, 22.0, 28.0];

@@ -1,10 +1,10 @@
 //! The stored keys in sorted order, divided into the cells that the diagram draws.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{OrderKey, RangeTable};
 
-use crate::ring::World;
-use crate::ring::query::items_of;
+use crate::World;
+use crate::query::items_of;
 
 /// The greatest number of cells, which leaves room for the recent writes beside [`RangeTable::MAX_RANGES`] ranges.
 pub(super) const MAX_CELLS: usize = 18;

@@ -2,12 +2,12 @@
 //! reordered messages. They need to know exactly when a server stands and when it wins.
 
 use faultscope_core::NodeId;
+use faultscope_lab::coding_task::{ProbeKind, RoleChange};
 use faultscope_sim::Action;
 
 use super::Adversary;
 use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
-use crate::lab::coding_task::{ProbeKind, RoleChange};
 
 impl Adversary<'_> {
     /// Silences a leader, which can still vote later, and makes two servers stand for one term.

@@ -6,8 +6,9 @@
 
 use std::ops::Range;
 
+use faultscope_lab::random_stream::RandomStream;
+
 use super::Adversary;
-use crate::analysis::random_stream::RandomStream;
 
 /// The numbers of rounds that are tried.
 const LENGTHS: [u64; 6] = [1, 2, 3, 4, 6, 9];

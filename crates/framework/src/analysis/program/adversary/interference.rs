@@ -8,13 +8,13 @@
 use std::ops::Range;
 
 use faultscope_core::NodeId;
+use faultscope_lab::coding_task::{ProbeKind, RoleChange};
+use faultscope_lab::random_stream::RandomStream;
 use faultscope_sim::{Action, MessageId, StepKind};
 
 use super::Adversary;
 use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
-use crate::analysis::random_stream::RandomStream;
-use crate::lab::coding_task::{ProbeKind, RoleChange};
 
 /// The longest delay that is drawn in advance, in microseconds.
 const MAX_DELAY_US: u64 = 1_500_000;

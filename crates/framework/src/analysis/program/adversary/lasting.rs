@@ -1,13 +1,13 @@
 //! Faults that outlast a program's retries, or that hit every server.
 
 use faultscope_core::NodeId;
+use faultscope_lab::coding_task::ProbeKind;
 use faultscope_sim::{Action, LinkSelector};
 
 use super::requests::RESERVED_ITEM;
 use super::traffic::Traffic;
 use super::{Adversary, LASTING_LOSS_PPM};
 use crate::analysis::program::FaultLevel;
-use crate::lab::coding_task::ProbeKind;
 
 /// The length of lasting message loss, in microseconds. It exceeds any reasonable timeout and a few retries.
 const LASTING_LOSS_US: u64 = 7_000_000;

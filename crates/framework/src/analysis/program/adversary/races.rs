@@ -3,11 +3,11 @@
 //! Each reader may get another majority. A value that only some servers hold then shows as reads that disagree.
 
 use faultscope_core::NodeId;
+use faultscope_lab::coding_task::ProbeKind;
 
 use super::Adversary;
 use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
-use crate::lab::coding_task::ProbeKind;
 
 impl Adversary<'_> {
     /// Plays one update, and up to three requests that observe it.

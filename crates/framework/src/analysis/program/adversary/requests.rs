@@ -1,11 +1,11 @@
 //! The requests that the adversary adds to the workload, whose own clients are often waiting for a failed server.
 
 use faultscope_core::NodeId;
+use faultscope_lab::coding_task::{Probe, ProbeKind};
+use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::Action;
 
 use super::Adversary;
-use crate::lab::coding_task::{Probe, ProbeKind};
-use crate::lab::liveness_timeout_us;
 
 /// The item for lasting faults. It is the same for every seed, so that some outage hits a server that owns it. All its
 /// updates are equal, so that their order does not matter.

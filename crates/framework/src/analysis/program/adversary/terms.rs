@@ -5,11 +5,11 @@
 //! whom its leader reaches, how far it gets, how it is deposed and who should succeed it.
 
 use faultscope_core::NodeId;
+use faultscope_lab::coding_task::{ProbeKind, RoleChange};
 
 use super::Adversary;
 use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
-use crate::lab::coding_task::{ProbeKind, RoleChange};
 
 /// The most updates that a deposed leader gets. They make its log longer than its successor's.
 const MAX_LAST_UPDATES: u64 = 7;

@@ -3,9 +3,8 @@
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{NodeId, Outcome};
+use faultscope_lab::coding_task::{RoleChange, SearchSpace};
 use faultscope_sim::{MessageId, Payload, SimConfig, Step, StepKind};
-
-use crate::lab::coding_task::{RoleChange, SearchSpace};
 
 /// The number of successful requests after which a program counts as serving.
 const MIN_SUCCESSES: u64 = 6;
@@ -38,7 +37,7 @@ type Cause = (&'static str, bool);
 /// the leader's, and any other to ask for votes, unless servers report their roles. A *behaviour* is a [`Cause`] and the name of the first message that follows it.
 #[derive(Default)]
 pub(super) struct Traffic {
-    /// See [`SearchSpace::role_change`](crate::lab::coding_task::SearchSpace::role_change).
+    /// See [`SearchSpace::role_change`](faultscope_lab::coding_task::SearchSpace::role_change).
     reported_role: Option<fn(&Step) -> Option<RoleChange>>,
     /// The operation ids of the successful requests.
     pub(super) successes: VecSet<u64>,

@@ -2,12 +2,13 @@
 
 mod fields;
 
+use faultscope_lab::appearance::{NodeAppearance, Outline};
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::view::{Formatters, LabView, StateFn};
+
 use super::model::BallModel;
 use super::protocol::Player;
 use super::{Node, World, strings};
-use crate::lab::appearance::{NodeAppearance, Outline};
-use crate::lab::i18n::Lang;
-use crate::lab::view::{Formatters, LabView, StateFn};
 
 impl LabView for BallModel {
     type History = ();

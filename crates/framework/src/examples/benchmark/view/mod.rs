@@ -3,13 +3,13 @@
 mod fields;
 
 use faultscope_core::Message;
+use faultscope_lab::appearance::{NodeAppearance, Outline};
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::view::{Formatters, LabView, StateFn};
 
 use super::model::LargeClusterModel;
 use super::protocol::BenchNode;
 use super::{Node, World};
-use crate::lab::appearance::{NodeAppearance, Outline};
-use crate::lab::i18n::Lang;
-use crate::lab::view::{Formatters, LabView, StateFn};
 
 impl LabView for LargeClusterModel {
     type History = ();

@@ -1,10 +1,10 @@
 //! Tests of the interpolation between frames that are drawn with the toolkit's widgets.
 
 use faultscope_core::NodeId;
+use faultscope_lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
 use faultscope_scene::{ColorToken, Identity, Point, Shape, Style, SvgOptions, Theme, digest, overlaps, svg};
 
 use super::*;
-use crate::lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
 use crate::render::diagram::pills::{Look, Pill};
 
 const HALF_US: u64 = MOVEMENT_US / 2;

@@ -2,12 +2,12 @@
 
 use std::collections::VecDeque;
 
+use faultscope_lab::Lab;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::units::format_millis;
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, TextStyle};
 
 use super::{AnimationError, AnimationOptions, FRAME_DURATIONS_MS, MAX_ANIMATION_FRAMES};
-use crate::lab::Lab;
-use crate::lab::appearance::RenderOptions;
-use crate::lab::units::format_millis;
 use crate::render::diagram::{self, Motion};
 use crate::render::export::with_assumption_note;
 use crate::render::spacetime::TimeWindow;

@@ -4,10 +4,10 @@
 //! visible. Ranges of equal length share their keyframes and differ only in their delay.
 
 use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_lab::units::{format_scaled, parse_scaled};
 use faultscope_scene::SvgParts;
 
 use super::AnimatedElement;
-use crate::lab::units::{format_scaled, parse_scaled};
 
 /// The attributes that position an element or give its size. All others describe its paint.
 const GEOMETRY: [&str; 14] =

@@ -1,16 +1,16 @@
 //! Checks a narrator's script for its author, and lists what it says about many moves.
 
 use faultscope_core::NodeId;
+use faultscope_lab::Lab;
+use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::Interaction;
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::{Action, RunSpec};
 
 use super::forecast::Forecast;
 use super::script::{Condition, Instruction, Line, Role, Test, find_button, parse_entries};
 use super::{Challenge, Commentary, Script, Stage, working_copy};
-use crate::lab::Lab;
-use crate::lab::control::{Control, ControlKind};
-use crate::lab::i18n::Lang;
-use crate::lab::interaction::Interaction;
-use crate::lab::open_error::OpenError;
 use crate::run::lesson::MAX_UNTIL_STEPS;
 use crate::run::lesson::directive::{Bindings, Directive, DirectiveKind};
 use crate::run::lesson::player::execute_directive;

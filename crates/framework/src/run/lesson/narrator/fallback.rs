@@ -1,12 +1,13 @@
 //! The sentences that suit any move in any lab, for when the script has none.
 
+use faultscope_lab::control::Control;
+use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_percent};
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit};
+use faultscope_lab::units::{format_duration, format_thousands};
 use faultscope_sim::{Action, Node, Property, SimState, Status, Step, StepKind};
 
 use super::Remark;
 use super::forecast::{Forecast, violation_step};
-use crate::lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_percent};
-use crate::lab::schema::{Setting, SettingKind, SettingValue, Unit};
-use crate::lab::units::{format_duration, format_thousands};
 use crate::run::lesson::exercise::has_effect;
 use crate::run::move_log::{Move, MoveKind, VARIANT_KEY};
 use crate::run::session::{Session, join_moves};
@@ -26,7 +27,7 @@ pub(super) fn describe_move(forecast: &Forecast<'_>, lang: Lang) -> String {
     let actions = made.actions().iter().map(|scheduled| &scheduled.action);
     let is_long = actions.len() > MAX_LISTED_ACTIONS;
     match made.kind {
-        MoveKind::Actions(_, Some(strings::CONTROL_HEAL)) if actions.len() > 1 => {
+        MoveKind::Actions(_, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
             strings::NARRATOR_HEALED.get(lang).to_owned()
         }
         // A button's label says more than the command that it sends.
@@ -144,7 +145,7 @@ pub(super) fn outcome(forecast: &Forecast<'_>) -> Remark {
             MoveKind::Queued(label) => {
                 remark(forecast, strings::NARRATOR_QUEUED, 0, &|lang| label.get(lang).to_owned())
             }
-            MoveKind::Unavailable(strings::CONTROL_HEAL) => plain(strings::NARRATOR_NOTHING_TO_HEAL),
+            MoveKind::Unavailable(Control::HEAL_LABEL) => plain(strings::NARRATOR_NOTHING_TO_HEAL),
             MoveKind::Unavailable(_) => plain(strings::NARRATOR_UNAVAILABLE),
         },
     }

@@ -3,12 +3,12 @@
 use std::cell::OnceCell;
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::{Action, MonitorStatus, Payload, Property, ScheduledAction, SimState, Step, StepKind};
 use serde_json::Value;
 
 use super::script::{Condition, Test};
-use crate::lab::i18n::{Lang, LocalizedString};
-use crate::lab::liveness_timeout_us;
 use crate::run::lesson::miss::MOVED;
 use crate::run::lesson::placeholders::{self, Placeholder};
 use crate::run::move_log::{Move, MoveKind};

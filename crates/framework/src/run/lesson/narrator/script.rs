@@ -2,10 +2,10 @@
 
 use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::units::parse_duration_us;
 
-use crate::lab::control::ControlKind;
-use crate::lab::i18n::{Lang, LocalizedString};
-use crate::lab::units::parse_duration_us;
 use crate::run::lesson::directive::{Bindings, Directive, DirectiveKind, build_directive};
 use crate::run::lesson::miss::{MOVED, Made};
 use crate::run::lesson::syntax::{EntryExt, Translations, set_once};

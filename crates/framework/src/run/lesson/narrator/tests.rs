@@ -1,9 +1,10 @@
 //! Tests of the narrator's format and conditions, on the ball lab.
 
+use faultscope_lab::i18n::Lang;
+
 use super::Script;
 use super::check::{self, Report};
 use crate::examples::ball::LAB;
-use crate::lab::i18n::Lang;
 
 const SCRIPT: &str = "\
 lab ball

@@ -1,9 +1,9 @@
 //! Plays the beats of a step, and keeps what each shows.
 
 use faultscope_core::NodeId;
+use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use super::{check_placeholders, execute_directive};
-use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::focus::Focus;
 use crate::run::lesson::directive::DirectiveKind;
 use crate::run::lesson::model::{Beat, LessonStep, Spotlight};
@@ -161,8 +161,9 @@ impl StepRun<'_> {
 
 #[cfg(test)]
 mod tests {
+    use faultscope_lab::i18n::Lang;
+
     use crate::examples::ball::LAB;
-    use crate::lab::i18n::Lang;
     use crate::run::lesson::{Lesson, LessonError, Player};
     use crate::run::pacing::{BeatTiming, Subject};
     use crate::run::session::Session;

@@ -2,8 +2,9 @@
 
 use std::ops::RangeInclusive;
 
+use faultscope_lab::Lab;
+
 use super::{PlayedBeat, Player};
-use crate::lab::Lab;
 use crate::run::lesson::{Lesson, LessonError, LessonErrorKind};
 use crate::run::playback::CursorTransition;
 use crate::run::session::Session;

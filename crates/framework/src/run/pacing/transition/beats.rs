@@ -1,10 +1,11 @@
 //! Plans a lesson step that is written as beats. Each has three phases: the picture stands still while the sentence is
 //! read, then the event plays, and then its last frame is held.
 
+use faultscope_lab::i18n::Lang;
+
 use super::{
     CursorTransition, MAX_GAP_US, MAX_IDLE_US, MAX_PLAYING_US, add_awaited_cues, find_cues, simulated_up_to,
 };
-use crate::lab::i18n::Lang;
 use crate::run::focus::Focus;
 use crate::run::pacing::cues::Source;
 use crate::run::pacing::repetition::{self, Detail};

@@ -1,13 +1,13 @@
 //! Editing a run's action list, and saving and restoring branches when a run is reopened.
 
 use faultscope_core::collections::sort_by_key;
+use faultscope_lab::config_builder::at;
 use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 use super::super::{
     INITIAL_DURATION_US, MAX_LOOKAHEAD_STEPS, NodeRoles, OpenError, Session, validate_actions,
 };
 use super::{Branch, BranchId, BranchVersion, Edit, MAX_BRANCHES};
-use crate::lab::config_builder::at;
 
 /// The maximum number of steps simulated per restored branch, to keep the page responsive.
 const MAX_RESTORED_STEPS: u64 = 10_000;

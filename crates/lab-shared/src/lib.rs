@@ -1,0 +1,5 @@
+//! Diagrams, controls and strings that two or more labs share. No lab depends on another.
+
+pub mod coordination;
+pub mod raft_diagram;
+pub mod stepping;
