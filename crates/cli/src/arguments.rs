@@ -470,7 +470,7 @@ pub(crate) enum LessonFormat {
 
 #[derive(Debug, Args)]
 pub(crate) struct NarratorArgs {
-    /// The narrator file, such as crates/labs/src/LAB/LAB.narrator.
+    /// The narrator file, such as labs/LAB/lessons/LAB.narrator.
     pub(crate) file: String,
     /// Check only this variant (may be repeated).
     #[arg(long, value_name = "ID")]

@@ -368,7 +368,7 @@ impl<'a, P: Protocol> Effects<'a, P> {
     /// lease timer. Check this before any action that depends on a deadline, such as granting a request or
     /// serving a read under a lease. If the timer is overdue, cancel it and run its expiry handler:
     ///
-    /// ```ignore
+    /// ```text
     /// if fx.is_overdue(&Timer::Lease) {
     ///     fx.cancel_timer(Timer::Lease);
     ///     return self.on_lease_end(fx);

@@ -58,7 +58,7 @@ pub trait LabModel: Sync {
     /// - order is irrelevant in any list, set or tuple that contains only nodes.
     ///
     /// The reduction is off while clients have workload left, because a generated command may name a node.
-    /// `crates/labs/tests/labs/search/symmetry.rs` checks soundness by replaying random paths with permuted ids.
+    /// `crates/catalogue/tests/catalogue/search/symmetry.rs` checks soundness by replaying random paths with permuted ids.
     fn symmetry(&self, settings: &Settings) -> Option<InterchangeableNodes> {
         let _ = settings;
         None

@@ -4,7 +4,7 @@
 //! reconstructed by replaying from the nearest snapshot, or from a state that was recently reconstructed.
 //!
 //! Logs and traces are not stored either, but replayed on demand. The memory that snapshots take is an estimate, which
-//! large protocols and monitors refine with `unshared_bytes` and `with_snapshot_bytes`. `crates/labs/tests/memory.rs`
+//! large protocols and monitors refine with `unshared_bytes` and `with_snapshot_bytes`. `crates/catalogue/tests/memory.rs`
 //! compares it with the allocator's count. Apart from protocol logs that grow with the run, a million steps take less
 //! than 64 MB.
 

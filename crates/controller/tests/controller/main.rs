@@ -23,7 +23,3 @@ mod prelude;
 mod undo;
 mod user_lessons;
 mod views;
-
-/// Simulations run 10 to 20% faster with this allocator than with glibc's.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -5,7 +5,7 @@
   behavior: >-
     Orders insertions and writes by Lamport time and then actor id, keeps concurrent writes as conflicts, and sums
     a counter's increments.
-  sources: [measured, crates/labs/tests/recordings/automerge-random.tsv]
+  sources: [measured, labs/crdt/tests/data/recordings/automerge-random.tsv]
   model: Gives the same reads in 100 random histories of three replicas.
   tests: [labs/crdt/tests/lab/libraries.rs::random_histories_match_automerge_only_with_the_same_semantics]
   difference: A run has one object and keeps no full history. Registers and counters send states, not operations.
@@ -16,7 +16,7 @@
     Words typed forwards stay whole. Typed backwards, they interleave in Automerge, and can in Yjs if a client id
     changes. All three duplicate a concurrent correction. Only Loro's movable list does not duplicate an item that two
     replicas move.
-  sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
+  sources: [measured, labs/crdt/tests/data/recordings/crdt-libraries.tsv]
   model: The text variant gives the same texts as Automerge.
   tests:
     - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
@@ -29,7 +29,7 @@
     Of two writes to a key, the higher client id wins in Yjs, and the higher document-wide Lamport time in the others.
     A nested map is replaced or deleted as a whole. In Yjs, a key is missing while its overwrite waits for an earlier
     update.
-  sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
+  sources: [measured, labs/crdt/tests/data/recordings/crdt-libraries.tsv]
   model: Chooses the same winner as Automerge and Loro.
   tests:
     - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
@@ -42,7 +42,7 @@
   behavior: >-
     A write survives a concurrent deletion in Yjs and Automerge, but only Automerge always keeps it against a write
     that is then deleted. Loro orders deletions by timestamp. Automerge and Loro skip a write of an unchanged number.
-  sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
+  sources: [measured, labs/crdt/tests/data/recordings/crdt-libraries.tsv]
   model: An item is present when Automerge's key is, except that adding it again creates a tag, as in Yjs.
   tests:
     - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
@@ -52,7 +52,7 @@
 - items: [lesson libraries]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: If two replicas share an id, Yjs diverges silently, and Automerge and Loro raise an error.
-  sources: [measured, crates/labs/tests/recordings/crdt-libraries.tsv]
+  sources: [measured, labs/crdt/tests/data/recordings/crdt-libraries.tsv]
   model: As in Yjs, a reused id is not detected.
   tests:
     - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
