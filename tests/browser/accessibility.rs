@@ -185,7 +185,7 @@ fn tab_reaches_every_control_without_traps() {
     for (page_kind, sheet) in [("", None), ("lab", None), ("lab", Some("f")), ("lab", Some("?"))] {
         let mut page = match page_kind {
             "" => Page::open("", View::DESKTOP),
-            _ => open_at(LABS[0], 60, View::DESKTOP),
+            _ => open_at(raft(), 60, View::DESKTOP),
         };
         if let Some(key) = sheet {
             page.key(key);
@@ -206,7 +206,7 @@ fn tab_reaches_every_control_without_traps() {
 }
 
 fn escape_closes_sheet_and_restores_focus() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     for key in SHEET_SHORTCUTS {
         page.eval("document.querySelector('.playback .back').focus(), true");
         page.key(key);
@@ -220,7 +220,7 @@ fn escape_closes_sheet_and_restores_focus() {
 
 fn shortcut_help_lists_every_aria_shortcut() {
     for (lang, language) in [("en", Language::English), ("zh", Language::Chinese)] {
-        let mut page = open_at(LABS[0], 60, View { language, ..View::DESKTOP });
+        let mut page = open_at(raft(), 60, View { language, ..View::DESKTOP });
         page.key("?");
         page.wait_for("document.querySelector('.sheet.shortcuts')");
         let listed = page.eval("[...document.querySelectorAll('.shortcuts kbd')].map(it => it.textContent)");
@@ -269,7 +269,7 @@ fn accessible_list_matches_diagram(lab: &'static Lab) {
 }
 
 fn keys_select_message_and_open_actions() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     step_to_clickable_message(&mut page);
     page.key("m");
     page.wait_for(
@@ -285,7 +285,7 @@ fn keys_select_message_and_open_actions() {
 }
 
 fn arrow_keys_switch_tabs() {
-    let mut page = open_at(LABS[0], 60, View::PHONE);
+    let mut page = open_at(raft(), 60, View::PHONE);
     page.eval("document.querySelector('#tab-lesson').focus(), true");
     for tab in ["inspect", "verdicts", "log", "time", "lesson"] {
         page.key("ArrowRight");
@@ -315,7 +315,7 @@ fn diagram_colors(page: &mut Page) -> Vec<String> {
 }
 
 fn diagram_honors_forced_colors() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     let normal = diagram_colors(&mut page);
     let epoch_color = "220,235,255";
     assert!(

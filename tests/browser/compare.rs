@@ -86,7 +86,7 @@ fn variant_comparison_matches_native_and_survives_reload(lab: &'static Lab) {
 }
 
 fn compared_runs_share_actions_and_cursor() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 60, View::DESKTOP);
     page.key("=");
     page.click(&format!("[data-comparison={:?}]", other_variant(lab)));
@@ -110,7 +110,7 @@ fn compared_runs_share_actions_and_cursor() {
 }
 
 fn invalid_comparison_setting_shows_inline_error() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 60, View::DESKTOP);
     page.key("=");
     page.wait_for("document.querySelector('.compare-sheet select')");
@@ -132,10 +132,8 @@ fn invalid_comparison_setting_shows_inline_error() {
 }
 
 fn invalid_comparison_falls_back_to_first_run() {
-    let mut page = Page::open(
-        &format!("#{}:{};r1;s7&vs=no-such", LABS[0].id, LABS[0].variants[0].info().id),
-        View::DESKTOP,
-    );
+    let mut page =
+        Page::open(&format!("#{}:{};r1;s7&vs=no-such", "raft", raft().variants[0].info().id), View::DESKTOP);
     page.wait_for("document.querySelector('.notice')?.textContent.includes('no-such')");
     assert_eq!(page.eval("!!document.querySelector('.side-by-side')"), false);
     page.finish();

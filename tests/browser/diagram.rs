@@ -77,7 +77,7 @@ fn touch_drag_moves_node_but_tap_does_not(lab: &'static Lab) {
 }
 
 fn keys_move_and_reset_node() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     page.key("Shift+ArrowRight");
     assert!(!final_hash(&mut page).contains(";l"), "nothing should move without a selection");
     page.key("n");
@@ -157,7 +157,7 @@ fn popover_does_not_cover_selection(lab: &'static Lab) {
 }
 
 fn popover_follows_moving_message() {
-    let mut page = open_at(LABS[0], 20, View::DESKTOP);
+    let mut page = open_at(raft(), 20, View::DESKTOP);
     let (number, at) = step_to_clickable_message(&mut page);
     page.click_at(at.0, at.1);
     let [before, _] = popover_and_canvas_bounds(&mut page);

@@ -13,7 +13,7 @@ checks![
 
 /// Opens a run that violates a property, with the cursor at its end.
 pub(crate) fn open_violating_run(view: View) -> Page {
-    let spec = LABS[0].variants.iter().find_map(|variant| match variant.info().correctness {
+    let spec = raft().variants.iter().find_map(|variant| match variant.info().correctness {
         Correctness::Naive { broken_by, .. } => Some(broken_by),
         _ => None,
     });
@@ -22,7 +22,7 @@ pub(crate) fn open_violating_run(view: View) -> Page {
     session.play_ahead(session.run().actions().last().unwrap().time.at_us + 500_000, 100_000);
     session.seek_step(session.len());
     let mut page = Page::open(&format!("#{}", session.spec_at_cursor()), view);
-    wait_for_lab(&mut page, LABS[0].id);
+    wait_for_lab(&mut page, "raft");
     page
 }
 

@@ -48,7 +48,7 @@ fn open_share(lab: &Lab, cursor: u64) -> Page {
 }
 
 fn handouts_download_from_the_share_sheet() {
-    let (lab, source) = (LABS[0], &LABS[0].lessons[0]);
+    let (lab, source) = (raft(), &raft().lessons[0]);
     let lesson = Lesson::parse(source.text).unwrap();
     let token = LessonProgress::format_link_token(source.id, 1);
     let mut page = Page::open(&format!("#{};p{token}", lesson.run), View::DESKTOP);
@@ -105,11 +105,11 @@ fn assert_downloads_match_cli(page: &mut Page, lab: &Lab) {
 }
 
 fn png_export_has_double_resolution() {
-    let mut page = open_share(LABS[0], 60);
+    let mut page = open_share(raft(), 60);
     page.click("[data-export=picture-2x]");
     page.wait_for("window.blobs.some(it => it.type === 'image/png') && window.downloadName");
     let name = page.eval("window.downloadName");
-    assert_eq!(name, format!("{}-{}-s7-picture-2x.png", LABS[0].id, LABS[0].variants[0].info().id));
+    assert_eq!(name, format!("{}-{}-s7-picture-2x.png", "raft", raft().variants[0].info().id));
     let png_info = page.eval(
         "createImageBitmap(window.blobs.find(it => it.type === 'image/png')).then(picture => {
             const canvas = new OffscreenCanvas(picture.width, picture.height);
@@ -126,7 +126,7 @@ fn png_export_has_double_resolution() {
 /// Opens the share sheet with a short time span. Returns the page and the animation's duration in milliseconds, for
 /// frames of `frame_ms`.
 fn open_short_animation(frame_ms: u32) -> (Page, u32) {
-    let mut page = open_share(LABS[0], 20);
+    let mut page = open_share(raft(), 20);
     for (id, value) in [("span-from", 1), ("span-until", 3)] {
         page.eval(&format!(
             "Object.assign(document.getElementById('{id}'), {{ value: {value} }})
@@ -134,7 +134,7 @@ fn open_short_animation(frame_ms: u32) -> (Page, u32) {
         ));
     }
     page.settle();
-    let session = faultscope_catalogue::open(&spec_at_step(LABS[0], 20)).expect("the run should open");
+    let session = faultscope_catalogue::open(&spec_at_step(raft(), 20)).expect("the run should open");
     let timing = AnimationOptions::new(TimeWindow { from_us: 1_000, until_us: 3_000 });
     let timeline = Timeline::of_run(&session, &timing, &RenderOptions::default(), frame_ms);
     (page, timeline.remaining_frames() * timeline.frame_ms())
@@ -215,7 +215,7 @@ fn export_can_be_cancelled_and_explains_a_missing_encoder() {
 
 fn share_sheet_imports_run_file() {
     let last = LABS[LABS.len() - 1];
-    let mut page = open_share(LABS[0], 20);
+    let mut page = open_share(raft(), 20);
     let choose_file = |page: &mut Page, text: &str| {
         page.eval(&format!(
             "(() => {{
@@ -276,7 +276,7 @@ fn assert_svgs_are_standalone(page: &mut Page, lab: &Lab) {
 }
 
 fn animation_respects_reduced_motion() {
-    let lab = LABS[0];
+    let lab = raft();
     let session = faultscope_catalogue::open(&spec_at_step(lab, 120)).unwrap();
     let mut page = open_share(lab, 120);
     let (_, animation) = download(&mut page, "animation");
@@ -367,7 +367,7 @@ fn drop_file(page: &mut Page, bytes: &str) {
 }
 
 fn dropped_run_file_opens_on_any_page() {
-    let (first, last) = (LABS[0], LABS[LABS.len() - 1]);
+    let (first, last) = (raft(), LABS[LABS.len() - 1]);
     let mut page = Page::open("", View::DESKTOP);
     drop_file(&mut page, &Value::from(format!("\u{feff}#{}\r\n", spec_at_step(first, 33))).to_string());
     wait_for_lab(&mut page, first.id);

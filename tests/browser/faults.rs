@@ -69,7 +69,7 @@ fn crash_and_restart_are_recorded_in_url(lab: &'static Lab) {
 }
 
 fn undo_restores_diagram_and_url() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     let before = diagram_svg(&mut page);
     let server = first_server(&mut page);
     select_node(&mut page, server);
@@ -86,7 +86,7 @@ fn undo_restores_diagram_and_url() {
 }
 
 fn fault_tool_applies_to_next_click() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 60, View::DESKTOP);
     let (node, at) = first_server(&mut page);
     page.click(".faults [data-key=P]");
@@ -129,7 +129,7 @@ fn dragged_line_partitions_until_healed(lab: &'static Lab) {
 }
 
 fn line_that_separates_no_nodes_shows_notice() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     page.key("x");
     page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
     let corner = page.eval(

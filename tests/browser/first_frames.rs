@@ -86,7 +86,7 @@ fn frame_is_first_live_frame_of_its_link(lab: &'static Lab) {
 }
 
 fn frame_follows_language_screen_and_reduced_motion() {
-    let lab = LABS[0];
+    let lab = raft();
     let chinese_phone = View { language: Language::Chinese, ..View::PHONE };
     assert_frame_matches_diagram(lab, &format!("#{}:{}", lab.id, lab.variants[0].info().id), chinese_phone);
     assert_frame_matches_diagram(lab, &format!("#{}", lab.id), View { reduced_motion: true, ..LAPTOP });
@@ -106,7 +106,7 @@ fn featured_frames_stay_until_previews_are_painted() {
 }
 
 fn lesson_frame_stays_while_lesson_loads() {
-    let mut page = open_shell(&lesson_link(LABS[0]), LAPTOP, 1);
+    let mut page = open_shell(&lesson_link(raft()), LAPTOP, 1);
     let texts = page.eval(FRAME_TEXTS_JS);
     page.eval("release('module')");
     page.wait_for_app();
@@ -116,7 +116,7 @@ fn lesson_frame_stays_while_lesson_loads() {
 }
 
 fn links_to_other_runs_show_no_frame() {
-    let Lab { id, opening, variants, lessons, .. } = LABS[0];
+    let Lab { id, opening, variants, lessons, .. } = raft();
     let (default, other, lesson) = (variants[0].info().id, variants[1].info().id, lessons[0].id);
     let links = [
         format!("#{id}:{default};r1;s7"),

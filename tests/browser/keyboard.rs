@@ -49,7 +49,7 @@ fn lab_is_usable_without_mouse(lab: &'static Lab) {
 }
 
 fn keys_select_and_deselect_nodes() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = Page::open(&format!("#{}", spec_at_step(lab, 40)), View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
     let before = diagram_svg(&mut page);
@@ -66,7 +66,7 @@ fn keys_select_and_deselect_nodes() {
 }
 
 fn nodes_are_two_keys_from_lesson_buttons() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = Page::open(&format!("?lesson={}#{}", lab.lessons[0].id, lab.id), View::DESKTOP);
     skip_transition(&mut page);
     page.eval("document.querySelector('.lesson-nav .primary').focus(), true");

@@ -40,10 +40,10 @@ fn set_offline(page: &mut Page, offline: bool) {
 
 /// Opens the first lab at step 40.
 fn open_first_lab(site: &Server) -> Page {
-    let url = format!("{}#{}", site.url(), spec_at_step(LABS[0], 40));
+    let url = format!("{}#{}", site.url(), spec_at_step(raft(), 40));
     let mut page = Page::open_url(&site.origin(), &url, View::DESKTOP);
     page.wait_for_app();
-    wait_for_lab(&mut page, LABS[0].id);
+    wait_for_lab(&mut page, "raft");
     page
 }
 
@@ -64,7 +64,7 @@ fn offline_navigation_resumes_when_back_online() {
     let folder = TempDir::with_site_copy();
     let site = serve(folder.path().to_owned());
     let mut page = open_first_lab(&site);
-    let next = LABS[1];
+    let next = paxos();
     set_offline(&mut page, true);
     page.eval(&format!("location.hash = '{}', true", next.preview_spec));
     page.wait_for(ERROR_CARD_JS);
@@ -80,7 +80,7 @@ fn chunk_from_another_build_is_rejected() {
     let folder = TempDir::with_site_copy();
     let site = serve(folder.path().to_owned());
     let mut page = open_first_lab(&site);
-    let next = LABS[1];
+    let next = paxos();
     let file = chunk_path(folder.path(), next.id);
     let content = fs::read(&file).unwrap();
     let mut corrupted = content.clone();
@@ -175,7 +175,7 @@ fn home_prefetches_labs_on_idle_or_hover() {
     page.settle();
     let is_lab = |name: &String| LABS.iter().any(|lab| name.starts_with(&format!("{}-", lab.id)));
     assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 0);
-    let lab = LABS[1];
+    let lab = paxos();
     let at = page.eval(&format!(
         "(() => {{ const title = document.querySelector('[data-lab={}] h3'); title.scrollIntoView({{ block: 'center', behavior: 'instant' }});
             const it = title.getBoundingClientRect(); return [it.x + 5, it.y + 5]; }})()",

@@ -21,7 +21,7 @@ checks![
 const TITLE: &str = "<环> & \"{link}\"";
 
 fn quizzes_equal_the_native_ones() {
-    let (lab, lang) = (LABS[0], Lang::En);
+    let (lab, lang) = (raft(), Lang::En);
     let quiz = Quiz::generate(lab, faultscope_catalogue::skills(lab.id), 0..2).unwrap();
     let mut page = Page::open(&format!("#practice:{}", lab.id), View::DESKTOP);
     page.eval(CAPTURE_DOWNLOADS_JS);

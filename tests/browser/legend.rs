@@ -50,7 +50,7 @@ fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
 }
 
 fn lesson_references_highlight_their_targets() {
-    let mut page = open_at(LABS[0], 20, View::DESKTOP);
+    let mut page = open_at(raft(), 20, View::DESKTOP);
     page.click(".lesson-list [data-lesson$=log-replication]");
     wait_for_lesson_text(&mut page);
     page.click(".lesson-step .node-reference");
@@ -66,14 +66,14 @@ fn lesson_references_highlight_their_targets() {
     page.eval("document.querySelector('.lesson-step .term').focus()");
     page.wait_for("document.querySelector('.definition')");
     let actual = text_content(&mut page, ".definition");
-    assert!(LABS[0].terms.iter().any(|term| term.sentence.get(Lang::En) == actual), "{actual}");
+    assert!(raft().terms.iter().any(|term| term.sentence.get(Lang::En) == actual), "{actual}");
     page.eval("document.activeElement.blur()");
     page.wait_for("!document.querySelector('.log .dim')");
     page.finish();
 }
 
 fn log_table_follows_cursor() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 300, View::DESKTOP);
     for step in [300, 301] {
         wait_for_step(&mut page, step);

@@ -37,7 +37,7 @@ fn measure_transition(page: &mut Page) -> (u64, f64) {
 }
 
 fn lesson_animates_between_steps() {
-    let (lab, view) = (LABS[0], View::PHONE);
+    let (lab, view) = (raft(), View::PHONE);
     // A step that only asks a question has nothing to animate, so stop before the first that lets time pass.
     let lesson = Lesson::parse(lab.lessons[0].text).unwrap();
     let (mut session, mut player) = Player::new(lab, &lesson).unwrap();
@@ -135,7 +135,7 @@ fn on_call_step_shows_only_operator_console() {
 }
 
 fn url_records_lesson_and_step() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
     wait_for_lesson_text(&mut page);
     let (clock_readings, _) = measure_transition(&mut page);
@@ -158,7 +158,7 @@ fn url_records_lesson_and_step() {
 }
 
 fn query_parameter_and_its_alias_open_lesson() {
-    let (lab, lesson) = (LABS[0].id, LABS[0].lessons[0].id);
+    let (lab, lesson) = ("raft", raft().lessons[0].id);
     for name in ["lesson", "story"] {
         let mut page = Page::open(&format!("?{name}={lesson}#{lab}"), View::DESKTOP);
         wait_for_url(&mut page, &format!("story_{lesson}_1"), true);

@@ -119,7 +119,7 @@ fn malformed_specs(lab: &Lab) -> Vec<(String, &'static str)> {
 fn malformed_link_is_reported_and_keeps_current_run() {
     // Most of these specs open a run, so test only two labs. The conformance tests cover all labs without a
     // browser.
-    for lab in [LABS[0], LABS[LABS.len() - 1]] {
+    for lab in [raft(), LABS[LABS.len() - 1]] {
         let mut page = load_at(lab, 33, View::DESKTOP);
         for (spec, keyword) in malformed_specs(lab) {
             let expected = native_outcome(&spec);
@@ -144,7 +144,7 @@ fn malformed_link_is_reported_and_keeps_current_run() {
 }
 
 fn truncated_spec_matches_native_outcome() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = load_at(lab, 5, View::DESKTOP);
     let spec = full_spec(lab);
     assert!(matches!(native_outcome(&spec), Outcome::Run(..)), "{spec}: {:?}", native_outcome(&spec));
@@ -156,7 +156,7 @@ fn truncated_spec_matches_native_outcome() {
 }
 
 fn corrupted_spec_matches_native_outcome() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = load_at(lab, 5, View::DESKTOP);
     let spec = full_spec(lab);
     // Leave digits alone: changing the seed or a time gives a valid, possibly long, run.
@@ -180,7 +180,7 @@ fn malformed_initial_link_offers_home_link() {
         page.wait_for(
             "!document.querySelector('.error-card') && document.querySelector('.app.home-page a.lab-card')",
         );
-        let lab = LABS[0];
+        let lab = raft();
         page.click(&format!("a.lab-card[href='#{}']", lab.id));
         wait_for_lab(&mut page, lab.id);
         page.finish();
@@ -188,7 +188,7 @@ fn malformed_initial_link_offers_home_link() {
 }
 
 fn oversized_spec_is_rejected() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = load_at(lab, 33, View::DESKTOP);
     let long = format!("{};x={}", spec_at_step(lab, 33), "9".repeat(300_000));
     assert!(long.len() > MAX_SPEC_BYTES);

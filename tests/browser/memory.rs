@@ -41,7 +41,7 @@ fn play_round(page: &mut Page) {
 }
 
 fn memory_stays_bounded_in_long_run() {
-    let mut page = load_at(LABS[0], 60, View::DESKTOP);
+    let mut page = load_at(raft(), 60, View::DESKTOP);
     let mut sample_after = |rounds: usize| {
         for _ in 0..rounds {
             play_round(&mut page);
@@ -73,10 +73,10 @@ fn memory_stays_bounded_in_long_run() {
 }
 
 fn repeated_navigation_does_not_leak() {
-    let mut page = load_at(LABS[0], 60, View::DESKTOP);
+    let mut page = load_at(raft(), 60, View::DESKTOP);
     let mut samples = Vec::new();
     for _ in 0..8 {
-        for hash in ["", LABS[1].preview_spec, LABS[0].preview_spec] {
+        for hash in ["", paxos().preview_spec, raft().preview_spec] {
             page.set_hash(hash);
             let selector = if hash.is_empty() { ".home" } else { ".diagram-canvas" };
             page.wait_for(&format!("document.querySelector('{selector}')"));
@@ -132,7 +132,7 @@ fn set_tab_hidden(page: &mut Page, is_hidden: bool) {
 const WATCH_MS: u32 = 600;
 
 fn hidden_or_paused_page_does_not_render() {
-    let mut page = load_at(LABS[0], 60, View::DESKTOP);
+    let mut page = load_at(raft(), 60, View::DESKTOP);
     page.eval(COUNT_FRAMES_JS);
     page.key("Space");
     page.fast_forward_until("window.frameRequests > 5");

@@ -15,8 +15,8 @@ checks![
 
 /// Opens the first lab after running `script`.
 fn open_lab_with_script(script: &str, view: View) -> Page {
-    let mut page = Page::open_with_script(&format!("#{}", spec_at_step(LABS[0], 40)), view, script);
-    page.wait_for(&format!("document.querySelector('.app')?.dataset.lab === '{}'", LABS[0].id));
+    let mut page = Page::open_with_script(&format!("#{}", spec_at_step(raft(), 40)), view, script);
+    page.wait_for(&format!("document.querySelector('.app')?.dataset.lab === '{}'", "raft"));
     page
 }
 
@@ -43,7 +43,7 @@ const BROKEN_WORKER_SCRIPTS: [&str; 2] = [
 fn missing_worker_falls_back_to_main_thread() {
     for script in BROKEN_WORKER_SCRIPTS {
         let mut page = open_lab_with_script(script, View::DESKTOP);
-        let run = spec_at_step(LABS[0], 0);
+        let run = spec_at_step(raft(), 0);
         let actual =
             page.eval(&format!("faultscope_request({{ fingerprint: {{ run: '{run}', steps: 100 }} }})"));
         assert!(actual.as_str().is_some_and(|actual| actual.starts_with("100 ")), "{actual}");
@@ -104,7 +104,7 @@ fn missing_canvas_falls_back_to_list() {
 
 fn restored_canvas_context_is_repainted() {
     let mut page = open_lab_with_script("", View::DESKTOP);
-    wait_for_lab(&mut page, LABS[0].id);
+    wait_for_lab(&mut page, "raft");
     let is_painted_js = "(() => {
         const canvas = document.querySelector('.diagram-canvas');
         return canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.some(it => it > 0);

@@ -126,7 +126,7 @@ fn tabs_stay_in_place() {
 fn play_keeps_its_tools_behind_a_button() {
     for view in [View::DESKTOP, View::PHONE] {
         let mut page =
-            Page::open_with_script(&format!("#{}", spec_at_step(LABS[0], 200)), view, FIRST_VISIT_JS);
+            Page::open_with_script(&format!("#{}", spec_at_step(raft(), 200)), view, FIRST_VISIT_JS);
         page.wait_for("document.querySelector('.view-play .play-panel')");
         wait_for_step(&mut page, 200);
         assert_eq!(page.eval("document.querySelector('.faults, .timeline, .time-readout')"), Value::Null);
@@ -148,7 +148,7 @@ fn play_keeps_its_tools_behind_a_button() {
 }
 
 fn drawer_is_persisted_and_reversible() {
-    let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, FIRST_VISIT_JS);
+    let mut page = Page::open_with_script(&format!("#{}", "raft"), View::DESKTOP, FIRST_VISIT_JS);
     page.click(".toolbar > .view-switch [data-view=play]");
     page.click(".inspect-handle");
     page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
@@ -165,7 +165,7 @@ fn drawer_is_persisted_and_reversible() {
 
 fn page_keys_drive_lesson_in_presentation_mode() {
     let view = View { width: 1280, height: 720, ..View::DESKTOP };
-    let mut page = Page::open(&format!("#{}", LABS[0].id), view);
+    let mut page = Page::open(&format!("#{}", "raft"), view);
     page.click(".lesson-list [data-lesson]");
     page.wait_for("document.querySelector('.lesson .lesson-nav')");
     page.key("w");
@@ -201,7 +201,7 @@ fn page_keys_drive_lesson_in_presentation_mode() {
 
 fn first_question_fits_smallest_phone() {
     let view = View { width: 360, height: 640, reduced_motion: true, ..View::PHONE };
-    let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), view, FIRST_VISIT_JS);
+    let mut page = Page::open_with_script(&format!("#{}", "raft"), view, FIRST_VISIT_JS);
     page.tap(".intro .primary");
     wait_for_lesson_text(&mut page);
     page.tap(".lesson-nav .primary");

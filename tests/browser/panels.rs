@@ -41,7 +41,7 @@ fn toggle_panel(page: &mut Page, pane: &str, is_open: bool) {
 }
 
 fn resized_columns_survive_reload() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 20, View::DESKTOP);
     for (pane, delta_x) in [("lesson-pane", 40.0), ("sidebar", -60.0)] {
         let (column, splitter) = (format!(".layout > .{pane}"), format!(".splitter[data-pane={pane}]"));
@@ -73,7 +73,7 @@ fn resized_columns_survive_reload() {
 }
 
 fn collapsed_state_survives_reload() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 20, View::DESKTOP);
     let before = height_of(&mut page, ".events");
     toggle_panel(&mut page, "verdicts", false);

@@ -29,7 +29,7 @@ fn every_tab_opens_its_panel_and_fits(lab: &'static Lab) {
 }
 
 fn touch_steps_plays_and_scrubs() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 60, View::PHONE);
     page.tap(".playback-bar .forward");
     wait_for_step(&mut page, 61);
@@ -81,7 +81,7 @@ fn open_actions(page: &mut Page, node: faultscope_core::NodeId, at: (f64, f64)) 
 }
 
 fn every_sheet_fits_a_phone() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 60, View::PHONE);
     let at = current_step(&mut page);
     for (buttons, sheet) in [

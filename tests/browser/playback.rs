@@ -135,7 +135,7 @@ pub(crate) fn playhead_position(page: &mut Page) -> (f64, f64) {
 }
 
 fn keys_change_speed() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 10, View::DESKTOP);
     let speed_label =
         |page: &mut Page| page.eval("document.querySelector('#speed').getAttribute('aria-valuetext')");

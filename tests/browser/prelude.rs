@@ -14,3 +14,13 @@ pub(crate) use crate::lab_page::{
     app_data, choose_from_menu, current_step, diagram_svg, native_session, now_us, open_at, reload,
     spec_at_step, text_content, wait_for_lab, wait_for_lesson_text, wait_for_step, wait_for_url,
 };
+
+/// Returns the lab on which behaviour is tested that does not depend on the lab.
+pub(crate) fn raft() -> &'static Lab {
+    faultscope_catalogue::lab("raft").expect("the catalogue should contain Raft")
+}
+
+/// Returns a second lab, for tests that switch between labs.
+pub(crate) fn paxos() -> &'static Lab {
+    faultscope_catalogue::lab("paxos").expect("the catalogue should contain Paxos")
+}

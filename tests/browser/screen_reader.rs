@@ -141,7 +141,7 @@ fn announcement(page: &mut Page) -> String {
 }
 
 fn each_step_is_announced() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     for (key, step) in [("ArrowRight", 61), ("ArrowRight", 62), ("ArrowLeft", 61), ("Home", 0)] {
         page.key(key);
         wait_for_step(&mut page, step);
@@ -161,7 +161,7 @@ fn each_step_is_announced() {
 }
 
 fn fast_playback_is_summarized_on_pause() {
-    let mut page = open_at(LABS[0], 10, View::DESKTOP);
+    let mut page = open_at(raft(), 10, View::DESKTOP);
     for _ in 0..20 {
         page.key("]");
     }
@@ -214,7 +214,7 @@ fn violation_is_announced_at_its_step() {
 
 fn page_declares_language_and_landmarks() {
     for (language, code) in [(Language::English, "en"), (Language::Chinese, "zh-CN")] {
-        let mut page = open_at(LABS[0], 40, View { language, ..View::DESKTOP });
+        let mut page = open_at(raft(), 40, View { language, ..View::DESKTOP });
         assert_eq!(page.eval("document.documentElement.lang"), code);
         let landmarks =
             page.eval("['header', 'main', 'h1'].map(it => document.querySelectorAll(it).length >= 1)");

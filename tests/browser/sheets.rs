@@ -47,7 +47,7 @@ fn settings_are_validated_and_stored_in_url(lab: &'static Lab) {
 }
 
 fn browser_back_reverts_setting() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_at(lab, 20, View::DESKTOP);
     choose_from_menu(&mut page, ".settings-btn");
     fill_and_submit(&mut page, "#set-seed", "99");
@@ -140,7 +140,7 @@ fn language_and_theme_apply_and_persist(lab: &'static Lab) {
 }
 
 fn shortcut_help_opens_and_restores_focus() {
-    let mut page = open_at(LABS[0], 20, View::DESKTOP);
+    let mut page = open_at(raft(), 20, View::DESKTOP);
     page.eval("document.querySelector('.playback .forward').focus()");
     page.key("?");
     page.wait_for("document.querySelector('.sheet[role=dialog]')");
@@ -178,7 +178,7 @@ fn shared_link_opens_same_run(lab: &'static Lab) {
 
 fn random_seed_comes_from_browser_and_goes_into_url() {
     let script = "crypto.getRandomValues = (bytes) => bytes.fill(1)";
-    let mut page = Page::open_with_script(&format!("#{}", LABS[0].id), View::DESKTOP, script);
+    let mut page = Page::open_with_script(&format!("#{}", "raft"), View::DESKTOP, script);
     choose_from_menu(&mut page, ".settings-btn");
     page.click("#random-seed");
     let seed = u64::from(u32::from_le_bytes([1; 4]));

@@ -44,7 +44,7 @@ fn shell_lists_labs_in_preferred_language() {
             assert_eq!(page.eval(&link), true, "{}", lab.id);
         }
         let other = if lang == Lang::En { Lang::Zh } else { Lang::En };
-        assert!(!text.contains(LABS[0].sentence.get(other)), "only one language should be visible");
+        assert!(!text.contains(raft().sentence.get(other)), "only one language should be visible");
         drop(page.close()); // The missing module causes an expected console error.
     }
 }

@@ -56,7 +56,7 @@ fn single_file_is_self_contained() {
 }
 
 fn single_file_worker_responds_and_searches() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_single_file(&format!("#{}", spec_at_step(lab, 20)));
     wait_for_lab(&mut page, lab.id);
     assert_eq!(current_step(&mut page), 20);

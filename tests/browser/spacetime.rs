@@ -166,7 +166,7 @@ fn focused_step(page: &mut Page) -> u64 {
 }
 
 fn key_jumps_from_delivery_to_send() {
-    let (mut page, session) = open(LABS[0]);
+    let (mut page, session) = open(raft());
     let (received, node, at_us) = zoom_to_clickable_step(&mut page, &session);
     let (x, y) = lane_position(&mut page, &node.to_string(), at_us);
     page.click_at(x, y);
@@ -232,7 +232,7 @@ fn click_seeks_and_drag_pans(lab: &'static Lab) {
 }
 
 fn wheel_scrolls_and_control_wheel_zooms() {
-    let mut page = open_at(LABS[0], START_STEP, View::PHONE);
+    let mut page = open_at(raft(), START_STEP, View::PHONE);
     page.tap("#tab-time");
     page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     let before = visible_window(&mut page);
@@ -261,7 +261,7 @@ fn wheel_scrolls_and_control_wheel_zooms() {
 }
 
 fn buttons_and_keys_zoom_and_show_the_whole_run() {
-    let (mut page, _) = open(LABS[0]);
+    let (mut page, _) = open(raft());
     let before = visible_window(&mut page);
     page.click(".spacetime-btn[data-key=in]");
     assert_eq!(visible_window(&mut page).length_us(), before.length_us() / 2);
@@ -278,7 +278,7 @@ fn buttons_and_keys_zoom_and_show_the_whole_run() {
 }
 
 fn lane_layout_is_editable_and_survives_reload() {
-    let lab = LABS[0];
+    let lab = raft();
     let (mut page, _) = open(lab);
     let before = lane_names(&mut page);
     assert!(before.len() > 3, "{before:?}");
@@ -335,7 +335,7 @@ fn lane_layout_is_editable_and_survives_reload() {
 }
 
 fn timeline_bracket_moves_window() {
-    let (mut page, _) = open(LABS[0]);
+    let (mut page, _) = open(raft());
     let grip = |page: &mut Page, name: &str| {
         let position = page.eval(&format!(
             "(() => {{ const box = document.querySelector('.bracket [data-grip={name}]').getBoundingClientRect();

@@ -80,7 +80,7 @@ fn fault_forms_inject_and_clear_faults(lab: &'static Lab) {
 }
 
 fn random_faults_are_one_undo_step() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     page.key("f");
     page.wait_for("document.querySelector('.sheet.fault-sheet')");
     page.click(&format!("{RANDOM_FAULTS_FORM} .btn-row button"));
@@ -94,7 +94,7 @@ fn random_faults_are_one_undo_step() {
 }
 
 fn acting_in_the_past_creates_branch() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     page.key("n");
     page.key("c");
     wait_for_url(&mut page, "crash.", true);
@@ -126,7 +126,7 @@ fn acting_in_the_past_creates_branch() {
 }
 
 fn loaded_actions_can_be_edited() {
-    let lab = LABS[0];
+    let lab = raft();
     let run = format!("#{}:{};r1;s7;@300000crash.n2;@400000restart.n2", lab.id, lab.variants[0].info().id);
     let mut page = Page::open(&run, View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
@@ -146,7 +146,7 @@ fn loaded_actions_can_be_edited() {
 }
 
 fn run_until_stops_at_predicate() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::DESKTOP);
     page.key("r");
     page.wait_for("document.querySelector('.until-sheet')");
     fill(&mut page, ".until-sheet input", "n99.role = leader");

@@ -235,7 +235,7 @@ mod tests {
 
     #[test]
     fn invalid_attributes_name_their_line() {
-        let lab = faultscope_catalogue::LABS[0].id;
+        let lab = "raft";
         let read = |lines: &str| embeds("a.md", &format!("Text\n\n```faultscope\n{lab}\n{lines}\n```\n"));
         assert_eq!(read("start 1.5s\nloop\ncaption A b").unwrap(), [BlockContent::Run(lab.to_owned())]);
         let practice = format!("practice:{lab}");

@@ -55,7 +55,7 @@ impl Drop for Folder {
 }
 
 fn assignment(id: u32) -> Assignment {
-    let item = format!("skill.{}.{}.3", LABS[0].id, faultscope_catalogue::skills(LABS[0].id)[0].id);
+    let item = format!("skill.{}.{}.3", "raft", faultscope_catalogue::skills("raft")[0].id);
     Assignment::new(id, "Week 1", vec![Item::parse(&item).unwrap()]).unwrap()
 }
 

@@ -33,7 +33,7 @@ fn text_of<'a>(node: Node<'a, '_>, tag: &str) -> &'a str {
 
 #[test]
 fn prints_one_whole_question_per_skill_and_seed() {
-    let lab = LABS[0].id;
+    let lab = "raft";
     let (questions, text, solved) = (questions(lab), quiz(lab, &[]), quiz(lab, &["--answers"]));
     let origins =
         Vec::from_iter(skills(lab).iter().flat_map(|skill| (3..7).map(move |seed| (skill.id, seed))));
@@ -50,7 +50,7 @@ fn prints_one_whole_question_per_skill_and_seed() {
 
 #[test]
 fn only_the_key_has_answers_and_links() {
-    let lab = LABS[0].id;
+    let lab = "raft";
     let [worksheet, key] = ["worksheet", "key"].map(|format| quiz(lab, &["--format", format]));
     let counts = |html: &str| ["<svg", "The answer:", "#practice:"].map(|part| html.matches(part).count());
     let count = 4 * skills(lab).len();
@@ -94,7 +94,7 @@ fn check_moodle_question(node: Node<'_, '_>, json: &Value) {
 
 #[test]
 fn rejects_bad_input_in_one_line() {
-    let lab = LABS[0].id;
+    let lab = "raft";
     for (args, part) in [
         (&["nonsense"] as &[_], "nonsense"),
         (&["playground"], "has no skills"),

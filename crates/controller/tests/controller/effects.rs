@@ -10,7 +10,7 @@ use faultscope_sim::{MonitorStatus, PropertyKind};
 use crate::prelude::*;
 
 fn open() -> Page {
-    Page::open(&link_at(LABS[0], 60))
+    Page::open(&link_at(raft(), 60))
 }
 
 fn assert_url_has_cursor(page: &mut Page) {
@@ -25,7 +25,7 @@ fn looking_at_a_run_leaves_the_url_alone_and_needs_no_frames() {
     page.key("]");
     page.input(Input::RefreshPanels);
     assert!(!page.frame());
-    assert_eq!(page.url(), link_at(LABS[0], 60));
+    assert_eq!(page.url(), link_at(raft(), 60));
 }
 
 #[test]
@@ -33,7 +33,7 @@ fn url_follows_the_cursor_once_it_rests() {
     let mut page = open();
     page.key(" ");
     page.wait_until(|page| page.session().step() > 62);
-    assert_eq!(page.url(), link_at(LABS[0], 60));
+    assert_eq!(page.url(), link_at(raft(), 60));
     for key in [" ", "ArrowLeft", ".", ","] {
         page.key(key);
         assert_url_has_cursor(&mut page);
@@ -85,7 +85,7 @@ fn hidden_page_suspends_playback() {
 
 #[test]
 fn comparison_follows_the_cursor_and_the_actions() {
-    let (mut page, other) = (open(), LABS[0].variants[1].info().id);
+    let (mut page, other) = (open(), raft().variants[1].info().id);
     page.send(Intent::Compare(Some(ComparisonSpec::Variant(other.to_owned()))));
     for key in ["n", "c", "End"] {
         page.key(key);
@@ -115,7 +115,7 @@ fn independent_comparison_follows_undo_and_redo() {
 
 #[test]
 fn violation_is_announced_in_a_sentence_of_its_own() {
-    let counterexample = LABS[0].variants.iter().find_map(|variant| match variant.info().correctness {
+    let counterexample = raft().variants.iter().find_map(|variant| match variant.info().correctness {
         Correctness::Naive { broken_by, .. } => Some(broken_by),
         _ => None,
     });

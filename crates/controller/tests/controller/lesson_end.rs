@@ -4,7 +4,7 @@ use crate::prelude::*;
 
 #[test]
 fn first_response_to_a_question_is_kept_until_the_end() {
-    let lesson = lessons_of(LABS[0]).next().unwrap();
+    let lesson = lessons_of(raft()).next().unwrap();
     let index = lesson.steps.iter().position(|step| step.question.is_some()).unwrap();
     let options = &lesson.steps[index].question.as_ref().unwrap().options;
     let [right, wrong] = [true, false].map(|it| options.iter().position(|option| option.is_correct == it));

@@ -81,7 +81,7 @@ fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
 
 #[test]
 fn skipped_lesson_is_not_marked_done() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = open_lesson(lab, reduced_motion());
     for _ in 0..page.lesson().lesson().steps.len() {
         page.send_lesson(LessonIntent::RevealAnswers);
@@ -161,7 +161,7 @@ fn merged_lesson_redirects_to_its_successor() {
 
 #[test]
 fn changing_variant_closes_lesson() {
-    let (lab, other) = (LABS[0], LABS[0].variants[1].info().id);
+    let (lab, other) = (raft(), raft().variants[1].info().id);
     let mut page = open_lesson(lab, reduced_motion());
     page.navigate(&format!("{}:{other}", lab.id));
     assert!(!page.has_lesson());
@@ -172,7 +172,7 @@ fn changing_variant_closes_lesson() {
 
 #[test]
 fn requested_lesson_opens_or_is_reported_as_unknown() {
-    let (lab, id) = (LABS[0], LABS[0].lessons[0].id);
+    let (lab, id) = (raft(), raft().lessons[0].id);
     let mut page = Page::open_in(lab.opening, Some(id), Environment::default());
     assert!(page.url().contains(&format!("story_{id}_1")), "{}", page.url());
     let page = Page::open_in(lab.opening, Some("nonesuch"), Environment::default());
@@ -183,7 +183,7 @@ fn requested_lesson_opens_or_is_reported_as_unknown() {
 
 #[test]
 fn play_button_advances_lesson_with_text_first() {
-    let mut page = open_lesson(LABS[0], Environment::default());
+    let mut page = open_lesson(raft(), Environment::default());
     let (first_text, position) = (page.narration(), page.session().cursor_position());
     page.send(Intent::TogglePlay);
     assert!(page.lesson().is_in_transition() && page.narration() != first_text);
@@ -194,7 +194,7 @@ fn play_button_advances_lesson_with_text_first() {
 
 #[test]
 fn play_button_pauses_and_resumes_a_transition() {
-    let mut page = Page::open_in(LABS[0].opening, Some(LABS[0].lessons[0].id), Environment::default());
+    let mut page = Page::open_in(raft().opening, Some(raft().lessons[0].id), Environment::default());
     page.frame();
     page.send(Intent::TogglePlay);
     assert!(!page.frame() && page.lesson().is_in_transition());
@@ -205,7 +205,7 @@ fn play_button_pauses_and_resumes_a_transition() {
 
 #[test]
 fn page_keys_start_and_drive_a_lesson() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = Page::open_in(lab.id, None, reduced_motion());
     page.key("PageUp");
     assert!(!page.has_lesson());

@@ -6,7 +6,7 @@ use crate::prelude::*;
 
 /// Opens a lesson and plays a step to its end.
 fn play_step() -> Page {
-    let mut page = Page::open(&lesson_link(&lessons_of(LABS[0]).next().unwrap(), 0));
+    let mut page = Page::open(&lesson_link(&lessons_of(raft()).next().unwrap(), 0));
     page.settle();
     while !page.is_playing() {
         page.leave_step();
@@ -28,7 +28,7 @@ fn last_change_of_a_step_finishes_moving() {
 #[test]
 fn pausing_and_seeking_show_the_exact_frame() {
     for intent in [Intent::Pause, Intent::TogglePlay, Intent::SeekTime(0)] {
-        let mut page = Page::open(&link_at(LABS[0], 10));
+        let mut page = Page::open(&link_at(raft(), 10));
         page.send(Intent::TogglePlay);
         assert!(page.frame() && page.frame() && page.controller.motion_time_us().is_some());
         page.send(intent);
@@ -41,7 +41,7 @@ fn pausing_and_seeking_show_the_exact_frame() {
 
 #[test]
 fn reduced_motion_shows_only_exact_frames() {
-    let mut page = Page::open_in(&link_at(LABS[0], 10), None, reduced_motion());
+    let mut page = Page::open_in(&link_at(raft(), 10), None, reduced_motion());
     page.send(Intent::TogglePlay);
     assert!(page.frame() && page.is_playing());
     assert_eq!(page.controller.motion_time_us(), None);

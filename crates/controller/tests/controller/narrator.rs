@@ -32,7 +32,7 @@ impl Play {
         let mut page = Page::open(link);
         page.send(Intent::SetViewMode(ViewMode::Play));
         let lab = page.session().lab().id;
-        let path = format!("{}/../labs/src/{lab}/{lab}.narrator", env!("CARGO_MANIFEST_DIR"));
+        let path = format!("{}/../../labs/{lab}/lessons/{lab}.narrator", env!("CARGO_MANIFEST_DIR"));
         let narrator =
             Narrator::new(Some(&std::fs::read_to_string(path).unwrap()), CompletedLessons::default());
         Self { page, narrator }

@@ -10,3 +10,8 @@ pub(crate) use faultscope_lab::i18n::Lang;
 pub(crate) use faultscope_sim::Action;
 
 pub(crate) use crate::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion};
+
+/// Returns the lab on which behaviour is tested that does not depend on the lab.
+pub(crate) fn raft() -> &'static Lab {
+    faultscope_catalogue::lab("raft").expect("the catalogue should contain Raft")
+}

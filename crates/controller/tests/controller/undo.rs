@@ -23,7 +23,7 @@ fn undo_and_redo_restore_diagram_and_url() {
 
 #[test]
 fn random_faults_are_one_undo_step() {
-    let mut page = Page::open(&link_at(LABS[0], 60));
+    let mut page = Page::open(&link_at(raft(), 60));
     page.send(Intent::RandomFaults(RandomFaults {
         seed: 1,
         per_thousand_s: 2_000,
@@ -41,7 +41,7 @@ fn random_faults_are_one_undo_step() {
 
 #[test]
 fn replacing_the_actions_is_one_undo_step() {
-    let lab = LABS[0];
+    let lab = raft();
     let mut page = Page::open(&format!(
         "{}:{};r1;s7;@300000crash.n2;@400000restart.n2",
         lab.id,
@@ -58,7 +58,7 @@ fn replacing_the_actions_is_one_undo_step() {
 #[test]
 fn consecutive_nudges_are_one_undo_step_but_drags_are_not() {
     let node = NodeId::server(1);
-    let mut page = Page::open(&link_at(LABS[0], 60));
+    let mut page = Page::open(&link_at(raft(), 60));
     for input in [Input::NodeDropped, Input::NodeDropped, Input::NodeNudged, Input::NodeNudged] {
         let x = page.session().node_positions().first().map_or(100, |(_, x, _)| x + 100);
         page.input(input((node, x, 500)));
@@ -71,7 +71,7 @@ fn consecutive_nudges_are_one_undo_step_but_drags_are_not() {
 
 #[test]
 fn direct_control_is_one_undo_step() {
-    let mut page = Page::open(&link_at(LABS[0], 60));
+    let mut page = Page::open(&link_at(raft(), 60));
     let crash = |number| Action::Crash { node: NodeId::server(number), keep: 0 };
     page.send(Intent::ActAndPlay(vec![crash(1), crash(2)]));
     assert_eq!(page.session().run().actions().len(), 2);

@@ -42,7 +42,7 @@ fn tools_and_drawer_do_not_disturb_a_lesson() {
 
 #[test]
 fn inspecting_a_node_on_a_phone_opens_the_drawer() {
-    let mut page = Page::open(&link_at(LABS[0], 40));
+    let mut page = Page::open(&link_at(raft(), 40));
     page.send(Intent::Tab(Tab::Inspect));
     assert_eq!((mode(&page), page.controller.visible_tab()), (Inspect, Tab::Inspect));
     assert_eq!(page.controller.mode_without_drawer(), Play);
@@ -67,7 +67,7 @@ fn users_lesson_is_not_hidden_by_play() {
 
 #[test]
 fn recorder_opens_the_tools() {
-    let mut page = Page::open(&link_at(LABS[0], 40));
+    let mut page = Page::open(&link_at(raft(), 40));
     page.send(Intent::Record(true));
     assert!(mode(&page) == Learn && page.controller.shows_tools());
 }

@@ -88,7 +88,7 @@ mod tests {
         use crate::worker::handlers::handle_request;
         let respond =
             |request| serde_json::from_str::<serde_json::Value>(&handle_request(request).unwrap()).unwrap();
-        let lab = faultscope_catalogue::LABS[0];
+        let lab = faultscope_catalogue::lab("raft").unwrap();
         let mut naive = lab
             .variants
             .iter()
@@ -104,7 +104,7 @@ mod tests {
 
     #[test]
     fn worker_accepts_default_bounds() {
-        let lab = faultscope_catalogue::LABS[0];
+        let lab = faultscope_catalogue::lab("raft").unwrap();
         let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
         let inputs = default_inputs(None);
         let response =

@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn clip_starts_before_the_first_action_and_ends_at_the_cursor() {
-        let lab = faultscope_catalogue::LABS[0];
+        let lab = faultscope_catalogue::lab("raft").unwrap();
         let run = format!("{}:{};r1;s42;@400000crash.n2", lab.id, lab.variants[0].info().id);
         let mut session = faultscope_catalogue::open(&format!("{run};t110")).unwrap();
         for (now_us, lines) in [(900_500, "start 350ms\nend 900.5ms"), (400_000, "start 350ms")] {

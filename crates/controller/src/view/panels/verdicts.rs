@@ -62,7 +62,7 @@ mod tests {
 
     #[test]
     fn violated_property_comes_first() {
-        for variant in faultscope_catalogue::LABS[0].variants {
+        for variant in faultscope_catalogue::lab("raft").unwrap().variants {
             let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
             let session = faultscope_catalogue::open(broken_by).unwrap();
             let is_violated = |property: &Property| verdict::for_session(&session, property).is_violated();

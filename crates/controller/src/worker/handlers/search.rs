@@ -157,7 +157,7 @@ mod tests {
     }
 
     fn open_small_search() -> u64 {
-        let lab = faultscope_catalogue::LABS[0];
+        let lab = faultscope_catalogue::lab("raft").unwrap();
         let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
         let opened = open_with(&run, &[("timers", "2"), ("crashes", "0"), ("states", "500")]).unwrap();
         assert_eq!(opened["done"], false);

@@ -56,10 +56,13 @@ mod tests {
 
     #[test]
     fn analysis_runs_incrementally_to_completion() {
-        let spec = LABS[0].variants.iter().find_map(|variant| match variant.info().correctness {
-            Correctness::Naive { broken_by, .. } => Some(broken_by),
-            _ => None,
-        });
+        let spec =
+            faultscope_catalogue::lab("raft").unwrap().variants.iter().find_map(|variant| {
+                match variant.info().correctness {
+                    Correctness::Naive { broken_by, .. } => Some(broken_by),
+                    _ => None,
+                }
+            });
         let spec = spec.expect("the first lab should have a counterexample");
         let mut session = faultscope_catalogue::open(spec).unwrap();
         session.play_ahead(10_000_000, 100_000);
