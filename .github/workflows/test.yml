@@ -18,10 +18,10 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: linux, os: ubuntu-latest, arguments: "" }
-          - { name: linux-full, os: ubuntu-latest, arguments: --full }
-          - { name: macos, os: macos-latest, arguments: format tidy lint native tools }
-          - { name: windows, os: windows-latest, arguments: format tidy lint native tools }
+          - { name: linux, os: ubuntu-latest, arguments: format tidy native slow site main-paths }
+          - { name: linux-release, os: ubuntu-latest, arguments: "--skip format,tidy,native,slow,site,main-paths" }
+          - { name: macos, os: macos-latest, arguments: format tidy lint native slow }
+          - { name: windows, os: windows-latest, arguments: format tidy lint native slow }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
