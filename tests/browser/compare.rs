@@ -133,7 +133,7 @@ fn invalid_comparison_setting_shows_inline_error() {
 
 fn invalid_comparison_falls_back_to_first_run() {
     let mut page =
-        Page::open(&format!("#{}:{};r1;s7&vs=no-such", "raft", raft().variants[0].info().id), View::DESKTOP);
+        Page::open(&format!("#raft:{};r1;s7&vs=no-such", raft().variants[0].info().id), View::DESKTOP);
     page.wait_for("document.querySelector('.notice')?.textContent.includes('no-such')");
     assert_eq!(page.eval("!!document.querySelector('.side-by-side')"), false);
     page.finish();

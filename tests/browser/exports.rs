@@ -109,7 +109,7 @@ fn png_export_has_double_resolution() {
     page.click("[data-export=picture-2x]");
     page.wait_for("window.blobs.some(it => it.type === 'image/png') && window.downloadName");
     let name = page.eval("window.downloadName");
-    assert_eq!(name, format!("{}-{}-s7-picture-2x.png", "raft", raft().variants[0].info().id));
+    assert_eq!(name, format!("raft-{}-s7-picture-2x.png", raft().variants[0].info().id));
     let png_info = page.eval(
         "createImageBitmap(window.blobs.find(it => it.type === 'image/png')).then(picture => {
             const canvas = new OffscreenCanvas(picture.width, picture.height);

@@ -16,7 +16,7 @@ checks![
 /// Opens the first lab after running `script`.
 fn open_lab_with_script(script: &str, view: View) -> Page {
     let mut page = Page::open_with_script(&format!("#{}", spec_at_step(raft(), 40)), view, script);
-    page.wait_for(&format!("document.querySelector('.app')?.dataset.lab === '{}'", "raft"));
+    page.wait_for("document.querySelector('.app')?.dataset.lab === 'raft'");
     page
 }
 

@@ -148,7 +148,7 @@ fn play_keeps_its_tools_behind_a_button() {
 }
 
 fn drawer_is_persisted_and_reversible() {
-    let mut page = Page::open_with_script(&format!("#{}", "raft"), View::DESKTOP, FIRST_VISIT_JS);
+    let mut page = Page::open_with_script("#raft", View::DESKTOP, FIRST_VISIT_JS);
     page.click(".toolbar > .view-switch [data-view=play]");
     page.click(".inspect-handle");
     page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
@@ -165,7 +165,7 @@ fn drawer_is_persisted_and_reversible() {
 
 fn page_keys_drive_lesson_in_presentation_mode() {
     let view = View { width: 1280, height: 720, ..View::DESKTOP };
-    let mut page = Page::open(&format!("#{}", "raft"), view);
+    let mut page = Page::open("#raft", view);
     page.click(".lesson-list [data-lesson]");
     page.wait_for("document.querySelector('.lesson .lesson-nav')");
     page.key("w");
@@ -201,7 +201,7 @@ fn page_keys_drive_lesson_in_presentation_mode() {
 
 fn first_question_fits_smallest_phone() {
     let view = View { width: 360, height: 640, reduced_motion: true, ..View::PHONE };
-    let mut page = Page::open_with_script(&format!("#{}", "raft"), view, FIRST_VISIT_JS);
+    let mut page = Page::open_with_script("#raft", view, FIRST_VISIT_JS);
     page.tap(".intro .primary");
     wait_for_lesson_text(&mut page);
     page.tap(".lesson-nav .primary");

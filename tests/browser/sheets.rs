@@ -178,7 +178,7 @@ fn shared_link_opens_same_run(lab: &'static Lab) {
 
 fn random_seed_comes_from_browser_and_goes_into_url() {
     let script = "crypto.getRandomValues = (bytes) => bytes.fill(1)";
-    let mut page = Page::open_with_script(&format!("#{}", "raft"), View::DESKTOP, script);
+    let mut page = Page::open_with_script("#raft", View::DESKTOP, script);
     choose_from_menu(&mut page, ".settings-btn");
     page.click("#random-seed");
     let seed = u64::from(u32::from_le_bytes([1; 4]));

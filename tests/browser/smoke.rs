@@ -22,7 +22,7 @@ fn site_opens_and_plays() {
         Err(_) => Page::open("", View::DESKTOP),
     };
     page.wait_for_app();
-    page.click(&format!("a.featured-run[data-lab={}]", "raft"));
+    page.click("a.featured-run[data-lab=raft]");
     wait_for_lab(&mut page, "raft");
     wait_for_lesson_text(&mut page);
     let (step, diagram) = (current_step(&mut page), diagram_svg(&mut page));

@@ -55,7 +55,7 @@ impl Drop for Folder {
 }
 
 fn assignment(id: u32) -> Assignment {
-    let item = format!("skill.{}.{}.3", "raft", faultscope_catalogue::skills("raft")[0].id);
+    let item = format!("skill.raft.{}.3", faultscope_catalogue::skills("raft")[0].id);
     Assignment::new(id, "Week 1", vec![Item::parse(&item).unwrap()]).unwrap()
 }
 
