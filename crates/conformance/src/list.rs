@@ -15,22 +15,22 @@ macro_rules! tests {
         $crate::declare_tests! {
             $lab, $kind;
             clock_faults {
-                fast any negative_clocks_behave_like_positive_ones,
-                fast any clocks_can_be_set_back_by_a_day,
+                slow any negative_clocks_behave_like_positive_ones,
+                slow any clocks_can_be_set_back_by_a_day,
             }
             controls {
-                fast any controls_apply_and_go_into_the_link,
+                slow any controls_apply_and_go_into_the_link,
                 fast built_in hotspots_are_in_view_and_apply,
                 fast built_in core_path_is_short,
                 fast any old_lesson_ids_resolve,
             }
             determinism {
                 fast built_in same_seed_gives_same_run,
-                fast built_in node_digest_does_not_change_verdicts,
-                fast built_in seeking_reproduces_every_state,
+                slow built_in node_digest_does_not_change_verdicts,
+                slow built_in seeking_reproduces_every_state,
                 fast built_in run_spec_reproduces_run,
                 fast built_in acting_in_the_past_can_be_undone,
-                fast built_in commands_get_no_duplicate_or_post_crash_reply,
+                slow built_in commands_get_no_duplicate_or_post_crash_reply,
             }
             disks {
                 fast built_in instant_writes_hide_no_property,
@@ -41,26 +41,26 @@ macro_rules! tests {
                 fast built_in setting_bounds_run_or_are_rejected,
             }
             explain {
-                fast built_in reported_causes_are_necessary_and_minimal,
+                slow built_in reported_causes_are_necessary_and_minimal,
             }
             exports {
-                fast built_in shiviz_export_parses_and_validates,
+                slow built_in shiviz_export_parses_and_validates,
                 fast built_in mermaid_export_respects_length_limit,
                 fast built_in run_file_round_trips,
-                fast built_in spacetime_diagrams_have_no_overlap_or_clipping,
+                slow built_in spacetime_diagrams_have_no_overlap_or_clipping,
                 fast built_in every_message_has_arrow_from_send_to_arrival,
                 fast built_in lanes_have_no_gaps,
                 fast built_in oversized_window_error_reports_what_fits,
                 fast built_in cones_are_the_closure_of_program_order_and_messages,
-                fast built_in animation_has_expected_frames_and_size,
-                fast built_in event_span_export_is_slice_of_full_export,
+                slow built_in animation_has_expected_frames_and_size,
+                slow built_in event_span_export_is_slice_of_full_export,
             }
             faults {
-                fast built_in mixed_faults_expose_naive_variants,
-                fast built_in mixed_faults_keep_to_the_assumptions,
+                slow built_in mixed_faults_expose_naive_variants,
+                slow built_in mixed_faults_keep_to_the_assumptions,
             }
             first_write {
-                fast built_in crash_before_first_write_is_tolerated,
+                slow built_in crash_before_first_write_is_tolerated,
             }
             focus {
                 fast built_in dimmed_nodes_keep_their_places_and_names,
@@ -70,9 +70,9 @@ macro_rules! tests {
                 fast built_in no_text_is_under_13_px_on_a_laptop,
             }
             fuzz {
-                fast built_in mutated_inputs_neither_panic_nor_stall,
+                slow built_in mutated_inputs_neither_panic_nor_stall,
                 fast built_in lesson_parser_never_panics,
-                fast built_in expensive_specs_open_incrementally,
+                slow built_in expensive_specs_open_incrementally,
             }
             goals {
                 fast built_in grading_agrees_with_the_lessons,
@@ -83,67 +83,67 @@ macro_rules! tests {
                 fast built_in event_log_matches_snapshot,
             }
             layout {
-                fast any diagrams_are_legible,
+                slow any diagrams_are_legible,
                 fast any small_diagrams_keep_each_nodes_data,
                 fast any small_diagrams_never_cut_off_a_value,
                 fast any uniquely_named_nodes_do_not_show_their_ids,
-                fast any diagrams_aggregate_at_the_largest_settings,
+                slow any diagrams_aggregate_at_the_largest_settings,
                 fast any diagrams_are_the_same_after_seeking_back,
-                fast any diagrams_with_dragged_nodes_are_legible,
+                slow any diagrams_with_dragged_nodes_are_legible,
                 fast any node_positions_survive_links_and_undo,
             }
             legibility {
-                fast any lessons_label_their_messages,
+                slow any lessons_label_their_messages,
             }
             lessons_and_traces {
                 fast any every_lesson_passes,
                 fast any core_lessons_are_written_as_beats,
                 fast any lessons_have_a_recap_and_no_unchecked_numerals,
-                fast any handouts_have_every_placeholder_filled,
+                slow any handouts_have_every_placeholder_filled,
                 fast any renamed_fields_are_rejected_with_their_new_name,
-                fast any renamed_fields_are_gone_from_states,
+                slow any renamed_fields_are_gone_from_states,
                 fast any authors_names_appear_in_text_and_diagram,
                 fast any correct_answers_vary_in_position,
                 fast any quoted_names_match_ui_titles,
                 fast any lesson_files_and_lists_agree,
-                fast any event_export_is_complete_and_causal,
+                slow any event_export_is_complete_and_causal,
                 fast any partial_state_agrees_with_state,
-                fast any state_and_history_exports_are_consistent,
+                slow any state_and_history_exports_are_consistent,
             }
             narrator {
-                fast any every_variant_has_three_challenges,
-                fast any every_move_gets_a_complete_sentence,
+                slow any every_variant_has_three_challenges,
+                slow any every_move_gets_a_complete_sentence,
             }
             opening {
                 fast built_in opening_is_correct_and_alive,
             }
             pacing {
-                fast any lessons_can_be_followed,
+                slow any lessons_can_be_followed,
                 fast built_in opening_can_be_followed,
                 fast built_in direct_controls_can_be_followed,
             }
             properties {
-                fast built_in correct_variants_hold_under_random_faults,
-                fast built_in correct_variants_hold_under_message_loss,
+                slow built_in correct_variants_hold_under_random_faults,
+                slow built_in correct_variants_hold_under_message_loss,
                 fast built_in counterexamples_break_only_naive_variants,
                 fast built_in shrinking_preserves_violation,
                 fast built_in correct_variants_make_progress_without_faults,
                 fast built_in every_lab_checks_correct_and_naive_variants,
-                fast built_in liveness_is_decided_only_after_healing,
-                fast built_in search_finds_violations_of_naive_variants,
-                fast built_in generated_challenge_lessons_pass,
+                slow built_in liveness_is_decided_only_after_healing,
+                slow built_in search_finds_violations_of_naive_variants,
+                slow built_in generated_challenge_lessons_pass,
             }
             reported_runs {
                 fast built_in reported_runs_get_the_right_verdict,
-                fast built_in swarm_violations_name_an_assumption,
+                slow built_in swarm_violations_name_an_assumption,
                 fast built_in bundled_runs_have_no_overridden_setting,
             }
             rules {
                 fast built_in every_switchable_rule_is_documented,
                 fast built_in variant_with_disabled_rule_matches_reconfigured_base,
-                fast built_in disabling_a_rule_never_panics,
+                slow built_in disabling_a_rule_never_panics,
                 fast built_in code_listing_lines_are_executed,
-                fast built_in ablations_violate_only_without_their_rule,
+                slow built_in ablations_violate_only_without_their_rule,
                 fast built_in rules_without_counterexample_have_a_reason,
             }
             settling {
@@ -154,46 +154,46 @@ macro_rules! tests {
             sources {
                 fast built_in claimed_numbers_appear_in_lesson_or_experiment,
                 fast built_in product_presets_open_and_have_measurements,
-                fast built_in every_metric_is_reported_and_varies,
+                slow built_in every_metric_is_reported_and_varies,
             }
             stability {
-                fast built_in nodes_and_partitions_stay_in_place,
-                fast built_in nodes_and_partitions_stay_in_place_during_lessons,
-                fast built_in dots_never_cover_message_labels,
-                fast built_in movements_end_in_the_true_frame,
+                slow built_in nodes_and_partitions_stay_in_place,
+                slow built_in nodes_and_partitions_stay_in_place_during_lessons,
+                slow built_in dots_never_cover_message_labels,
+                slow built_in movements_end_in_the_true_frame,
                 fast built_in message_labels_only_approach_their_true_places,
             }
             stale_verdicts {
                 fast built_in work_that_becomes_overdue_is_not_met_before,
             }
             statistics {
-                fast built_in statistics_match_exported_events,
-                fast built_in message_size_is_plausible_for_content,
+                slow built_in statistics_match_exported_events,
+                slow built_in message_size_is_plausible_for_content,
             }
             time_travel {
-                fast built_in interactive_session_starts_after_boot_unless_cursor_is_set,
-                fast built_in acting_in_the_past_forks_a_branch,
+                slow built_in interactive_session_starts_after_boot_unless_cursor_is_set,
+                slow built_in acting_in_the_past_forks_a_branch,
                 fast built_in acting_at_the_end_extends_the_branch,
                 fast built_in comparison_finds_divergence_point,
-                fast built_in run_until_stops_at_first_match,
+                slow built_in run_until_stops_at_first_match,
                 fast built_in invalid_predicate_is_rejected,
-                fast built_in run_spec_round_trips_with_random_actions,
+                slow built_in run_spec_round_trips_with_random_actions,
                 fast built_in fingerprint_mismatch_is_reported,
                 fast built_in five_actions_make_a_short_link,
             }
             timers {
-                fast built_in correct_variants_tolerate_premature_timers,
+                slow built_in correct_variants_tolerate_premature_timers,
             }
             transitions {
                 fast built_in opening_shows_no_false_frame,
-                fast any core_lessons_show_no_false_frame,
+                slow any core_lessons_show_no_false_frame,
             }
             translations {
                 fast any labs_and_variants_are_translated,
                 fast any properties_rules_and_kinds_are_explained,
-                fast any settings_parse_defaults_and_reject_garbage,
+                slow any settings_parse_defaults_and_reject_garbage,
                 fast any every_declared_command_parses,
-                fast built_in states_messages_and_notes_are_described,
+                slow built_in states_messages_and_notes_are_described,
             }
         }
     };
