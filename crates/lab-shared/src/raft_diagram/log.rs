@@ -9,7 +9,8 @@ use super::values::Cluster;
 const MIN_CELL_WIDTH: f64 = 30.0;
 /// The largest distance from one entry to the next, unless their labels need more.
 const MAX_PITCH: f64 = 46.0;
-/// The number of entries at the end of each log that determine the width of the cells.
+/// The number of entries at the end of the longest log that determine the least width of the cells. They need
+/// not be visible, so that the width changes less often.
 const MEASURED_ENTRIES: u64 = 8;
 /// The width of the servers' names in the table.
 const NAME_WIDTH: f64 = 28.0;
@@ -38,13 +39,21 @@ fn table_columns(table: Rect, cluster: &Cluster<'_>) -> usize {
     }
 }
 
+/// Returns the width of the widest label at a log index, among the logs that are drawn.
+fn label_width(cluster: &Cluster<'_>, layout: &Layout, index: u64) -> f64 {
+    let is_drawn = |position: &usize| layout.table.is_none() || cluster.table.rows.contains(position);
+    let chips =
+        (0..cluster.servers.len()).filter(is_drawn).filter_map(|position| (cluster.entry)(position, index));
+    chips.map(|chip| chip.min_width()).fold(0.0, f64::max)
+}
+
 impl<'a> Logs<'a> {
     pub(super) fn new(cluster: &'a Cluster<'a>, layout: &Layout, diagram: &Diagram<'_>) -> Self {
         let last_indexes = cluster.servers.iter().map(|server| server.log.last_index);
         let (last_index, longest) = last_indexes.zip(0..).max().unwrap_or_default();
         let cell_width = (last_index.saturating_sub(MEASURED_ENTRIES)..=last_index)
             .filter_map(|index| (cluster.entry)(longest, index))
-            .map(|chip| font::CAPTION.width_of(&chip.label) + 1.0)
+            .map(|chip| chip.min_width() + 1.0)
             .fold(MIN_CELL_WIDTH, f64::max);
         let (width, cell_width) = match layout.table {
             Some(table) => {
@@ -58,9 +67,11 @@ impl<'a> Logs<'a> {
         // Empty logs get one empty slot each if a lesson or a title refers to them.
         let is_named = diagram.is_lit("logs") || layout.table.is_some() && title_height(cluster) > 0.0;
         let end = last_index.max(u64::from(is_named)) + 1;
-        let widest = StripWindow::newest(1..end, width, cell_width);
-        let first = cluster.pinned_index.map_or(widest.first, |index| index.clamp(1, widest.first));
-        let window = StripWindow { first, slots: end - widest.first };
+        let first = |slots| end.saturating_sub(slots).min(cluster.pinned_index.unwrap_or(end)).max(1);
+        let label_width = |index| label_width(cluster, layout, index);
+        let widest = StripWindow::fitting(width, cell_width, &first, &label_width);
+        let window = StripWindow { slots: widest.slots.min(end - 1), ..widest };
+        let cell_width = window.indices().map(|index| label_width(index) + 1.0).fold(cell_width, f64::max);
         Self {
             cluster,
             last_index,

@@ -75,6 +75,11 @@ impl Chip {
         (font::BODY.width_of(&self.label) + 8.0).max(Self::HEIGHT)
     }
 
+    /// Returns the width below which the label is not shown, in pixels.
+    pub fn min_width(&self) -> f64 {
+        font::CAPTION.width_of(&self.label)
+    }
+
     /// Returns the style of the body and the colour of the label.
     fn style(&self) -> (Style, ColorToken) {
         let (fill, stroke) = (Style::fill(self.tint.fill()), self.tint.stroke());
@@ -122,11 +127,37 @@ pub struct StripWindow {
 }
 
 impl StripWindow {
-    /// Returns the window over the newest of `indices` for a strip `width` wide whose cells are at least
-    /// `cell_width` wide. A short log starts at the left and is followed by empty slots.
-    pub fn newest(indices: Range<u64>, width: f64, cell_width: f64) -> Self {
-        let slots = ((width / (cell_width + CELL_GAP)) as u64).max(1);
-        Self { first: indices.end.saturating_sub(slots).max(indices.start), slots }
+    /// Returns the largest window for a strip `width` wide whose cells are at least `cell_width` wide, and have room
+    /// for their labels. It has one slot if there is no such window.
+    ///
+    /// `first` returns the first index of a window with this many slots. `label_width` returns the largest
+    /// [`Chip::min_width`] at an index among all the strips that share the window.
+    pub fn fitting(
+        width: f64,
+        cell_width: f64,
+        first: &dyn Fn(u64) -> u64,
+        label_width: &dyn Fn(u64) -> f64,
+    ) -> Self {
+        let strip = Rect::new(0.0, 0.0, width, Chip::HEIGHT);
+        let with_slots = |slots| Self { first: first(slots), slots };
+        let has_room = |window: &Self| {
+            let fits = |index| window.cell(strip, index).is_some_and(|cell| label_width(index) <= cell.width);
+            window.indices().all(fits)
+        };
+        let max_slots = (width / (cell_width + CELL_GAP)) as u64;
+        (2..=max_slots).rev().map(with_slots).find(has_room).unwrap_or_else(|| with_slots(1))
+    }
+
+    /// Returns the [fitting](Self::fitting) window over the newest of `indices`. A short log starts at the left and is
+    /// followed by empty slots.
+    pub fn newest(
+        indices: Range<u64>,
+        width: f64,
+        cell_width: f64,
+        label_width: &dyn Fn(u64) -> f64,
+    ) -> Self {
+        let first = |slots| indices.end.saturating_sub(slots).max(indices.start);
+        Self::fitting(width, cell_width, &first, label_width)
     }
 
     /// Returns the visible indices.
@@ -299,11 +330,27 @@ mod tests {
 
     #[test]
     fn window_shows_the_newest_cells() {
-        assert_eq!(StripWindow::newest(1..3, 100.0, 22.0).indices(), 1..5);
-        let window = StripWindow::newest(0..100, 100.0, 22.0);
+        assert_eq!(StripWindow::newest(1..3, 100.0, 22.0, &|_| 0.0).indices(), 1..5);
+        let window = StripWindow::newest(0..100, 100.0, 22.0, &|_| 0.0);
         assert_eq!(window.indices(), 96..100);
         let strip = Rect::new(10.0, 0.0, 100.0, 20.0);
         assert_eq!([0, 97, 500].map(|index| window.edge_x(strip, index)), [10.0, 35.0, 110.0]);
         assert_eq!(window.cell(strip, 95), None);
+    }
+
+    #[test]
+    fn window_shrinks_until_every_visible_label_fits() {
+        for (wide_index, label_width, expected) in [
+            (95, 80.0, 96..100),
+            (96, 22.0, 96..100),
+            (96, 80.0, 97..100),
+            (99, 23.0, 97..100),
+            (99, 47.0, 98..100),
+            (99, 500.0, 99..100),
+        ] {
+            let width_at = |index| if index == wide_index { label_width } else { 10.0 };
+            let window = StripWindow::newest(0..100, 100.0, 22.0, &width_at);
+            assert_eq!(window.indices(), expected, "{label_width} px at {wide_index}");
+        }
     }
 }

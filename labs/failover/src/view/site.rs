@@ -60,8 +60,10 @@ pub(super) fn draw_site(
     }
     let mut block = inside.centered(inside.width, 76.0);
     let note = block.take_bottom((block.height - 22.0).clamp(0.0, 26.0));
-    let window_to =
-        |end: u64| StripWindow::newest(1..end + 1, block.width, cell_width(log, peer_log, block.width));
+    let cell_width = cell_width(log, peer_log, block.width);
+    let window_to = |end: u64| {
+        StripWindow::newest(1..end + 1, block.width, cell_width, &|lsn| label_width(log, peer_log, lsn))
+    };
     // The strips are aligned, unless this log would scroll out of view. If its last orders are only here, a
     // failover loses them, so more of it stays.
     let shared = window_to(log.end().max(peer_log.map_or(0, Log::end)));
@@ -118,6 +120,12 @@ fn cell_width(log: &Log, peer_log: Option<&Log>, strip_width: f64) -> f64 {
     let widths =
         recent.filter_map(|(_, record)| record.write).map(|write| font::BODY.width_of(&write.to_string()));
     widths.fold(if strip_width >= 240.0 { 38.0 } else { 22.0 }, f64::max)
+}
+
+/// Returns the width of the wider of the two sites' labels at a log position.
+fn label_width(log: &Log, peer_log: Option<&Log>, lsn: u64) -> f64 {
+    let writes = std::iter::once(log).chain(peer_log).filter_map(|log| log.get(lsn)?.write);
+    writes.map(|write| font::CAPTION.width_of(&write.to_string())).fold(0.0, f64::max)
 }
 
 pub(super) fn order_chip(write: Write, epoch: u32) -> Chip {

@@ -284,12 +284,13 @@ fn draw_storage(
             rect = rect.centered(rect.width, 42.0);
             let numbers = rect.take_bottom(if rect.height >= 27.0 { 13.0 } else { 0.0 });
             let widths = (last_slot.saturating_sub(4)..=last_slot).filter_map(&entry);
-            let width = widths.map(|chip| font::CAPTION.width_of(&chip.label) + 1.0).fold(30.0, f64::max);
-            let mut window = StripWindow::newest(1..last_slot + 1, rect.width, width);
+            let width = widths.map(|chip| chip.min_width() + 1.0).fold(30.0, f64::max);
+            let label_width = |slot| entry(slot).map_or(0.0, |chip| chip.min_width());
+            let mut window = StripWindow::newest(1..last_slot + 1, rect.width, width, &label_width);
             // A log that ends before the shared window shows its own newest entries, if they can be numbered.
             let own_last = (1..=last_slot).rev().take(MAX_SEARCHED_SLOTS).find(|&slot| entry(slot).is_some());
             if let Some(own_last) = own_last.filter(|&slot| slot < window.first && numbers.height > 0.0) {
-                window = StripWindow::newest(1..own_last + 1, rect.width, width);
+                window = StripWindow::newest(1..own_last + 1, rect.width, width, &label_width);
             }
             widgets.strip(rect, window, &entry);
             for slot in window.indices() {

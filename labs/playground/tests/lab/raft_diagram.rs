@@ -125,6 +125,25 @@ fn violations_are_marked_on_the_responsible_servers() {
 }
 
 #[test]
+fn every_visible_entry_has_its_label() {
+    // The wide label is in a shorter log, and then also far from the newest entries.
+    for last_index in [2, 30] {
+        let body = format!(
+            "node.applied(1, 'a');
+            if (node.id === 'n1') node.applied(2, 'k100:3→4');
+            else for (let index = 2; index <= {last_index}; index++) node.applied(index, 'k0?');"
+        );
+        let session = session_at(&scripted(&body), 50_000);
+        for size in [PHONE, (298.0, 282.0), (760.0, 520.0)] {
+            let texts = texts_at(&session, size);
+            for label in ["k100:3→4", "k0?"] {
+                assert!(texts.iter().any(|text| text == label), "{label} at {size:?} in {texts:?}");
+            }
+        }
+    }
+}
+
+#[test]
 fn crashed_and_failed_servers_do_not_lead() {
     let body = "node.report({ term: 3, role: node.id === 'n1' ? 'leader' : 'follower' }); if (node.id === 'n2') throw 1;";
     let session = session_at(&LAB, &format!("{};@1000crash.n1", scripted(body)), 2_000);

@@ -5,7 +5,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Log, Params, Replica, TopicPartition};
 use faultscope_sim::EvidenceKey;
 
-use super::history::QueueHistory;
+use super::history::{AcknowledgedRecord, QueueHistory};
 use super::{record_chip, record_state, replica_logs};
 use crate::strings::{self, evidence, setting};
 use crate::{World, query};
@@ -217,12 +217,10 @@ impl LogRow<'_> {
             () => 24.0,
         };
         self.draw_name(&mut widgets, strip.take_left(name_width), is_wide);
-        let newest = log.get(log.end().saturating_sub(1));
-        let longest = self.view.leader.and_then(|it| it.log.get(it.log.end().saturating_sub(1))).or(newest);
-        let digits = longest.map_or(0, |record| strings::record_label(record).len());
-        let cell_width =
-            if digits > 4 { 8.0 * digits as f64 } else { (strip.width / 7.0 - 4.0).clamp(30.0, 44.0) };
-        let window = StripWindow::newest(0..self.view.end.saturating_add(1), strip.width, cell_width);
+        let cell_width = (strip.width / 7.0 - 4.0).clamp(30.0, 44.0);
+        let offsets = 0..self.view.end.saturating_add(1);
+        let window =
+            StripWindow::newest(offsets, strip.width, cell_width, &|offset| self.label_width(offset));
         widgets.strip(strip, window, &|offset| self.cell(log, offset));
         if !self.is_leader {
             return;
@@ -347,10 +345,22 @@ impl LogRow<'_> {
         }
     }
 
+    /// Returns the width of the widest label at an offset in any replica's row, including the offset itself.
+    fn label_width(&self, offset: u64) -> f64 {
+        let stored = self.view.logs.iter().filter_map(|(log, _)| log.get(offset));
+        let records = stored.chain(self.lost_at(offset).map(|lost| &lost.record));
+        let widths = records.map(|record| record_chip(self.view.partition, record).min_width());
+        widths.fold(font::CAPTION.width_of(&offset.to_string()), f64::max)
+    }
+
+    /// Returns the record that was last lost at an offset.
+    fn lost_at(&self, offset: u64) -> Option<&AcknowledgedRecord> {
+        let place = (self.view.partition, Some(offset));
+        self.history.lost.iter().rfind(|lost| (lost.partition, lost.offset) == place)
+    }
+
     fn cell(&self, log: &Log, offset: u64) -> Option<Chip> {
-        let partition = self.view.partition;
-        let lost =
-            self.history.lost.iter().rfind(|lost| (lost.partition, lost.offset) == (partition, Some(offset)));
+        let (partition, lost) = (self.view.partition, self.lost_at(offset));
         let Some(record) = log.get(offset) else {
             let lost = lost.filter(|_| self.is_leader)?;
             return Some(record_chip(partition, &lost.record).with_state(ChipState::Lost));

@@ -195,11 +195,15 @@ fn draw_servers(world: World<'_>, history: &ReplicationHistory, diagram: &mut Di
     let end = servers.iter().filter_map(|&node| query::stored_log(node)).map(Log::end).max().unwrap_or(0);
     let digits = end.to_string().len() as f64;
     let cell_width = (track.width / 9.0).clamp(30.0, 52.0).max(7.0 * digits + 11.0);
+    let label_width = |lsn| {
+        let records = servers.iter().filter_map(|&node| query::stored_log(node)?.get(lsn));
+        records.map(|record| font::CAPTION.width_of(&strings::record_label(record))).fold(0.0, f64::max)
+    };
     let primary = history.primary.and_then(|(_, id)| Some((id, query::stored_log(world.node(id)?)?)));
     let lanes = LaneContext {
         history,
         primary,
-        window: StripWindow::newest(1..end.saturating_add(2), track.width, cell_width),
+        window: StripWindow::newest(1..end.saturating_add(2), track.width, cell_width, &label_width),
         track,
         exposed: primary.map_or(0..0, |(id, log)| exposed_lsns(&servers, history, id, log)),
     };

@@ -219,7 +219,12 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, w
     let mut strip = rect.take_top((rect.height - 34.0).clamp(20.0, 36.0));
     let holders = rect.take_top(15.0);
     let digits = items.values().next_back().map_or(0, |item| item.value.to_string().len());
-    let mut window = StripWindow::newest(0..0, strip.width, (7.0 * digits as f64 + 4.0).max(24.0));
+    let label_width = |place: u64| {
+        let item = items.values().nth(place as usize);
+        item.map_or(0.0, |item| font::CAPTION.width_of(&item.value.to_string()))
+    };
+    let cell_width = (7.0 * digits as f64 + 4.0).max(24.0);
+    let mut window = StripWindow::fitting(strip.width, cell_width, &|_| 0, &label_width);
     // A message keeps its index as the queue advances, so that it slides towards the front.
     window.first =
         u64::from(u32::MAX).saturating_sub(items.iter().next().map_or(0, |(position, _)| *position));
