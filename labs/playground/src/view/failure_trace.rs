@@ -195,9 +195,7 @@ impl Tracer<'_> {
     /// Adds the crashes after a step, and the first message lost after it, preferably on its way to `to`.
     fn faults_since(&mut self, since: u64, to: Option<NodeId>) {
         let lost = || self.transcript.transfers.iter().filter(|it| it.is_lost && it.at.0 > since);
-        // A leader repeats its messages, so the loss of one explains nothing.
-        let transfer = lost().find(|it| Some(it.to) == to).or_else(|| lost().next());
-        if let Some(transfer) = transfer.filter(|_| self.transcript.reports.is_empty()) {
+        if let Some(transfer) = lost().find(|it| Some(it.to) == to).or_else(|| lost().next()) {
             self.transfer(transfer);
         }
         self.crashes_since(since, &|_| true);

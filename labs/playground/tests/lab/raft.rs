@@ -167,6 +167,19 @@ fn late_messages_are_listed() {
 }
 
 #[test]
+fn a_lost_message_is_listed_although_a_leader_was_reported() {
+    let source = "export function init(node) {
+            if (node.id === 'n1') node.report({ term: 1, role: 'leader' });
+            if (node.id === 'n1') node.send('n2', { type: 'AppendEntries' });
+            node.setTimer('apply', node.id === 'n1' ? 100 : 200);
+        }
+        export function onTimer(node) { node.applied(1, node.id); }
+        export function onMessage() {}";
+    let steps = report(source, "clients=0;@1drop.n1-n2.1").steps;
+    assert!(steps.iter().any(|step| step.text.contains("AppendEntries")), "{steps:#?}");
+}
+
+#[test]
 fn a_program_cannot_pass_by_reporting_nothing() {
     for call in ["node.report(", "node.applied("] {
         let source = mutant("raft", call, "void (");
