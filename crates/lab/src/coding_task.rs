@@ -159,8 +159,10 @@ pub struct SearchSpace {
     /// allow for programs that act only when a timer expires.
     pub min_round_trip_us: u64,
     /// If servers report their roles, returns the change that a step reports. A check then need not guess the leader
-    /// from the messages, and expects the other servers to refuse requests.
+    /// from the messages, and can time its faults by the steps of an election.
     pub role_change: Option<fn(&Step) -> Option<RoleChange>>,
+    /// Whether servers other than the leader may refuse requests.
+    pub only_leader_serves: bool,
 }
 
 /// A server's step towards leadership.

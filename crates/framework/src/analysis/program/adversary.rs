@@ -115,7 +115,7 @@ pub(super) fn attack(
         adversary.request_until(&|adversary| !trial.is_pending(adversary.execution, &[]));
         adversary.audit();
     }
-    if adversary.traffic.knows_roles() { round_count } else { 0 }
+    if adversary.can_replay_rounds() { round_count } else { 0 }
 }
 
 impl Adversary<'_> {

@@ -47,10 +47,15 @@ impl Adversary<'_> {
         excerpt.rounds.clone()
     }
 
-    /// Makes a round's choices independent of the rounds before it. Without reports of roles, the adversary would not
-    /// recognise the same moments again.
+    /// Returns whether a round can be played without those before it. The adversary must then recognise the same moments
+    /// of an election again.
+    pub(super) const fn can_replay_rounds(&self) -> bool {
+        self.traffic.has_exact_role_changes()
+    }
+
+    /// Makes a round's choices independent of the rounds before it, if it can be replayed.
     pub(super) fn begin_round(&mut self, round: u64) {
-        if self.traffic.knows_roles() {
+        if self.can_replay_rounds() {
             let seed = faultscope_sim::hash_parts(&[self.trial.seed, round], &[]);
             self.draws = RandomStream::new(seed, "round");
             self.interference.draws = Some(RandomStream::new(seed, "interference"));

@@ -80,7 +80,8 @@ impl Adversary<'_> {
         });
     }
 
-    /// Sends each kind of request to the reported leader, or else to the servers in turn, until `is_done`, or for the liveness timeout.
+    /// Sends each kind of request until `is_done`, or for the liveness timeout. They go to the leader if no other server
+    /// need serve them, and otherwise to the servers in turn.
     pub(super) fn request_until(&mut self, is_done: &dyn Fn(&Self) -> bool) {
         let start_us = self.now_us;
         let timeout_us = liveness_timeout_us(self.trial.variant, &self.trial.settings);
@@ -90,7 +91,7 @@ impl Adversary<'_> {
                 break;
             }
             let kinds = ProbeKind::ALL.len();
-            let leader = self.traffic.leader.filter(|_| self.traffic.knows_roles());
+            let leader = self.traffic.leader.filter(|_| self.task.search.only_leader_serves);
             let server = leader.unwrap_or(self.servers[(turn + turn / kinds) % self.servers.len()]);
             let op = self.request(server, ProbeKind::ALL[turn % kinds]);
             self.await_reply(op);
@@ -109,7 +110,7 @@ impl Adversary<'_> {
                 let server = self
                     .traffic
                     .leader
-                    .filter(|_| self.has_leader || self.traffic.knows_roles())
+                    .filter(|_| self.has_leader || self.task.search.only_leader_serves)
                     .unwrap_or_else(|| self.any_server());
                 query = self.probe(server, item, ProbeKind::Query);
                 self.wait(self.round_trip_us / 3);

@@ -26,7 +26,7 @@ impl Adversary<'_> {
                 self.lead(leader, former);
             }
         }
-        if self.traffic.knows_roles() && self.draws.in_range(0..5) < 2 {
+        if self.traffic.has_exact_role_changes() && self.draws.in_range(0..5) < 2 {
             match self.draws.in_range(0..5) {
                 0 => self.alternate_leaders(leader),
                 1 => self.reorder_updates(leader),

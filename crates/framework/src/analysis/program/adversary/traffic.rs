@@ -147,14 +147,15 @@ impl Traffic {
         self.requests.contains_key(&op)
     }
 
-    /// Returns whether servers report their roles.
-    pub(super) const fn knows_roles(&self) -> bool {
+    /// Returns whether each [`Event::role_change`] is reported by its server. One that is inferred from broadcasts may
+    /// be late, missing or wrong.
+    pub(super) const fn has_exact_role_changes(&self) -> bool {
         self.reported_role.is_some()
     }
 
     /// Returns whether a server has reported that it leads or has sent all the recent broadcasts, or `None` if there have been too few.
     pub(super) fn has_leader(&self) -> Option<bool> {
-        if self.knows_roles() {
+        if self.reported_role.is_some() {
             return self.leader.map(|_| true);
         }
         self.broadcasts
