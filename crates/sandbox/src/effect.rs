@@ -30,8 +30,15 @@ pub enum Effect {
     Log(Arc<str>),
     /// Sets the node's label and its colour: 0 for grey, 1 to 8 for the owner colours, or 9 for red.
     Show(Arc<str>, u8),
-    /// Reports that the node has applied this JSON value at this index of a replicated log.
-    Applied(u64, Arc<str>),
+    /// Reports that the node has applied an entry of a replicated log.
+    Applied {
+        /// The entry's position in the log.
+        index: u64,
+        /// Its JSON value.
+        value: Arc<str>,
+        /// The term in which it was created, if the program says so.
+        term: Option<u64>,
+    },
     /// Reports that the node has replaced its state with a snapshot of the entries up to and including this index.
     Restored(u64),
     /// Reports the node's part in an election.
@@ -83,6 +90,12 @@ impl Status {
 }
 
 impl Effect {
+    /// Returns `None` unless the index is a number, and the term a number or `null`.
+    pub(crate) fn parse_applied(index: &str, value: &str, term: &str) -> Option<Self> {
+        let term = if term == "null" { None } else { Some(term.parse().ok()?) };
+        Some(Self::Applied { index: index.parse().ok()?, value: value.into(), term })
+    }
+
     /// Parses a line of tab-separated fields, as `runtime.js` writes it.
     pub(crate) fn parse(line: &str) -> Option<Self> {
         let text = |json: &str| serde_json::from_str::<String>(json).ok();
@@ -99,7 +112,7 @@ impl Effect {
             ["persist", value] => Self::Persist(value.into()),
             ["log", line] => Self::Log(text(line)?.into()),
             ["show", label, color] => Self::Show(text(label)?.into(), color.parse().ok()?),
-            ["applied", index, value] => Self::Applied(index.parse().ok()?, value.into()),
+            ["applied", index, value, term] => Self::parse_applied(index, value, term)?,
             ["restored", index] => Self::Restored(index.parse().ok()?),
             ["status", term, role, votes] => Self::Status(Status::parse(
                 term,

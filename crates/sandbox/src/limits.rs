@@ -109,7 +109,7 @@ fn check(effect: &Effect, node_ids: &[String]) -> Result<(), FailureKind> {
             require(*after_us <= MAX_DELAY_US, "a timer's delay may be at most 86400000 milliseconds")
         }
         Effect::ClearTimer(name) => check_timer(name),
-        Effect::Persist(value) | Effect::Applied(_, value) => require(is_json(value), MALFORMED),
+        Effect::Persist(value) | Effect::Applied { value, .. } => require(is_json(value), MALFORMED),
         Effect::Restored(_) => Ok(()),
         Effect::Status(status) => {
             require(status.has_valid_votes(node_ids), "votes must be different members of node.nodeIds")

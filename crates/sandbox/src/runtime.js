@@ -120,12 +120,15 @@
       emit(`persist\t${json}`);
       storedJson = json;
     },
-    applied(index, value) {
+    applied(index, value, term = null) {
       const json = stringify(value);
       if (!Number.isSafeInteger(index) || index < 0 || json === undefined) {
         throw new TypeError('expected node.applied(index, value), with an integer from 0 and JSON data');
       }
-      emit(`applied\t${index}\t${json}`);
+      if (term !== null && (!Number.isSafeInteger(term) || term < 0)) {
+        throw new TypeError('the term in node.applied(index, value, term) must be an integer from 0');
+      }
+      emit(`applied\t${index}\t${json}\t${term}`);
     },
     restored(index) {
       if (!Number.isSafeInteger(index) || index < 0) throw new TypeError('expected node.restored(index), with an integer from 0');

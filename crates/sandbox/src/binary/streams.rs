@@ -111,7 +111,7 @@ fn parse_report(body: &str, node_ids: &[String]) -> Option<Effect> {
         members(body, ["type", "index", "value", "term", "role", "votes"])?;
     Some(match text(kind)?.as_str() {
         "persist" => Effect::Persist(value?.into()),
-        "applied" => Effect::Applied(index?.parse().ok()?, value?.into()),
+        "applied" => Effect::parse_applied(index?, value?, term.unwrap_or("null"))?,
         "restored" => Effect::Restored(index?.parse().ok()?),
         "status" => {
             // Go writes an empty slice as `null`.

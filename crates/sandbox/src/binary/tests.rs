@@ -48,9 +48,12 @@ fn messages_to_the_simulator_are_writes_and_reports() {
             votes: votes.iter().map(ToString::to_string).collect(),
         })
     };
+    let applied = |term| Effect::Applied { index: 7, value: r#""x""#.into(), term };
     for (fields, effect) in [
         (r#""type":"persist","value":[1e400, null]"#, Effect::Persist("[1e400, null]".into())),
-        (r#""value":"x","index":7,"type":"applied""#, Effect::Applied(7, r#""x""#.into())),
+        (r#""value":"x","index":7,"type":"applied""#, applied(None)),
+        (r#""type":"applied","index":7,"value":"x","term":null"#, applied(None)),
+        (r#""type":"applied","index":7,"value":"x","term":2"#, applied(Some(2))),
         (r#""type":"restored","index":10"#, Effect::Restored(10)),
         (r#""type":"status","term":3,"role":"follower""#, status(crate::Role::Follower, &[])),
         (r#""type":"status","term":3,"role":"leader","votes":null"#, status(crate::Role::Leader, &[])),
@@ -65,6 +68,7 @@ fn messages_to_the_simulator_are_writes_and_reports() {
         r#""type":"save","value":1"#,
         r#""type":"persist""#,
         r#""type":"applied","index":-1,"value":1"#,
+        r#""type":"applied","index":1,"value":1,"term":"2""#,
         r#""type":"restored","index":"1""#,
         r#""type":"status","term":3,"role":"Leader""#,
         r#""type":"status","term":3,"role":"leader","votes":["n2"]"#,

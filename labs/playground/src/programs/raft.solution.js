@@ -140,7 +140,7 @@ function commit(node, index) {
   while (state.commitIndex < index) {
     const entry = entryAt(state, ++state.commitIndex);
     const result = apply(state.data, entry);
-    node.applied(state.commitIndex, describe(entry));
+    node.applied(state.commitIndex, describe(entry), entry.term);
     const request = state.waiting[state.commitIndex];
     if (request) node.reply(request, result);
     delete state.waiting[state.commitIndex];
@@ -158,7 +158,7 @@ function apply(data, { type, key, value, from, to }) {
   return { type: `${type}_ok` };
 }
 
-// The diagram shows the text before " #", in the colour of the term.
+// The diagram shows the text before " #", and a failure's report all of it.
 function describe({ term, type, key, value, from, to, id }) {
   return `${{ read: `k${key}?`, write: `k${key}=${value}`, cas: `k${key}:${from}→${to}` }[type]} #${id} (term ${term})`;
 }

@@ -36,7 +36,7 @@ function onRequest(node, { type, key, value, from, to, msg_id: id }) {
   const { state } = node;
   if (state.role !== 'leader') return { type: 'error', code: 11 };
   if (type === 'leader') return { type: 'leader_ok', term: state.term, leader: node.id };
-  node.applied(++state.index, `${type} #${id} (term ${state.term})`);
+  node.applied(++state.index, `${type} #${id} (term ${state.term})`, state.term);
   if (type !== 'write' && !(key in state.data)) return { type: 'error', code: 20 };
   if (type === 'read') return { type: 'read_ok', value: state.data[key] };
   if (type === 'cas' && state.data[key] !== from) return { type: 'error', code: 22 };

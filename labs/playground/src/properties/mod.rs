@@ -135,7 +135,7 @@ fn same_entries(
 ) -> Observation {
     let mut observation = Observation::NotApplicable;
     for note in step.notes() {
-        let (Note::Applied { index, value }, Some(node)) = (note, step.node) else { continue };
+        let (Note::Applied { index, value, .. }, Some(node)) = (note, step.node) else { continue };
         match entries.get(index) {
             Some((other, first)) if !is_same_json(other, value) => {
                 return Observation::violated(evidence::SameEntries {

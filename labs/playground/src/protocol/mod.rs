@@ -447,9 +447,14 @@ pub(super) enum Note {
     Stopped { error: String },
     /// A client received a message that answers none of its pending requests.
     Ignored,
-    /// The program applied a JSON value at an index of its log.
+    /// The program applied a JSON value at an index of its log. It may name the term in which the entry was created.
     #[note(unhashed)]
-    Applied { index: u64, value: Arc<str> },
+    Applied {
+        index: u64,
+        value: Arc<str>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        term: Option<u64>,
+    },
     /// A service answered from an old value.
     StaleRead { read: service::StaleRead },
     /// A service received a message that is not one of its requests. As in Maelstrom, it does not reply.

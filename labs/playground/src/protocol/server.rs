@@ -266,14 +266,14 @@ impl Server {
                 Effect::ClearTimer(name) => fx.cancel_timer(Timer::Program(name.clone())),
                 Effect::Persist(value) => fx.persist_forced(Some(value.clone())),
                 Effect::Show(label, color) => (self.label, self.color) = (label.clone(), *color),
-                Effect::Log(_) | Effect::Applied(..) | Effect::Restored(_) | Effect::Status(_) => {}
+                Effect::Log(_) | Effect::Applied { .. } | Effect::Restored(_) | Effect::Status(_) => {}
             }
         }
         // These wait for the handler's writes, because nobody can have seen what a crash undoes before then.
         for effect in self.process.clone().effects() {
             match effect {
-                Effect::Applied(index, value) => {
-                    fx.note(Note::Applied { index: *index, value: value.clone() });
+                Effect::Applied { index, value, term } => {
+                    fx.note(Note::Applied { index: *index, value: value.clone(), term: *term });
                 }
                 Effect::Restored(index) => fx.note(Note::Restored { index: *index }),
                 Effect::Status(status) => self.report(status, fx),

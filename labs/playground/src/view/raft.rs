@@ -188,7 +188,7 @@ impl Frame<'_> {
         };
         let is_wrong = self.wrong_entries.iter().any(|wrong| (wrong.id, wrong.index) == (id, index));
         let state = if is_wrong { ChipState::Lost } else { ChipState::Stored };
-        Some(Chip::new(label(entry), term_of(entry).map_or(Tint::Neutral, Tint::Epoch)).with_state(state))
+        Some(Chip::new(label(entry), entry.term.map_or(Tint::Neutral, Tint::Epoch)).with_state(state))
     }
 
     /// Describes a client's pending request, or else its latest result.
@@ -263,11 +263,6 @@ fn label(entry: &Entry) -> String {
     let text = value.as_ref().and_then(Value::as_str);
     let text = text.map_or(&*entry.value, |text| text.split_once(" #").map_or(text, |(start, _)| start));
     abbreviate(text, MAX_LABEL_CHARS)
-}
-
-/// Returns the term in which an entry was created, if it is a string that ends like `(term 3)`.
-fn term_of(entry: &Entry) -> Option<u64> {
-    entry.value.strip_suffix(")\"")?.rsplit_once("(term ")?.1.parse().ok()
 }
 
 /// Returns the positions of the servers that have a row. In a large cluster, they are those with a violation, the

@@ -19,6 +19,8 @@ pub(super) struct Entry {
     pub(super) index: u64,
     /// The value as JSON.
     pub(super) value: Arc<str>,
+    /// The term in which it was created, if the program has reported that.
+    pub(super) term: Option<u64>,
     at_us: u64,
 }
 
@@ -94,11 +96,12 @@ impl Reports {
                     (record.snapshot_index, record.last_index) = (index.min(MAX_INDEX), index.min(MAX_INDEX));
                     record.entries.clear();
                 }
-                Note::Applied { index, ref value } => {
+                Note::Applied { index, ref value, term } => {
                     let index = index.min(MAX_INDEX);
-                    let first = find(&self.newest, index).filter(|first| first.value == *value).cloned();
+                    let is_same = |first: &&Arc<Entry>| first.value == *value && first.term == term;
+                    let first = find(&self.newest, index).filter(is_same).cloned();
                     let entry = first.unwrap_or_else(|| {
-                        Arc::new(Entry { index, value: value.clone(), at_us: step.at_us })
+                        Arc::new(Entry { index, value: value.clone(), term, at_us: step.at_us })
                     });
                     if self.newest.back().is_none_or(|newest| newest.index < index) {
                         self.newest.push_bounded(entry.clone(), MAX_ENTRIES);

@@ -136,7 +136,7 @@ impl Transcript {
             match note {
                 Note::Ignored => self.ignored.push((at, node)),
                 Note::StaleRead { read } => self.stale_reads.push((at, node, read.clone())),
-                Note::Applied { index, value } => {
+                Note::Applied { index, value, .. } => {
                     self.applications.push(Application { at, node, index: *index, value: value.clone() });
                 }
                 Note::Logged { text }

@@ -225,6 +225,7 @@ fn invalid_reports_stop_the_program() {
         "node.report({ term: 1, role: 'boss' })",
         "node.report({ term: 1, role: 'leader', votes: ['n9'] })",
         "node.restored('1')",
+        "node.applied(1, null, -1)",
     ] {
         assert_eq!(violated_by(calls, ""), ["no-errors"], "{calls}");
     }

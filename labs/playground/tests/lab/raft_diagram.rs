@@ -173,7 +173,7 @@ fn rpcs_have_their_own_names_and_hide_fields_with_an_underscore() {
 /// An entry of an earlier term must not look like one of the current term, as in Figure 8 of the paper.
 #[test]
 fn an_entry_has_the_colour_of_the_term_that_created_it() {
-    let body = "node.report({ term: 4, role: 'follower' }); node.applied(1, 'k0=1 #5 (term 1)');";
+    let body = "node.report({ term: 4, role: 'follower' }); node.applied(1, 'k0=1 #5', 1);";
     let scene = diagram_at(&session_at(&LAB, &scripted(body), 1_000), PHONE);
     assert!(marks_of(&scene, N1).any(|mark| mark.style.fill == Some(Tint::Epoch(1).fill())));
 }

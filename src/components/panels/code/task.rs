@@ -19,7 +19,7 @@ const API: [(&str, LocalizedText); 16] = [
     ("node.setTimer(name, ms), node.clearTimer(name)", strings::API_TIMERS),
     ("node.persist(value)", strings::API_PERSIST),
     ("node.stored", strings::API_STORED),
-    ("node.applied(index, value)", strings::API_APPLIED),
+    ("node.applied(index, value, term)", strings::API_APPLIED),
     ("node.restored(index)", strings::API_RESTORED),
     ("node.report({term, role, votes})", strings::API_REPORT),
     ("node.now(), node.random()", strings::API_CLOCK),

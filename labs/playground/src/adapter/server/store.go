@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strings"
 	"sync"
 )
 
@@ -15,6 +16,9 @@ const (
 	writeFormat = "k%d=%d #%d"
 	casFormat   = "k%d:%d→%d #%d"
 )
+
+// An ApplyMsg does not say in which term its entry was created, so each command ends with this.
+const termFormat = "(term %d)"
 
 type conditionalInstaller interface {
 	CondInstallSnapshot(term, index int, snapshot []byte) bool
@@ -67,9 +71,8 @@ func (s *server) serveClient(msg *message) {
 	default:
 		panic(fmt.Sprintf("a Raft server cannot answer %s; select the challenge Raft (--variant raft)", body.Type))
 	}
-	// An ApplyMsg does not say in which term its entry was created.
 	term, _ := s.getState()
-	command = fmt.Sprintf("%s (term %d)", command, term)
+	command += " " + fmt.Sprintf(termFormat, term)
 	s.store.mutex.Lock()
 	s.store.clients[id] = msg.Src
 	s.store.mutex.Unlock()
@@ -107,7 +110,7 @@ func (s *server) apply(index int, command interface{}) {
 		text = fmt.Sprint(command)
 	}
 	s.election.check()
-	s.send(simulator, fmt.Sprintf(`"type":"applied","index":%d,"value":%s`, index, toJSON(text)))
+	s.send(simulator, fmt.Sprintf(`"type":"applied","index":%d,"value":%s,"term":%s`, index, toJSON(text), termOf(text)))
 	id, fields := s.store.execute(text)
 	if client := s.store.takeClient(id); client != "" {
 		s.reply(client, id, fields)
@@ -117,6 +120,17 @@ func (s *server) apply(index int, command interface{}) {
 			raft.Snapshot(index, s.store.snapshot(index))
 		}
 	}
+}
+
+// termOf returns the term of a command as JSON. It is null if the solution has added the command itself.
+func termOf(command string) string {
+	var term uint
+	if start := strings.LastIndex(command, "("); start >= 0 {
+		if _, err := fmt.Sscanf(command[start:], termFormat, &term); err == nil {
+			return fmt.Sprint(term)
+		}
+	}
+	return "null"
 }
 
 // execute runs a command, and returns its msg_id and the fields of its reply. Any other text has no effect.
