@@ -90,12 +90,11 @@ func termAndFlag(pointer interface{}) (term int, flag bool) {
 		value = value.Elem()
 	}
 	for index := 0; value.Kind() == reflect.Struct && index < value.NumField(); index++ {
-		field, name := value.Field(index), strings.ToLower(value.Type().Field(index).Name)
-		isOfEntry := strings.Contains(name, "last") || strings.Contains(name, "prev") || strings.Contains(name, "log")
+		field := value.Field(index)
 		switch {
 		case field.Kind() == reflect.Bool:
 			flag = flag || field.Bool()
-		case term != 0 || isOfEntry || !strings.Contains(name, "term"):
+		case term != 0 || !namesSendersTerm(value.Type().Field(index).Name):
 		case field.CanInt():
 			term = int(field.Int())
 		case field.CanUint():
@@ -103,6 +102,18 @@ func termAndFlag(pointer interface{}) (term int, flag bool) {
 		}
 	}
 	return term, flag
+}
+
+// namesSendersTerm returns whether a field is named like its sender's term, and not like that of an entry. The diagram
+// colours messages by the same rule (view/raft/messages.rs), because it also draws those of programs without this adapter.
+func namesSendersTerm(name string) bool {
+	name = strings.ToLower(name)
+	for _, word := range []string{"last", "prev", "log", "conflict", "xterm"} {
+		if strings.Contains(name, word) {
+			return false
+		}
+	}
+	return strings.Contains(name, "term")
 }
 
 func (s *server) watchRole() {

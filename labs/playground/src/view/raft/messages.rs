@@ -63,6 +63,8 @@ pub(in crate::view) fn message_style(
 }
 
 /// Returns whether a field is named like its sender's term, and not like that of an entry.
+///
+/// The adapter's `election.go` has the same rule, because it runs inside the user's program.
 fn names_senders_term(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     name.contains("term")
