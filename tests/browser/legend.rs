@@ -22,7 +22,8 @@ fn symbol_key_describes_every_mark(lab: &'static Lab) {
         choose_from_menu(&mut page, ".legend-item");
         page.wait_for("document.querySelector('.sheet.legend-sheet')");
         let actual = page.eval("[...document.querySelectorAll('.legend-sheet li')].map(it => [it.querySelector('svg').childElementCount > 0, it.textContent.trim()])");
-        let expected: Vec<_> = legend(lab, lang).iter().map(|line| json!([true, line.description])).collect();
+        let expected: Vec<_> =
+            legend(lab, lab.variants[0], lang).iter().map(|line| json!([true, line.description])).collect();
         assert_eq!(actual, json!(expected), "{} {lang:?}", lab.id);
         page.key("Escape");
         page.wait_for("!document.querySelector('.sheet')");

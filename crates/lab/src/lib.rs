@@ -728,6 +728,9 @@ pub trait Variant: Sync {
     /// See [`LabView::may_change_epoch`].
     fn may_change_epoch(&self, step: &Step) -> bool;
 
+    /// See [`LabView::draws_symbol`].
+    fn draws_symbol(&self, symbol: LegendSymbol) -> bool;
+
     /// See [`LabView::EPOCH_LABEL`].
     fn epoch_label(&self, epoch: u64) -> String;
 }

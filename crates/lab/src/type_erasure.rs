@@ -6,7 +6,7 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value};
 
-use crate::appearance::NodeAppearance;
+use crate::appearance::{LegendSymbol, NodeAppearance};
 use crate::coding_task::CodingTask;
 use crate::control::Control;
 use crate::diagram::{Diagram, MessageStyle, parts};
@@ -198,6 +198,10 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
 
     fn may_change_epoch(&self, step: &faultscope_sim::Step) -> bool {
         self.model.may_change_epoch(step)
+    }
+
+    fn draws_symbol(&self, symbol: LegendSymbol) -> bool {
+        self.model.draws_symbol(symbol)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {

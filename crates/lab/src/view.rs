@@ -4,7 +4,7 @@ use faultscope_core::{Protocol, Uninhabited};
 use faultscope_sim::{History, InFlight, TypedNode, TypedWorld};
 use serde_json::{Map, Value};
 
-use crate::appearance::NodeAppearance;
+use crate::appearance::{LegendSymbol, NodeAppearance};
 use crate::control::Control;
 use crate::diagram::{Diagram, MessageStyle};
 use crate::i18n::{Lang, LocalizedText};
@@ -176,6 +176,12 @@ pub trait LabView: LabModel {
     /// Returns whether `step` may have changed [`LabView::timeline_epoch`]. Override it if that is expensive.
     fn may_change_epoch(&self, step: &faultscope_sim::Step) -> bool {
         let _ = step;
+        true
+    }
+
+    /// Returns whether this variant's diagram has a symbol of the lab's legend. If not, its legend omits the symbol.
+    fn draws_symbol(&self, symbol: LegendSymbol) -> bool {
+        let _ = symbol;
         true
     }
 }

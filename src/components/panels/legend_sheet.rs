@@ -11,7 +11,7 @@ use crate::prelude::*;
 #[component]
 pub(crate) fn LegendSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
-    let entries = legend(props.handle.read().lab(), lang);
+    let entries = legend(props.handle.read().lab(), props.handle.read().variant(), lang);
     html! {
         <Sheet title={strings::LEGEND_TITLE.get(lang)} class="legend-sheet" {lang} on_intent={props.on_intent.clone()}>
             <ul>{ for entries.iter().enumerate().map(|(index, entry)| legend_entry(index, entry)) }</ul>

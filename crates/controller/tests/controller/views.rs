@@ -87,9 +87,10 @@ fn drawer_opens_for_a_link_that_is_followed_within_the_page() {
 
 #[test]
 fn legend_shows_a_jagged_partition_only_where_one_is_drawn() {
-    for (lab, lines) in [("raft", 2), ("commit", 1)] {
-        let entries = legend(faultscope_catalogue::lab(lab).unwrap(), Lang::En);
+    for (id, lines) in [("raft", 2), ("commit", 1)] {
+        let lab = faultscope_catalogue::lab(id).unwrap();
+        let entries = legend(lab, lab.variants[0], Lang::En);
         let samples = entries.iter().filter(|entry| entry.description.starts_with("A network partition"));
-        assert_eq!(samples.map(|entry| entry.scene.marks().count()).collect::<Vec<_>>(), [lines], "{lab}");
+        assert_eq!(samples.map(|entry| entry.scene.marks().count()).collect::<Vec<_>>(), [lines], "{id}");
     }
 }

@@ -12,6 +12,7 @@ mod services;
 mod transcript;
 
 use faultscope_core::Message as _;
+use faultscope_lab::appearance::LegendSymbol;
 use faultscope_lab::prelude::*;
 use faultscope_lab_shared::raft_diagram;
 
@@ -134,6 +135,13 @@ impl LabView for ChallengeModel<Drawing> {
 
     fn may_change_epoch(&self, _: &faultscope_sim::Step) -> bool {
         self.challenge == Challenge::Raft
+    }
+
+    fn draws_symbol(&self, symbol: LegendSymbol) -> bool {
+        match symbol {
+            LegendSymbol::Owner => self.challenge != Challenge::Raft,
+            _ => self.challenge == Challenge::Raft,
+        }
     }
 }
 

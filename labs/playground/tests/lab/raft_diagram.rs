@@ -5,6 +5,7 @@ use faultscope_conformance::testing::{
     visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
+use faultscope_framework::render::diagram::legend;
 use faultscope_framework::render::export;
 use faultscope_lab::diagram::Tint;
 use faultscope_scene::{ColorToken, Shape};
@@ -168,6 +169,16 @@ fn rpcs_have_their_own_names_and_hide_fields_with_an_underscore() {
         shown.extend((task("raft").handler_call)(&state.world, step, Lang::En).map(|call| call.argument));
     });
     assert!(shown.matches(r#""Term":2"#).count() == 4 && !shown.contains("_gob"), "{shown}");
+}
+
+#[test]
+fn only_this_challenge_has_its_legend() {
+    for &variant in LAB.variants {
+        let (id, entries) = (variant.info().id, legend(&LAB, variant, Lang::En));
+        let count = |part: &str| entries.iter().filter(|entry| entry.description.contains(part)).count();
+        let counts = ["candidate's votes", "node.show", "network partition"].map(count);
+        assert_eq!(counts, if id == "raft" { [1, 0, 1] } else { [0, 1, 1] }, "{id}");
+    }
 }
 
 /// An entry of an earlier term must not look like one of the current term, as in Figure 8 of the paper.

@@ -1,7 +1,7 @@
 //! The diagram's legend: a sample of each symbol with its meaning. Labs describe their own symbols in
 //! [`faultscope_lab::Lab::legend`]; the common ones are described here.
 
-use faultscope_lab::Lab;
+use faultscope_lab::{Lab, Variant};
 use faultscope_lab::appearance::{LegendSymbol, Outline};
 use faultscope_lab::diagram::{
     Chip, ChipState, HashRingArc, Lanes, NodeStyle, Seats, StripWindow, Tint, Vote, VoteState, WidgetPainter,
@@ -49,10 +49,11 @@ enum CommonSymbol {
     Disk,
 }
 
-/// Builds a lab's legend.
-pub fn legend(lab: &Lab, lang: Lang) -> Vec<LegendEntry> {
-    let lab_symbols = lab.legend.iter().map(|(symbol, text)| (draw_lab_symbol(*symbol), text));
-    let has_crack = lab.legend.iter().any(|(symbol, _)| matches!(symbol, LegendSymbol::Crack));
+/// Builds the legend of one of a lab's variants.
+pub fn legend(lab: &Lab, variant: &dyn Variant, lang: Lang) -> Vec<LegendEntry> {
+    let drawn = || lab.legend.iter().filter(|(symbol, _)| variant.draws_symbol(*symbol));
+    let lab_symbols = drawn().map(|(symbol, text)| (draw_lab_symbol(*symbol), text));
+    let has_crack = drawn().any(|(symbol, _)| matches!(symbol, LegendSymbol::Crack));
     let common = COMMON_SYMBOLS
         .iter()
         .filter(|(common, _)| !(has_crack && matches!(common, CommonSymbol::Partition)))
