@@ -61,11 +61,16 @@ impl Host for System {
         let cannot_write = |error| ToolError::Input(format!("cannot write a temporary file: {error}"));
         let folder = tempfile::tempdir().map_err(cannot_write)?;
         std::fs::write(folder.path().join("main.go"), source).map_err(cannot_write)?;
-        // `go run` would add a line of its own to the program's errors. The user's settings may be for WebAssembly.
+        // The user's settings may be for WebAssembly. Without a variable, Go would use the value saved by `go env -w`.
+        let host = |name| run_to_end(Command::new("go").args(["env", name]).current_dir(folder.path()));
+        let (os, architecture) = (host("GOHOSTOS")?, host("GOHOSTARCH")?);
+        // `go run` would add a line of its own to the program's errors.
         let program = folder.path().join("main.exe");
         let mut build = Command::new("go");
         build.args(["build", "-o"]).arg(&program).arg("main.go").current_dir(folder.path());
-        build.env_remove("GOOS").env_remove("GOARCH").envs([
+        build.envs([
+            ("GOOS", os.trim()),
+            ("GOARCH", architecture.trim()),
             ("GOFLAGS", "-mod=mod"),
             ("GOWORK", "off"),
             ("GO111MODULE", "on"),

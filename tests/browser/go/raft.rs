@@ -7,6 +7,8 @@ const PERSISTER: &str = include_str!("../../../labs/playground/src/adapter/teste
 const API: &str = "type ApplyMsg struct { CommandValid bool; Command interface{}; CommandIndex int }\n";
 /// The arguments that select the challenge's first part.
 const ELECTIONS: [&str; 5] = ["playground", "--variant", "raft", "--set", "part=elections"];
+/// Settings that a student may have saved with `go env -w`. They must not affect a build.
+const SAVED_SETTINGS: &str = "GOOS=wasip1\nGOARCH=wasm\nGOFLAGS=-race\n";
 
 /// The layouts until 2020, until 2024 and since.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +49,9 @@ fn build(name: &str, layout: Layout, source: &str) -> Option<String> {
         fs::create_dir_all(folder.join(path).parent().unwrap()).unwrap();
         fs::write(folder.join(path), text).unwrap();
     }
+    fs::write(folder.join("go.env"), SAVED_SETTINGS).unwrap();
     let mut command = Command::new(env::var_os("FAULTSCOPE_CLI").unwrap());
+    command.env("GOENV", folder.join("go.env"));
     let output = command.arg("build-raft").arg(&folder).arg("--output").arg(program(name)).output().unwrap();
     for (path, text) in &files {
         assert_eq!(&fs::read_to_string(folder.join(path)).unwrap(), text, "{path} should be unchanged");

@@ -326,9 +326,11 @@ func (b *build) resolve(importPath, folder string) (string, error) {
 
 // compile builds the temporary module. Equal sources give equal files, so that a link can name one by its digest.
 func (b *build) compile(output string) error {
-	command := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", "raft.wasm", ".")
+	command := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", "raft.wasm", ".")
 	command.Dir = b.target
-	command.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GO111MODULE=on", "GOWORK=off", "GOFLAGS=")
+	// No value is empty, because Go would then use the one saved by "go env -w".
+	command.Env = append(os.Environ(),
+		"GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GO111MODULE=on", "GOWORK=off", "GOFLAGS=-trimpath")
 	log, err := command.CombinedOutput()
 	if err != nil {
 		return b.explain(string(log), err)
