@@ -1,11 +1,12 @@
 //! Tests that the diagrams of the log and of the work queue agree with the nodes' states.
 
 use faultscope_conformance::testing::{
-    any_contains, assert_shows, node_labels, session_at, state_of, texts_at, visit_forwards_and_backwards,
+    any_contains, assert_shows, diagram_at, node_labels, session_at, state_of, texts_at, texts_of, visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::Lang;
 use faultscope_protocol::queue::Queue;
+use faultscope_scene::MarkRole;
 use faultscope_sim::TypedWorld;
 use lab_queue::LAB;
 use serde_json::Value;
@@ -91,6 +92,20 @@ fn work_queue_matches_the_nodes() {
         let worker = state_of(session, NodeId::server(3));
         assert_shows(session, NodeId::server(3), &format!("{} done", worker["processed"]));
     });
+}
+
+#[test]
+fn long_value_keeps_its_label_when_a_short_one_follows() {
+    for (spec, command, labels) in [
+        ("queue:acks-all;r1;s1;sends=0;consumers=0", "send", ["a999999", "a1"]),
+        ("queue:work-queue;r1;s1;publishes=0;work_us=900000", "publish", ["999999", "1"]),
+    ] {
+        let spec = format!("{spec};@50000do.c1.{command}.999999.1;@100000do.c1.{command}.1.1");
+        let scene = diagram_at(&session_at(&LAB, &spec, 300_000), (344.0, 454.0));
+        let cells = texts_of(scene.marks().filter(|mark| mark.identity.role == MarkRole::Cell));
+        let [long, short] = labels.map(|label| cells.iter().filter(|cell| *cell == label).count());
+        assert!(long == short && short > 0, "{cells:?} in {spec}");
+    }
 }
 
 #[test]
