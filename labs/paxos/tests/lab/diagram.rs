@@ -32,7 +32,7 @@ fn lagging_log_keeps_its_labels() {
         (0..8).map(|index| format!("@{}do.c1.write.x.1", 700_000 + index * 100_000)).collect();
     let spec =
         format!("paxos:multi;r1;s1;clients=0;@400000do.c1.write.x.999;@600000cut.n5;{}", writes.join(";"));
-    let session = session_at(&spec, 1_600_000);
+    let session = session_at(&LAB, &spec, 1_600_000);
     assert_shows(&session, NodeId::server(4), "x=1");
     assert_shows(&session, NodeId::server(5), "x=999");
 }

@@ -134,7 +134,7 @@ fn every_visible_entry_has_its_label() {
             if (node.id === 'n1') node.applied(2, 'k100:3→4');
             else for (let index = 2; index <= {last_index}; index++) node.applied(index, 'k0?');"
         );
-        let session = session_at(&scripted(&body), 50_000);
+        let session = session_at(&LAB, &scripted(&body), 50_000);
         for size in [PHONE, (298.0, 282.0), (760.0, 520.0)] {
             let texts = texts_at(&session, size);
             for label in ["k100:3→4", "k0?"] {

@@ -1,7 +1,8 @@
 //! Tests that the diagrams of the log and of the work queue agree with the nodes' states.
 
 use faultscope_conformance::testing::{
-    any_contains, assert_shows, diagram_at, node_labels, session_at, state_of, texts_at, texts_of, visit_forwards_and_backwards,
+    any_contains, assert_shows, diagram_at, node_labels, session_at, state_of, texts_at, texts_of,
+    visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::Lang;

@@ -1,13 +1,13 @@
 //! The diagram's legend: a sample of each symbol with its meaning. Labs describe their own symbols in
 //! [`faultscope_lab::Lab::legend`]; the common ones are described here.
 
-use faultscope_lab::{Lab, Variant};
 use faultscope_lab::appearance::{LegendSymbol, Outline};
 use faultscope_lab::diagram::{
     Chip, ChipState, HashRingArc, Lanes, NodeStyle, Seats, StripWindow, Tint, Vote, VoteState, WidgetPainter,
     draw_badge, draw_disc, draw_timer_arc, solid,
 };
 use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::{Lab, Variant};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene};
 use faultscope_sim::Status;
 
