@@ -2,7 +2,7 @@
 //! consumer group's position. Where rows are too low for those labels, a column of figures follows the logs.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::queue::{Log, Params, Replica, TopicPartition};
+use faultscope_protocol::queue::{Log, Params, TopicPartition};
 use faultscope_sim::EvidenceKey;
 
 use super::history::{AcknowledgedRecord, QueueHistory};
@@ -47,7 +47,6 @@ struct ViolatingRecord {
 /// The partition-wide state shared by the rows of all its replicas.
 struct PartitionView<'a> {
     partition: TopicPartition,
-    leader: Option<&'a Replica>,
     /// Each replica's log and high watermark.
     logs: Vec<(&'a Log, u64)>,
     /// The highest log end offset among the replicas.
@@ -66,7 +65,6 @@ pub(super) fn draw(
         let logs = replica_logs(world, partition);
         PartitionView {
             partition,
-            leader: query::leader_replica(world, partition),
             end: logs.iter().map(|(log, _)| log.end()).max().unwrap_or(0),
             logs,
             violation: find_violation(diagram, history, partition),
