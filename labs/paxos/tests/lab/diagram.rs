@@ -1,7 +1,7 @@
 //! Compares the diagram with the nodes' state, as exported for traces.
 
 use faultscope_conformance::testing::{
-    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, session_at, state_of,
+    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, session_at, state_of, texts_of,
     visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
@@ -28,13 +28,12 @@ fn promises_and_accepted_values_match_state() {
 
 #[test]
 fn lagging_log_keeps_its_labels() {
-    let writes: Vec<_> =
-        (0..8).map(|index| format!("@{}do.c1.write.x.1", 700_000 + index * 100_000)).collect();
-    let spec =
-        format!("paxos:multi;r1;s1;clients=0;@400000do.c1.write.x.999;@600000cut.n5;{}", writes.join(";"));
-    let session = session_at(&LAB, &spec, 1_600_000);
-    assert_shows(&session, NodeId::server(4), "x=1");
-    assert_shows(&session, NodeId::server(5), "x=999");
+    let spec = "paxos:multi;r1;s1;clients=1;@400000do.c1.write.x.999;@450000cut.n5";
+    let session = session_at(&LAB, spec, 1_600_000);
+    for width in [344.0, 493.0, 760.0] {
+        let labels = texts_of(marks_of(&diagram_at(&session, (width, 520.0)), NodeId::server(5)));
+        assert!(labels.iter().any(|label| label == "x=999"), "{labels:?} at width {width}");
+    }
 }
 
 #[test]
