@@ -66,9 +66,9 @@ pub fn repository_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// Returns the folder of a lab's package.
+/// Returns the folder of a lab's package. The example that new labs are copied from is not in `labs`.
 pub fn lab_dir(lab: &Lab) -> PathBuf {
-    repository_dir().join("labs").join(lab.id)
+    repository_dir().join(if lab.id == "ball" { "examples" } else { "labs" }).join(lab.id)
 }
 
 /// Returns the folder of a lab's golden files and other test data.

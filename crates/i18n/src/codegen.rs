@@ -150,10 +150,7 @@ fn generate<'a>(path: &'a Path, text: &'a str, resolve: Resolver<'_, 'a>) -> Res
             list.push_str(&imported);
         }
     }
-    // A lab's lessons are beside its `src`. The framework's example is a module, whose lessons are in its folder.
-    let folder = path.parent().filter(|folder| *folder != Path::new("src")).unwrap_or(Path::new(""));
-    let lab = generated.lab_constant(lab, folder)?;
-    Ok(lab + &generated.items())
+    Ok(generated.lab_constant(lab)? + &generated.items())
 }
 
 fn file_name(path: &Path) -> String {
@@ -334,7 +331,7 @@ impl Generator {
     }
 
     /// Generates the lab constant. Fields that are not strings are left empty for the lab to fill in.
-    fn lab_constant(&self, lab: &Entry<'_>, folder: &Path) -> Result<String, CodegenError> {
+    fn lab_constant(&self, lab: &Entry<'_>) -> Result<String, CodegenError> {
         let [title, description, problem, broken_by] =
             text_exprs(lab, ["title", "description", "problem", "broken-by"])?;
         let family = required_child(lab, "family")?.rest;
@@ -345,7 +342,7 @@ impl Generator {
         let core = core_ids.split_whitespace().map(|id| (id, true));
         for (id, is_core) in core.chain(more_ids.split_whitespace().map(|id| (id, false))) {
             let listed = child(lab, if is_core { "lessons" } else { "more-lessons" });
-            let path = folder.join("lessons").join(id).with_extension("lesson");
+            let path = Path::new("lessons").join(id).with_extension("lesson");
             let error =
                 |line, message: &str| CodegenError::new(line, format!("{}: {message}", path.display()));
             let line = listed.map_or(lab.line, |listed| listed.line);

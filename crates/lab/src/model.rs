@@ -25,7 +25,7 @@ pub type CodeLoader = fn() -> Pin<Box<dyn Future<Output = bool>>>;
 /// The simulation shared by the variants that run one protocol: settings, cluster, commands and properties.
 ///
 /// The same type also implements [`LabAssumptions`] and [`LabView`](super::view::LabView), and a [`VariantRow`]
-/// turns it into a variant. See `faultscope_framework::examples::ball` for a complete lab.
+/// turns it into a variant. See `examples/ball` for a complete lab.
 pub trait LabModel: Sync {
     /// The state machine that every node runs.
     type Machine: Protocol;

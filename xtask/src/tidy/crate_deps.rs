@@ -13,7 +13,9 @@ struct CrateRule {
 }
 
 const LAB_FOLDER: &str = "labs/*/";
-/// The only crate that may depend on labs.
+/// The lab that new labs are copied from, which has the same rule as they do.
+const EXAMPLE_DIR: &str = "examples/ball/";
+/// The only crate that may depend on labs. The framework's tests may use the example.
 const CATALOGUE_DIR: &str = "crates/catalogue/";
 
 const RULES: &[CrateRule] = &[
@@ -154,6 +156,9 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
 
 /// Returns the rule of the innermost crate that contains a file, and the file's path within that crate.
 fn rule_for(path: &str) -> Option<(&'static CrateRule, &str)> {
+    if let Some(relative) = path.strip_prefix(EXAMPLE_DIR) {
+        return RULES.iter().find(|rule| rule.folder == LAB_FOLDER).map(|rule| (rule, relative));
+    }
     let enclosing = RULES.iter().filter_map(|rule| match rule.folder.split_once('*') {
         Some((prefix, _)) => Some((rule, path.strip_prefix(prefix)?.split_once('/')?.1)),
         None => Some((rule, path.strip_prefix(rule.folder)?)),
@@ -176,8 +181,11 @@ fn check_manifest(tree: &SourceTree, path: &str, rule: &CrateRule) -> Vec<Findin
         {
             findings.push(Finding::new(path, index + 1, rule.violation_message(name)));
         }
+        let uses_example =
+            is_for_tests && rule.folder == "crates/framework/" && line.starts_with("lab-ball.");
         if in_dependencies
             && rule.folder != CATALOGUE_DIR
+            && !uses_example
             && words(&line).any(|word| word.starts_with("lab-"))
         {
             findings.push(Finding::new(path, index + 1, "only the catalogue may depend on a lab"));
@@ -280,6 +288,17 @@ mod tests {
         assert_eq!(count("[dev-dependencies]\nfaultscope-framework.workspace = true"), 0);
         assert_eq!(count("[dependencies]\nfaultscope-framework.workspace = true"), 1);
         assert_eq!(count("[dev-dependencies]\nlab-raft.path = \"../raft\""), 1);
+    }
+
+    #[test]
+    fn example_is_a_lab_that_the_frameworks_tests_may_use() {
+        let example = |text| locations(&[("examples/ball/Cargo.toml", text)]).len();
+        assert_eq!(example("[dependencies]\nfaultscope-practice.workspace = true"), 0);
+        assert_eq!(example("[dependencies]\nfaultscope-framework.workspace = true"), 1);
+        let framework = |text| locations(&[("crates/framework/Cargo.toml", text)]).len();
+        assert_eq!(framework("[dev-dependencies]\nlab-ball.path = \"../../examples/ball\""), 0);
+        assert_eq!(framework("[dependencies]\nlab-ball.path = \"../../examples/ball\""), 1);
+        assert_eq!(framework("[dev-dependencies]\nlab-raft.path = \"../../labs/raft\""), 1);
     }
 
     #[test]

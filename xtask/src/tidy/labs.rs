@@ -14,13 +14,13 @@ const SHARED_DIR: &str = "crates/lab-shared/";
 const CHECKS_DIR: &str = "crates/conformance/src/";
 const CHECK_LIST: &str = "crates/conformance/src/list.rs";
 const CATALOGUE: &str = "crates/catalogue/src/lib.rs";
-/// The lab that new labs are copied from.
-const EXAMPLE_DIR: &str = "crates/framework/src/examples/ball/";
+/// The sources of the lab that new labs are copied from.
+const EXAMPLE_DIR: &str = "examples/ball/src/";
 const PROTOCOLS_DIR: &str = "crates/protocol/src/";
 
 /// The modules that every lab has besides its root. Each is a file or a folder.
 const REQUIRED_MODULES: [&str; 5] = ["assumptions", "model", "properties", "strings", "view"];
-/// The other modules that a lab may have. Only the playground and the example contain their `protocol`.
+/// The other modules that a lab may have. A `protocol` is usually in the protocol crate instead.
 const OPTIONAL_MODULES: [&str; 6] = ["experiments", "protocol", "query", "search", "skills", "tool"];
 /// The file that implements each of a lab's traits.
 const TRAIT_FILES: [(&str, &str); 3] =

@@ -241,8 +241,9 @@ impl Violation {
 
 #[cfg(test)]
 mod tests {
+    use lab_ball::LAB;
+
     use super::*;
-    use crate::examples::ball::LAB;
     use crate::run::lesson::{Lesson, Player};
 
     #[test]

@@ -231,12 +231,13 @@ fn differing_setting(one: &RunSpec, other: &RunSpec) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use faultscope_sim::{ActionTime, ScheduledAction};
+    use lab_ball::LAB;
 
     use super::*;
-    use crate::examples::ball::LAB;
+    use crate::examples::LESSON;
 
     fn task(seed: Option<u64>) -> Assignment {
-        let lesson = Lesson::parse(LAB.lessons[0].text).unwrap();
+        let lesson = Lesson::parse(LESSON).unwrap();
         match Assignment::new(&LAB, &lesson, seed) {
             Ok(task) => task,
             Err(error) => panic!("{}", error.message(Lang::En)),

@@ -1,25 +1,16 @@
-//! Labs outside the catalogue: [`ball`] is a minimal complete example, and [`benchmark`] benchmarks the
-//! simulator and the diagram.
+//! Labs outside the catalogue: [`benchmark`] benchmarks the simulator and the diagram.
 
-pub mod ball;
 pub mod benchmark;
 
-/// Opens a link to the ball lab, including any comparison.
+/// A lesson of the example lab in `examples/ball`, with a question and a goal but no beats.
+#[cfg(test)]
+pub(crate) const LESSON: &str = include_str!("lost-ball.lesson");
+
+/// Opens a link to the example lab, including any comparison.
 #[cfg(test)]
 pub(crate) fn open(
     link: &str,
 ) -> Result<crate::run::session::Session, faultscope_lab::open_error::OpenError> {
     use crate::run::session::Session;
-    Session::from_link(link, &|spec| Session::open(&ball::LAB, spec))
-}
-
-#[cfg(test)]
-mod tests {
-    use crate::run::lesson::{Lesson, Player};
-
-    #[test]
-    fn ball_lesson_verifies() {
-        let lesson = Lesson::parse(super::ball::LAB.lessons[0].text).unwrap();
-        Player::verify(&super::ball::LAB, &lesson).unwrap();
-    }
+    Session::from_link(link, &|spec| Session::open(&lab_ball::LAB, spec))
 }

@@ -210,8 +210,9 @@ fn flies(name: &str, beat: &PlayedBeat, session: &Session) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use lab_ball::LAB;
+
     use super::*;
-    use crate::examples::ball::LAB;
     use crate::run::lesson::Lesson;
 
     fn kinds(step: &str) -> Vec<WarningKind> {

@@ -545,9 +545,10 @@ pub fn requested_lesson(panels: &[String]) -> Option<(&str, usize)> {
 #[cfg(test)]
 mod tests {
     use faultscope_sim::Action;
+    use lab_ball::LAB;
 
     use super::*;
-    use crate::examples::ball::LAB;
+    use crate::examples::LESSON;
     use crate::run::playback::{Playback, PlaybackTarget, TickOutcome};
 
     /// Plays a transition to its end, frame by frame.
@@ -561,8 +562,7 @@ mod tests {
     }
 
     fn at_first_step() -> (Session, LessonProgress) {
-        let (mut session, mut progress, transition) =
-            LessonProgress::begin(&LAB, LAB.lessons[0].text).unwrap();
+        let (mut session, mut progress, transition) = LessonProgress::begin(&LAB, LESSON).unwrap();
         assert_eq!(
             (session.step(), progress.narration(Lang::En).is_some()),
             (session.boot_steps(), true),
@@ -655,10 +655,9 @@ mod tests {
 
     #[test]
     fn handwritten_link_opens_at_the_step() {
-        let source = LAB.lessons[0];
         let (expected, _) = at_first_step();
         let mut linked = crate::examples::open("ball:again;r1;s1").unwrap();
-        let resumed = LessonProgress::resume(source.text, 1, &mut linked).unwrap();
+        let resumed = LessonProgress::resume(LESSON, 1, &mut linked).unwrap();
         assert_eq!((linked.cursor_position(), resumed.position()), (expected.cursor_position(), 0));
         assert!(resumed.narration(Lang::En).is_some());
     }
@@ -692,7 +691,7 @@ mod tests {
         let text = session.spec().to_string().parse().unwrap();
         let mut reopened = Session::open(&LAB, &text).unwrap();
         assert_eq!(requested_lesson(reopened.panels()), Some(("lost-ball", 2)));
-        let resumed = LessonProgress::resume(LAB.lessons[0].text, 2, &mut reopened).unwrap();
+        let resumed = LessonProgress::resume(LESSON, 2, &mut reopened).unwrap();
         assert_eq!((resumed.position(), resumed.narration(Lang::Zh)), (1, progress.narration(Lang::Zh)));
         assert_eq!(reopened.cursor_position(), session.cursor_position());
         for other in ["story_", "story_lost-ball_x", "lanes"] {
@@ -702,7 +701,7 @@ mod tests {
 
     #[test]
     fn hidden_diagram_is_revealed_on_success_or_giving_up() {
-        let text = LAB.lessons[0].text.replace("  goal\n", "  hide-diagram\n  goal\n");
+        let text = LESSON.replace("  goal\n", "  hide-diagram\n  goal\n");
         let (mut session, mut progress, transition) = LessonProgress::begin(&LAB, &text).unwrap();
         play(transition, &mut progress, &mut session);
         assert!(!progress.is_diagram_hidden());

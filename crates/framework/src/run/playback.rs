@@ -257,7 +257,7 @@ impl Playback {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::examples::{ball, open};
+    use crate::examples::open;
     use crate::run::session::StopAt;
 
     const RATE: u64 = 50_000;
@@ -361,7 +361,7 @@ mod tests {
             assert_eq!(session.now_us(), at_us);
         }
         let text = "ball:again;r1;s7;t9000".parse().unwrap();
-        let mut opened = Session::at_start(&ball::LAB, &text).unwrap();
+        let mut opened = Session::at_start(&lab_ball::LAB, &text).unwrap();
         playback.set_target(PlaybackTarget::LinkCursor);
         let (_, positions) = play_until_paused(&mut playback, &mut opened);
         assert!(positions.len() > 3, "loading should span several frames");

@@ -64,10 +64,9 @@ const SLOW_STEP_ALLOWANCE: u64 = 4;
 /// # Examples
 ///
 /// ```
-/// use faultscope_framework::examples::ball;
 /// use faultscope_framework::run::session::Session;
 ///
-/// let mut session = Session::open(&ball::LAB, &"ball:again;r1;s7".parse()?)?;
+/// let mut session = Session::open(&lab_ball::LAB, &"ball:again;r1;s7".parse()?)?;
 /// session.advance(500_000, 10_000);
 /// let (step, fingerprint) = (session.step(), session.world().fingerprint());
 ///

@@ -306,9 +306,9 @@ fn draw_command(
 #[cfg(test)]
 mod tests {
     use faultscope_lab::schema::Settings;
+    use lab_ball::LAB;
 
     use super::*;
-    use crate::examples::ball::LAB;
     use crate::run::session::Session;
 
     #[test]

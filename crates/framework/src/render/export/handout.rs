@@ -73,8 +73,9 @@ impl Medium for Handout<'_> {
 
 #[cfg(test)]
 mod tests {
+    use lab_ball::LAB;
+
     use super::*;
-    use crate::examples::ball::LAB;
 
     const LESSON: &str = "\
 title <Ball>

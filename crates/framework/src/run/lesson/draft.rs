@@ -181,9 +181,9 @@ impl Draft {
 mod tests {
     use faultscope_lab::i18n::Lang;
     use faultscope_sim::Action;
+    use lab_ball::LAB;
 
     use super::*;
-    use crate::examples::ball::LAB;
     use crate::examples::open;
 
     fn add(draft: &mut Draft, session: &Session, text: &str) {

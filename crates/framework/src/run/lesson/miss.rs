@@ -173,8 +173,8 @@ impl Condition {
 #[cfg(test)]
 mod tests {
     use faultscope_sim::Action;
+    use lab_ball::LAB;
 
-    use crate::examples::ball::LAB;
     use crate::run::lesson::{Exercise, Lesson, Player};
 
     #[test]

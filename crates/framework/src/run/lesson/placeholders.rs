@@ -131,8 +131,9 @@ fn join_units(text: &str) -> String {
 mod tests {
     use serde_json::json;
 
+    use lab_ball::LAB;
+
     use super::*;
-    use crate::examples::ball::LAB;
     use crate::examples::open;
     use crate::run::lesson::{Lesson, LessonErrorKind, Player};
 

@@ -39,7 +39,7 @@ fn long_repetition_is_shown_three_times_and_then_counted() {
     let (mut shown_us, mut label, mut previous) = ([0; 4], None, session.cursor_position());
     play(&transition, &mut session, |session, elapsed_us| {
         assert!(std::mem::replace(&mut previous, session.cursor_position()) <= session.cursor_position());
-        // Each throw is one `Ball` and one `Thanks`.
+        // Each throw is one `Ball` and one `Ack`.
         for ball in session.world().messages_in_flight().filter(|message| message.body.name() == "Ball") {
             shown_us.get_mut(ball.id as usize / 2).into_iter().for_each(|shown_us| *shown_us += FRAME_US);
         }
@@ -57,10 +57,10 @@ fn ignored_messages_get_no_time() {
     let shows_thanks = |session: &mut Session| {
         plan_until(session, 1_000_000, Pace::Normal)
             .parts()
-            .any(|(subject, _)| subject == Subject::Message("Thanks"))
+            .any(|(subject, _)| subject == Subject::Message("Ack"))
     };
     assert!(shows_thanks(&mut session));
-    session.set_focus(Focus { ignored_types: vec!["Thanks".to_owned()], ..Focus::default() });
+    session.set_focus(Focus { ignored_types: vec!["Ack".to_owned()], ..Focus::default() });
     assert!(!shows_thanks(&mut session));
 }
 

@@ -1,10 +1,10 @@
 //! Tests of the narrator's format and conditions, on the ball lab.
 
 use faultscope_lab::i18n::Lang;
+use lab_ball::LAB;
 
 use super::Script;
 use super::check::{self, Report};
-use crate::examples::ball::LAB;
 
 const SCRIPT: &str = "\
 lab ball

@@ -162,8 +162,8 @@ impl StepRun<'_> {
 #[cfg(test)]
 mod tests {
     use faultscope_lab::i18n::Lang;
+    use lab_ball::LAB;
 
-    use crate::examples::ball::LAB;
     use crate::run::lesson::{Lesson, LessonError, Player};
     use crate::run::pacing::{BeatTiming, Subject};
     use crate::run::session::Session;
@@ -207,12 +207,10 @@ mod tests {
     #[test]
     fn only_focused_messages_are_given_time() {
         let (mut session, player) =
-            play("step\n  beat\n    text: T\n    until time >= 60ms\n    focus Thanks").unwrap();
+            play("step\n  beat\n    text: T\n    until time >= 60ms\n    focus Ack").unwrap();
         let subjects: Vec<Subject> =
             player.transition(&mut session).parts().map(|(subject, _)| subject).collect();
-        assert!(
-            subjects.contains(&Subject::Message("Thanks")) && !subjects.contains(&Subject::Message("Ball"))
-        );
+        assert!(subjects.contains(&Subject::Message("Ack")) && !subjects.contains(&Subject::Message("Ball")));
     }
 
     #[test]
@@ -228,7 +226,7 @@ mod tests {
         for (lines, line, part) in [
             ("hide lgos\nstep\n  text: T", 2, "did you mean “logs”?"),
             ("step\n  text: T\n  mask verdict", 4, "did you mean “verdicts”?"),
-            ("step\n  beat\n    text: T\n    focus n1 Thank", 5, "did you mean “Thanks”?"),
+            ("step\n  beat\n    text: T\n    focus n1 Bal", 5, "did you mean “Ball”?"),
             ("step\n  beat\n    text: T\n    note n1 n2\n      text: N", 5, "expected note NODE"),
             ("step\n  beat\n    text: {n1.colour}", 3, "n1.colour"),
         ] {

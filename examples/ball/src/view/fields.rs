@@ -1,8 +1,8 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use serde_json::{Map, Value, json};
+use faultscope_lab::prelude::*;
 
-use crate::examples::ball::Node;
+use crate::Node;
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let player = node.machine().map(|player| json!(player));

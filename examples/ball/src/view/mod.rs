@@ -2,9 +2,7 @@
 
 mod fields;
 
-use faultscope_lab::appearance::{NodeAppearance, Outline};
-use faultscope_lab::i18n::Lang;
-use faultscope_lab::view::{Formatters, LabView, StateFn};
+use faultscope_lab::prelude::*;
 
 use super::model::BallModel;
 use super::protocol::Player;
@@ -19,7 +17,7 @@ impl LabView for BallModel {
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         let Some(player) = node.machine() else { return NodeAppearance::default() };
-        let epoch = round(world, player.caught);
+        let epoch = lap(world, player.caught);
         let (outline, role) = if player.has_ball {
             (Outline::Thick, strings::HAS_THE_BALL.get(lang))
         } else {
@@ -36,13 +34,25 @@ impl LabView for BallModel {
         }
     }
 
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        // A thrower counts as a holder until its acknowledgement arrives, so take the latest catch.
+        let players = world.servers().filter_map(|node| Some((node.id, node.machine()?)));
+        let holders = players.filter(|(_, player)| player.has_ball);
+        let holder = holders.max_by_key(|(_, player)| player.caught).map(|(id, _)| id);
+        vec![
+            Control::crash(strings::CRASH_HOLDER, &world, holder),
+            Control::partition(strings::ISOLATE_HOLDER, &world, Vec::from_iter(holder)),
+            Control::heal(&world),
+        ]
+    }
+
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         let caught = world.servers().filter_map(Node::machine).map(|player| player.caught);
-        round(world, caught.max().unwrap_or(0))
+        lap(world, caught.max().unwrap_or(0))
     }
 }
 
 /// Returns the one-based lap number.
-fn round(world: World<'_>, caught: u64) -> u64 {
+fn lap(world: World<'_>, caught: u64) -> u64 {
     caught / world.servers().count().max(1) as u64 + 1
 }

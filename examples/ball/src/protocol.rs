@@ -1,7 +1,6 @@
-//! The protocol: a player holds the ball for a while and then throws it to the next. In a real lab, this file
-//! belongs in the protocol crate.
+//! The protocol: a player holds the ball for a while and then throws it to the next.
 
-use faultscope_core::{Effects, Input, Protocol, Uninhabited, params};
+use faultscope_core::{Effects, Input, Protocol, Uninhabited, params, rules};
 use serde::Serialize;
 
 /// A player's state, which is also its durable state.
@@ -19,7 +18,7 @@ pub(super) enum Message {
     Ball { number: u64 },
     /// Acknowledges a throw.
     #[message(reply)]
-    Thanks { number: u64 },
+    Ack { number: u64 },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
@@ -27,14 +26,25 @@ pub(super) struct Throw;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub(super) enum Note {
+    /// A player accepted a throw.
+    #[note(decision, cites(Deduplicate))]
     Caught { number: u64 },
 }
 
+rules! {
+    /// The rules that a run can disable.
+    switchable {
+        Retry = "retry",
+        Deduplicate = "deduplicate",
+    }
+    descriptive {}
+}
+
 params! {
-    /// The protocol's timing parameters, in microseconds.
-    pub(super) struct Params {
+    /// The protocol's parameters.
+    pub(super) struct Params for Rule {
         hold_us: u64 = 5_000,
-        retry_timeout_us: Option<u64> = None,
+        retry_timeout_us: u64 = 15_000,
     }
 }
 
@@ -59,15 +69,15 @@ impl Protocol for Player {
     fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
         match input {
             Input::Message { from, body: Message::Ball { number } } => {
-                if number > self.caught {
+                if number > self.caught || !fx.params().is_enabled(Rule::Deduplicate) {
                     *self = Self { caught: number, has_ball: true };
                     fx.persist_forced(self.clone());
                     fx.note(Note::Caught { number });
                     fx.set_timer(Throw, fx.params().hold_us);
                 }
-                fx.send(from, Message::Thanks { number });
+                fx.send(from, Message::Ack { number });
             }
-            Input::Message { body: Message::Thanks { number }, .. } if number == self.caught + 1 => {
+            Input::Message { body: Message::Ack { number }, .. } if number == self.caught + 1 => {
                 self.has_ball = false;
                 fx.cancel_timer(Throw);
                 fx.persist_lazily(self.clone());
@@ -77,8 +87,8 @@ impl Protocol for Player {
                 let servers = &fx.node_config().servers;
                 let index = servers.iter().position(|&id| id == fx.id()).map_or(0, |index| index + 1);
                 fx.send(servers[index % servers.len()], Message::Ball { number: self.caught + 1 });
-                if let Some(timeout_us) = fx.params().retry_timeout_us {
-                    fx.set_timer(Throw, timeout_us);
+                if fx.params().is_enabled(Rule::Retry) {
+                    fx.set_timer(Throw, fx.params().retry_timeout_us);
                 }
             }
             Input::Command { body, .. } => match body {},
