@@ -1,17 +1,24 @@
 //! Detects changes to generated questions, which alter practice links and make existing hand-ins unverifiable.
 
+use std::path::Path;
+
 use faultscope_sim::hash_text;
 
 use crate::{completed, tasks};
 
+/// Each lab's snapshot is in its own folder, so that adding a lab changes no file here.
 #[test]
 fn hand_ins_of_every_skill_are_unchanged() {
-    let mut hashes = String::new();
+    let labs_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../labs");
     for lab in faultscope_catalogue::LABS {
+        let mut hashes = String::new();
         for skill in faultscope_catalogue::skills(lab.id) {
             let item = format!("skill.{}.{}.20", lab.id, skill.id);
             hashes += &format!("{:016x} {item}\n", hash_text(&completed(&tasks(&item), "Ada").to_file()));
         }
+        let mut settings = insta::Settings::clone_current();
+        settings.set_snapshot_path(labs_dir.join(lab.id).join("tests/data"));
+        settings.set_prepend_module_to_snapshot(false);
+        settings.bind(|| insta::assert_snapshot!("hand_ins", hashes));
     }
-    insta::assert_snapshot!(hashes);
 }
