@@ -44,6 +44,7 @@ use crate::live_region::LiveRegion;
 use crate::notice::Notice;
 use crate::panel_params;
 use crate::session_handle::SessionHandle;
+use crate::strings;
 use crate::url::HistoryEntry;
 
 /// The state of the lab page.
@@ -240,7 +241,11 @@ impl Controller {
 
     /// Restores the panels named in the run's link, leaving unspecified ones unchanged.
     fn restore_panels(&mut self) {
-        let (tab, overlay) = panel_params::parse(self.run.read().panels());
+        let lab = self.run.read().lab();
+        let (tab, overlay) = panel_params::parse(lab, self.run.read().panels());
+        if panel_params::names_retired_experiment(lab, self.run.read().panels()) {
+            self.notice = Some(strings::EXPERIMENT_REMOVED.get(self.environment.lang).to_owned().into());
+        }
         self.layout.tab = tab.unwrap_or(self.layout.tab);
         self.layout.overlay = overlay.or(self.layout.overlay);
         self.layout.is_recording |= self.run.read().panels().iter().any(|panel| panel == RECORDER_PARAM);

@@ -1,5 +1,7 @@
 //! Encodes the visible panels as URL parameters, so that a link shows what its author saw.
 
+use faultscope_lab::Lab;
+
 use crate::intent::{Overlay, Tab};
 
 const TABS: [(Tab, &str); 4] =
@@ -15,15 +17,19 @@ const OVERLAYS: [(Overlay, &str); 6] = [
     (Overlay::Compare, "compare"),
 ];
 
-/// The parameter for the experiments sheet. Any experiment but the first adds its index as a suffix.
+/// The parameter for the experiments sheet. It has the experiment's position as a suffix, unless that is 0.
 const EXPERIMENTS: &str = "experiments";
 
 /// Encodes the tab and overlay. The default view has no parameters.
-pub(crate) fn encode(tab: Tab, overlay: Option<Overlay>) -> Vec<String> {
+pub(crate) fn encode(lab: &Lab, tab: Tab, overlay: Option<Overlay>) -> Vec<String> {
     let tab = TABS.iter().find(|(candidate, _)| *candidate == tab).map(|(_, name)| *name);
     let overlay = match overlay {
-        Some(Overlay::Experiments(0)) => Some(EXPERIMENTS.to_owned()),
-        Some(Overlay::Experiments(index)) => Some(format!("{EXPERIMENTS}_{index}")),
+        Some(Overlay::Experiments(index)) => {
+            lab.experiment_positions().nth(index.into()).map(|position| match position {
+                0 => EXPERIMENTS.to_owned(),
+                _ => format!("{EXPERIMENTS}_{position}"),
+            })
+        }
         other => OVERLAYS
             .iter()
             .find(|(candidate, _)| Some(*candidate) == other)
@@ -33,33 +39,50 @@ pub(crate) fn encode(tab: Tab, overlay: Option<Overlay>) -> Vec<String> {
 }
 
 /// Parses the tab and overlay, ignoring unknown parameters.
-pub(crate) fn parse(params: &[String]) -> (Option<Tab>, Option<Overlay>) {
+pub(crate) fn parse(lab: &Lab, params: &[String]) -> (Option<Tab>, Option<Overlay>) {
     let tab = TABS.iter().find(|(_, name)| params.iter().any(|param| param == name)).map(|(tab, _)| *tab);
     let overlay = OVERLAYS
         .iter()
         .find(|(_, name)| params.iter().any(|param| param == name))
         .map(|(overlay, _)| *overlay);
-    let experiment = params.iter().filter_map(|name| name.strip_prefix(EXPERIMENTS)).find_map(|index| {
-        let index = if index.is_empty() { Some(0) } else { index.strip_prefix('_')?.parse().ok() };
-        index.map(Overlay::Experiments)
+    let experiment = experiment_position(params).filter(|_| !names_retired_experiment(lab, params));
+    let experiment = experiment.map(|position| {
+        // The sheet shows the last experiment if the position is beyond it.
+        let earlier = lab.experiment_positions().take_while(|&earlier| earlier < position);
+        Overlay::Experiments(earlier.count().min(lab.experiments.len().saturating_sub(1)) as u8)
     });
     (tab, overlay.or(experiment))
 }
 
+/// Returns whether the parameters open an experiment that the lab no longer has.
+pub(crate) fn names_retired_experiment(lab: &Lab, params: &[String]) -> bool {
+    let position = experiment_position(params);
+    lab.retired_experiments.iter().any(|&(retired, _)| Some(retired) == position)
+}
+
+fn experiment_position(params: &[String]) -> Option<u8> {
+    let mut suffixes = params.iter().filter_map(|name| name.strip_prefix(EXPERIMENTS));
+    suffixes.find_map(|suffix| if suffix.is_empty() { Some(0) } else { suffix.strip_prefix('_')?.parse().ok() })
+}
+
 #[cfg(test)]
 mod tests {
+    use faultscope_catalogue::all_labs;
+
     use super::*;
 
     #[test]
     fn panel_params_round_trip() {
-        for (tab, _) in TABS {
-            let experiments = [0, 2].map(|index| Some(Overlay::Experiments(index)));
-            let all = OVERLAYS.map(|(overlay, _)| Some(overlay)).into_iter().chain(experiments);
-            for overlay in all.chain([None]) {
-                assert_eq!(parse(&encode(tab, overlay)), (Some(tab), overlay));
+        for lab in all_labs() {
+            for (tab, _) in TABS {
+                let experiments = (0..lab.experiments.len() as u8).map(Overlay::Experiments);
+                let all = OVERLAYS.map(|(overlay, _)| overlay).into_iter().chain(experiments);
+                for overlay in all.map(Some).chain([None]) {
+                    assert_eq!(parse(lab, &encode(lab, tab, overlay)), (Some(tab), overlay), "{}", lab.id);
+                }
             }
+            assert!(encode(lab, Tab::Lesson, Some(Overlay::Shortcuts)).is_empty());
+            assert_eq!(parse(lab, &["lanes".to_owned()]), (None, None));
         }
-        assert!(encode(Tab::Lesson, Some(Overlay::Shortcuts)).is_empty());
-        assert_eq!(parse(&["lanes".to_owned()]), (None, None));
     }
 }

@@ -22,16 +22,6 @@ pub struct Experiment {
     pub settings: fn() -> Vec<Setting>,
     /// Builds the series for the given settings, or explains why the settings are invalid.
     pub series: fn(&Settings) -> Result<Vec<TrialSeries>, LocalizedText>,
-    /// Whether the series are components of one total. If so, they use the same trials and their results add
-    /// up.
-    pub shares_trials: bool,
-}
-
-impl Experiment {
-    /// Makes every series use the same trials.
-    pub const fn sharing_trials(self) -> Self {
-        Self { shares_trials: true, ..self }
-    }
 }
 
 /// An experiment's strings, generated from the lab's `.i18n` file.
@@ -58,7 +48,7 @@ impl ExperimentStrings {
         series: fn(&Settings) -> Result<Vec<TrialSeries>, LocalizedText>,
     ) -> Experiment {
         let Self { id, title, question, method, source } = self;
-        Experiment { id, title, question, method, source, trials, settings, series, shares_trials: false }
+        Experiment { id, title, question, method, source, trials, settings, series }
     }
 }
 

@@ -148,6 +148,9 @@ pub struct Lab {
     pub tools: &'static [Tool],
     /// Experiments that reproduce published figures and formulas.
     pub experiments: &'static [&'static Experiment],
+    /// Experiments that were removed, as `(position, id)`. Links name an experiment by its position, so the
+    /// remaining ones skip these positions.
+    pub retired_experiments: &'static [(u8, &'static str)],
     /// Presets that model real products.
     pub products: &'static [ProductPreset],
     /// The scope and limits of the model. `None` for example labs.
@@ -204,6 +207,12 @@ impl Lab {
     /// Returns the current id of a renamed lesson, and any other id unchanged.
     pub fn current_lesson_id<'a>(&self, id: &'a str) -> &'a str {
         self.renamed_lessons.iter().find(|(old, _)| *old == id).map_or(id, |(_, new)| new)
+    }
+
+    /// Returns the position by which links name each of [`Lab::experiments`].
+    pub fn experiment_positions(&self) -> impl Iterator<Item = u8> {
+        let is_retired = |position: u8| self.retired_experiments.iter().any(|retired| retired.0 == position);
+        (0..=u8::MAX).filter(move |&position| !is_retired(position)).take(self.experiments.len())
     }
 
     /// Looks up a property's strings by id.

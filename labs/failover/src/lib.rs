@@ -27,7 +27,8 @@ type Step<'a> = TypedStep<'a, Failover>;
 /// The disaster recovery lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::RTO, &experiments::RPO, &experiments::SYNC_LATENCY],
+    experiments: &[&experiments::RPO],
+    retired_experiments: &[(0, "failover-rto"), (2, "failover-sync-price")],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "failover:witness;r1;s1;think_us=80000-160000;@600000crash.z1",
     opening: "failover:witness;r1;s1;clients=2;think_us=20000-80000;latency_us=20000-25000",

@@ -1,7 +1,7 @@
-//! Incident experiments: availability by number of replicas, and the duration of each incident stage.
+//! An experiment on availability by number of replicas.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::incident::{Note, Params, Reply, Rule, Service};
+use faultscope_protocol::incident::{Params, Reply, Rule, Service};
 use faultscope_sim::NodeAction;
 use strings::{experiment, setting};
 
@@ -9,8 +9,6 @@ use super::strings::setting as lab_setting;
 use super::{COMPLETE, Step};
 
 mod strings {
-    use faultscope_protocol::incident::Params;
-
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
@@ -93,71 +91,4 @@ fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlat
         }
     });
     if total == 0 { TrialSample::Discarded } else { TrialSample::Value(f64::from(ok) / f64::from(total)) }
-}
-
-/// Measures the four stages of an incident, and their sum.
-pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
-    .build(
-        50,
-        || vec![setting::CHECK_US.schema(), setting::HOLD.schema(), setting::START_US.schema()],
-        |settings: &Settings| {
-            let [check, hold, start] = [
-                settings.read(setting::CHECK_US),
-                settings.read(setting::HOLD).into(),
-                settings.read(setting::START_US),
-            ];
-            // A new replica is seen at the first check after it starts, and must then pass `hold` checks in
-            // total.
-            let confirmed_us = (start + CHECK_TIMEOUT_US).div_ceil(check) * check + (hold - 1) * check;
-            let detect = (hold as f64 - 0.5) * check as f64 + CHECK_TIMEOUT_US as f64;
-            let expected_values = [detect, check as f64, check as f64, confirmed_us as f64 - check as f64];
-            let sum = expected_values.iter().sum();
-            let names = ["1 detect", "2 locate", "3 recover", "4 restore", "1–4"];
-            let all_series = names.into_iter().zip(expected_values.into_iter().chain([sum])).enumerate();
-            Ok(all_series
-                .map(|(stage_index, (name, expected))| {
-                    let statistics = [ReportedStatistic::mean(expected, strings::FORMULA)];
-                    TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
-                        stage_trial([check, hold, start], seed, stage_index)
-                    })
-                })
-                .collect())
-        },
-    )
-    .sharing_trials();
-
-const CHECK_TIMEOUT_US: u64 = 60_000;
-
-/// Crashes a shop host and returns the duration of stage `stage_index`, or of the whole incident if it is 4.
-fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usize) -> TrialSample {
-    let overrides = [
-        lab_setting::CHECK_US.preset(check_us),
-        lab_setting::HOLD.preset(hold as u32),
-        lab_setting::START_US.preset(start_us),
-        engine::LATENCY_US.preset((1_000, 1_000)),
-        engine::DISK_US.preset((0, 0)),
-    ];
-    // Spread the crash evenly over the check interval, even with few seeds.
-    let crash_us = 5 * check_us + seed % 1_000 * 618 % 1_000 * check_us / 1_000;
-    let crash = Action::crash(NodeId::server(3));
-    let mut run = trial_run(&COMPLETE, &overrides, seed, vec![at(crash_us, crash)]);
-    let mut milestones = vec![crash_us];
-    run.play_with_observer(crash_us + (2 * hold + 9) * check_us + 3 * start_us, u64::MAX, |_, step| {
-        for note in Step::from(step).notes() {
-            let is_next = match milestones.len() {
-                1 => matches!(note, Note::Alerted { .. }),
-                2 => matches!(note, Note::Located { .. }),
-                3 => *note == Note::Recovered,
-                4 => *note == Note::Whole,
-                _ => false,
-            };
-            if is_next {
-                milestones.push(step.at_us);
-            }
-        }
-    });
-    let (from, until) = if stage_index < 4 { (stage_index, stage_index + 1) } else { (0, 4) };
-    let elapsed =
-        milestones.get(from).zip(milestones.get(until)).map(|(from_us, until_us)| until_us - from_us);
-    elapsed.map_or(TrialSample::Discarded, |us| TrialSample::Value(us as f64))
 }

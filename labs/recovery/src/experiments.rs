@@ -1,7 +1,7 @@
-//! Checkpointing experiments: the latency added by output commit, and the optimal checkpoint interval.
+//! An experiment on the optimal checkpoint interval.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::recovery::{CheckpointMethod, Message, Note};
+use faultscope_protocol::recovery::{Message, Note};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -11,69 +11,8 @@ mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
-/// The checkpoint intervals compared.
-const INTERVALS_US: [u64; 3] = [100_000, 200_000, 400_000];
 /// The time by which all branches have booted and taken a checkpoint.
 const WARM_UP_US: u64 = 1_000_000;
-
-/// Measures response latency, including the wait for output commit.
-pub(super) static RESPONSE_LATENCY: Experiment = experiment::RECOVERY_ANSWER.build(
-    1_000,
-    || vec![setting::LATENCY_US.schema(), setting::DISK_US.schema()],
-    latency_series,
-);
-
-#[expect(clippy::unnecessary_wraps, reason = "all experiments share this signature")]
-fn latency_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let [latency_us, disk_us] = [setting::LATENCY_US, setting::DISK_US].map(|key| settings.read(key));
-    let series = |name: String, method: CheckpointMethod, interval_us: u64, expected_us: u64| TrialSeries {
-        name,
-        measure: SampleUnit::Time,
-        statistics: vec![ReportedStatistic::mean(expected_us as f64, strings::FORMULA)],
-        trial: Box::new(move |seed| latency_trial(seed, method, interval_us, latency_us, disk_us)),
-    };
-    let checkpoints = INTERVALS_US.map(|interval_us| {
-        let expected_us = interval_us / 2 + 4 * latency_us + 3 * disk_us;
-        series(
-            format!("T = {} ms", interval_us / 1_000),
-            CheckpointMethod::TwoPhase,
-            interval_us,
-            expected_us,
-        )
-    });
-    // Use the longest interval so that checkpoints do not compete with the log for the disk.
-    let log = series("log".to_owned(), CheckpointMethod::Log, MAX_INTERVAL_US, 2 * latency_us + 2 * disk_us);
-    Ok(checkpoints.into_iter().chain([log]).collect())
-}
-
-/// Returns the latency of an order from c1 to n2, issued at a random point between two checkpoints.
-fn latency_trial(
-    seed: u64,
-    method: CheckpointMethod,
-    interval_us: u64,
-    latency_us: u64,
-    disk_us: u64,
-) -> TrialSample {
-    let overrides = vec![
-        lab_setting::METHOD.preset(method),
-        lab_setting::CLIENTS.preset(1),
-        lab_setting::COMMANDS.preset(0),
-        lab_setting::INTERVAL_US.preset(interval_us),
-        lab_setting::PATIENCE_US.preset(interval_us - 1),
-        engine::LATENCY_US.preset((latency_us, latency_us)),
-        engine::DISK_US.preset((disk_us, disk_us)),
-    ];
-    let phase_us = KeyedRandom::new(seed, "phase", 0, 0).in_range(&(0..interval_us));
-    let transfer = at(WARM_UP_US + phase_us, Action::command(NodeId::client(1), "transfer.n2.n3.10"));
-    let mut run = trial_run(&COORDINATED, &overrides, seed, vec![transfer]);
-    let mut waited_us = None;
-    run.play_with_observer(WARM_UP_US + 4 * interval_us, u64::MAX, |_, step| {
-        if step.kind == StepKind::Reply {
-            waited_us = step.called_us.map(|called_us| step.at_us - called_us);
-        }
-    });
-    waited_us.map_or(TrialSample::Discarded, |waited_us| TrialSample::Value(waited_us as f64))
-}
 
 /// Measures the fraction of time that a branch loses to checkpoints and rollbacks.
 pub(super) static INTERVAL: Experiment = experiment::RECOVERY_INTERVAL.build(

@@ -4,7 +4,6 @@
 //! one rule.
 
 mod assumptions;
-mod experiments;
 mod model;
 mod properties;
 mod query;
@@ -30,7 +29,7 @@ const MAX_STOCK: u64 = 99;
 /// The saga lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::LATENCY],
+    retired_experiments: &[(0, "saga-latency")],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "saga:orchestrated;r1;s4;clients=1;rooms=0;t20",
     opening: "saga:orchestrated;r1;s1;clients=1;rooms=1;think_us=60000-80000",

@@ -1,4 +1,4 @@
-//! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
+//! Typed reads of the nodes' state, shared by the properties and the view.
 
 use faultscope_protocol::saga::{
     CoordinationStyle, ORDER_SERVICE, Order, OrderService, PAYMENT, PAYMENT_SERVICE, Params, Progress, Saga,

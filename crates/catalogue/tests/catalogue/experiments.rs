@@ -2,7 +2,6 @@
 
 use faultscope_catalogue::{experiment, experiments, open_experiment};
 use faultscope_conformance::prelude::*;
-use faultscope_lab::experiment::TrialSample;
 
 #[test]
 fn experiments_have_unique_ids_and_translations() {
@@ -16,26 +15,6 @@ fn experiments_have_unique_ids_and_translations() {
             let texts = [experiment.title, experiment.question, experiment.method, experiment.source];
             assert!(texts.iter().all(|text| !text.get(lang).is_empty()), "{}", experiment.id);
         }
-    }
-}
-
-/// Series that share trials are components of a total, which is the last series.
-#[test]
-fn shared_trial_series_sum_to_total() {
-    let shared: Vec<&str> = experiments()
-        .filter(|(_, experiment)| experiment.shares_trials)
-        .map(|(_, experiment)| experiment.id)
-        .collect();
-    assert_eq!(shared, ["failover-rto", "incident-stages"]);
-    for id in shared {
-        let run = open_experiment(id, &[], Some(8), 2).expect("the experiment should open");
-        let samples: Vec<TrialSample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
-        let totals: Vec<f64> = samples
-            .chunks(8)
-            .map(|samples| samples.iter().filter_map(|sample| sample.lower_bound()).sum())
-            .collect();
-        let (sum, parts) = totals.split_last().expect("there should be a series");
-        assert_eq!(parts.iter().sum::<f64>(), *sum, "{id}");
     }
 }
 

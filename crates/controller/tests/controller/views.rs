@@ -1,6 +1,6 @@
 //! The view in which a link opens, the *Inspect* drawer and *Tools*.
 
-use faultscope_controller::intent::Tab;
+use faultscope_controller::intent::{Overlay, Tab};
 use faultscope_controller::view_mode::ViewMode::{self, Inspect, Learn, Play, Presentation};
 use faultscope_framework::render::diagram::legend;
 
@@ -26,6 +26,27 @@ fn drawer_opens_for_panels_comparisons_and_those_who_left_it_open() {
             assert_eq!(mode(&page), expected, "{link} {lesson:?}");
             assert_eq!(page.controller.shows_tools(), expected == Inspect, "{link} {lesson:?}");
         }
+    }
+}
+
+/// Links name an experiment by its position, which must not change when another is removed.
+#[test]
+fn old_links_open_the_same_experiment_or_say_that_it_was_removed() {
+    for (link, expected) in [
+        ("failover:witness;pexperiments", None),
+        ("failover:witness;pexperiments_1", Some("failover-rpo")),
+        ("failover:witness;pexperiments_2", None),
+        ("recovery:coordinated;pexperiments_1", Some("recovery-interval")),
+        ("ring:ring;pexperiments_2", Some("ring-lookup")),
+        ("saga:orchestrated;pexperiments", None),
+    ] {
+        let page = Page::open(link);
+        let shown = match page.controller.layout().overlay {
+            Some(Overlay::Experiments(index)) => Some(page.session().lab().experiments[usize::from(index)].id),
+            _ => None,
+        };
+        let has_notice = page.controller.notice().is_some_and(|notice| notice.message().contains("has been removed"));
+        assert_eq!((shown, has_notice), (expected, expected.is_none()), "{link}");
     }
 }
 

@@ -47,6 +47,8 @@ pub enum ExperimentError {
         /// The available ids.
         known: Vec<&'static str>,
     },
+    /// The experiment with this id is no longer offered.
+    Retired(&'static str),
     /// A setting is unknown or has an invalid value.
     Setting(OpenError),
     /// The settings are incompatible with each other.
@@ -63,6 +65,7 @@ impl ExperimentError {
                 let text = strings::UNKNOWN_EXPERIMENT;
                 unknown_name_message(text, id, known, lang)
             }
+            Self::Retired(id) => strings::RETIRED_EXPERIMENT.fill(lang, &[("id", id)]),
             Self::Setting(error) => error.message(lang),
             Self::IncompatibleSettings(text) => text.get(lang).to_owned(),
             Self::TrialCount => {
@@ -107,14 +110,7 @@ impl ExperimentRun {
     /// Runs one trial. `number` is `series_index * trials + trial_index`.
     pub fn trial(&self, number: u64) -> TrialSample {
         let (series_index, trial) = (number / self.trials, number % self.trials);
-        let seed_of =
-            |series_index, trial| KeyedRandom::new(self.seed, self.experiment.id, series_index, trial).bits();
-        // Consecutive seeds let trials spread event times evenly.
-        let seed = if self.experiment.shares_trials {
-            seed_of(0, 0).wrapping_add(trial)
-        } else {
-            seed_of(series_index, trial)
-        };
+        let seed = KeyedRandom::new(self.seed, self.experiment.id, series_index, trial).bits();
         self.series.get(series_index as usize).map_or(TrialSample::Discarded, |series| (series.trial)(seed))
     }
 

@@ -87,21 +87,17 @@ fn monitors_agree_with_oracle() {
 
 /// The trials do not have access to the formulas. The availability formula must fail for correlated crashes.
 #[test]
-fn experiments_match_formulas_unless_failures_correlate() {
-    for experiment in LAB.experiments {
-        for line in all_series(&LAB, experiment.id, &[]) {
-            let ((mean, error), expected) =
-                (mean_and_error(&trial_values(&line, 24)), reference_value(&line));
-            // Four standard errors, plus an allowance for message latency in durations.
-            let tolerance = 4.0 * error + if expected > 1.0 { expected * 0.03 + 3_000.0 } else { 0.002 };
-            let is_correlated = line.name.contains("z1");
-            assert_eq!(
-                (mean - expected).abs() > tolerance,
-                is_correlated,
-                "{}: {mean}, not {expected} ± {tolerance}",
-                line.name
-            );
-        }
+fn availability_matches_formula_unless_failures_correlate() {
+    for line in all_series(&LAB, "incident-availability", &[]) {
+        let ((mean, error), expected) = (mean_and_error(&trial_values(&line, 24)), reference_value(&line));
+        let tolerance = 4.0 * error + 0.002;
+        let is_correlated = line.name.contains("z1");
+        assert_eq!(
+            (mean - expected).abs() > tolerance,
+            is_correlated,
+            "{}: {mean}, not {expected} ± {tolerance}",
+            line.name
+        );
     }
 }
 

@@ -14,11 +14,3 @@ fn youngs_interval_minimizes_waste() {
     }
     assert!(means[2] < means[0] && means[2] < means[4], "{means:?}");
 }
-
-#[test]
-fn response_latency_matches_formula() {
-    for series in all_series(&LAB, "recovery-answer", &[]) {
-        let (mean, expected) = (trial_mean(&series, 300), reference_value(&series));
-        assert!((mean - expected).abs() < 0.05 * expected + 10.0, "{}: {mean} {expected}", series.name);
-    }
-}

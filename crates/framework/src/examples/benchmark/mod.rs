@@ -94,6 +94,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     renamed_fields: &[],
     tools: &[],
     experiments: &[],
+    retired_experiments: &[],
     products: &[],
     scope: None,
     claims: &[],
