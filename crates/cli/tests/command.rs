@@ -89,12 +89,19 @@ fn lists_labs_as_text_and_json() {
 }
 
 #[test]
-fn unknown_engine_is_rejected() {
+fn unknown_or_missing_engine_is_rejected() {
     let run = |engine: &str| {
         command(&["labs"]).env("FAULTSCOPE_ENGINE", engine).output().expect("the command runs")
     };
-    for engine in ["", "wasmi", "wasmtime"] {
+    for engine in ["", "wasmi"] {
         assert_eq!(run(engine).status.code(), Some(0), "{engine}");
+    }
+    let output = run("wasmtime");
+    if cfg!(feature = "wasmtime") {
+        assert_eq!(output.status.code(), Some(0), "{output:?}");
+    } else {
+        assert_eq!(output.status.code(), Some(2), "{output:?}");
+        assert!(utf8(&output.stderr).contains("install with `--features wasmtime`"), "{output:?}");
     }
     let output = run("wasmtim");
     let error = utf8(&output.stderr);

@@ -25,13 +25,17 @@ impl Choice {
     /// If it is unset or empty, the choice is automatic.
     ///
     /// # Errors
-    /// Returns a message for the user if the variable has another value.
+    /// Returns a message for the user if the variable has another value, or names an engine that this build lacks.
     pub fn from_environment() -> Result<Self, String> {
         let value = std::env::var_os("FAULTSCOPE_ENGINE").unwrap_or_default();
         match value.to_str() {
             Some("") => Ok(Self::Automatic),
             Some("wasmi") => Ok(Self::Wasmi),
-            Some("wasmtime") => Ok(Self::Wasmtime),
+            Some("wasmtime") if cfg!(feature = "wasmtime") => Ok(Self::Wasmtime),
+            Some("wasmtime") => Err(
+                "FAULTSCOPE_ENGINE is wasmtime, which this build lacks: install with `--features wasmtime`, or unset the variable"
+                    .to_owned(),
+            ),
             _ => Err(format!(
                 "unknown engine {value:?} in the environment variable FAULTSCOPE_ENGINE: set it to wasmi or wasmtime, or unset it"
             )),
