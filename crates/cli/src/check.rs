@@ -168,6 +168,7 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
     let bar = progress::bar(args.seeds().end - args.seeds().start, "checking");
     let add_trial = |mut totals: CheckSummary, seed| {
         let trial = trial(seed);
+        let variant = trial.variant;
         if args.swarm {
             totals.add_swarm(trial.evaluate_swarm()?);
         } else if args.nemesis.no_heal {
@@ -178,6 +179,7 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
             totals.add(&trial, result, &[]);
         }
         bar.inc(1);
+        program::engine_advice::give_if_slow(variant, &bar);
         Ok(totals)
     };
     let partial = args.seeds().into_par_iter().try_fold(CheckSummary::default, add_trial);

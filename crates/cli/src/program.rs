@@ -1,5 +1,6 @@
 //! Checks and grades a user's program, one fault level at a time.
 
+pub(crate) mod engine_advice;
 pub(crate) mod file;
 
 use std::fs;
@@ -51,6 +52,7 @@ impl LevelReport {
         });
         for run in batches {
             bar.inc(1);
+            engine_advice::give_if_slow(session.variant(), &bar);
             report.totals.add(&run);
             for remark in run.remarks {
                 if report.remarks.iter().all(|known| known.property_id() != remark.property_id()) {
@@ -243,6 +245,7 @@ pub(crate) fn measure(
     let bar = progress::bar(100, "efficiency");
     while !measurement.advance(PROGRESS_STEPS) {
         bar.set_position(measurement.percent());
+        engine_advice::give_if_slow(session.variant(), &bar);
     }
     bar.finish_and_clear();
     let report = measurement.report();
