@@ -55,7 +55,7 @@ pub(crate) enum Command {
     Grade(GradeArgs),
     /// Benchmark throughput, seek latency and the cost of long runs.
     Bench(BenchArgs),
-    /// Reproduce a paper's figure or a formula over many runs.
+    /// Compare many runs with a published figure, a formula or a measured product.
     Experiment(ExperimentArgs),
     /// Write the JavaScript interpreter that the web app loads.
     #[command(hide = true)]
@@ -96,7 +96,7 @@ pub(crate) enum Command {
 
 #[derive(Debug, Args)]
 pub(crate) struct LabsArgs {
-    /// Show only this lab, including its settings.
+    /// Show only this lab, including its settings and commands.
     pub(crate) lab: Option<String>,
     /// Output JSON.
     #[arg(long)]

@@ -1,5 +1,7 @@
 //! `faultscope labs`: lists the lab catalogue.
 
+mod details;
+
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};
@@ -27,7 +29,7 @@ pub(crate) fn execute(args: &LabsArgs, out: &mut dyn Write) -> Result<CliOutcome
     Ok(if labs.is_empty() { CliOutcome::Failed } else { CliOutcome::Passed })
 }
 
-fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Result<()> {
+fn write_lab(lab: &Lab, with_details: bool, out: &mut dyn Write) -> std::io::Result<()> {
     let en = |text: LocalizedText| text.get(Lang::En);
     writeln!(out, "{}: {}", lab.id, en(lab.title))?;
     writeln!(out, "  {}", en(lab.sentence))?;
@@ -39,10 +41,6 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
             Correctness::Naive { flaw, .. } => ("naive", en(flaw)),
         };
         writeln!(out, "  {} ({label}): {description}", info.id)?;
-        for setting in variant.settings().iter().filter(|_| with_settings) {
-            let (value, expected) = (setting.default_value(), setting.expected(Lang::En));
-            writeln!(out, "    --set {}={value}  ({expected})  {}", setting.key, en(setting.title))?;
-        }
     }
     for lesson in lab.lessons {
         let path = if lesson.is_core { "core" } else { "further" };
@@ -56,6 +54,13 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
     }
     for tool in lab.tools {
         writeln!(out, "  tool {}: {}", tool.name, en(tool.about))?;
+        if with_details {
+            writeln!(out, "      faultscope tool {} {}", tool.name, tool.synopsis())?;
+        }
+    }
+    if with_details {
+        details::write_settings(lab, out)?;
+        details::write_commands(lab, out)?;
     }
     writeln!(out)
 }
