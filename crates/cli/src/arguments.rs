@@ -48,12 +48,14 @@ pub(crate) enum Command {
     #[command(alias = "story")]
     Lesson(LessonArgs),
     /// Check a lab's narrator file and its challenges, and print its sentences.
+    #[command(hide = true)]
     Narrator(NarratorArgs),
     /// Generate practice questions as text, a worksheet or Moodle XML.
     Quiz(QuizArgs),
     /// Grade an assignment's hand-ins, or submitted runs or programs.
     Grade(GradeArgs),
     /// Benchmark throughput, seek latency and the cost of long runs.
+    #[command(hide = true)]
     Bench(BenchArgs),
     /// Compare many runs with a published figure, a formula or a measured product.
     Experiment(ExperimentArgs),
@@ -89,9 +91,19 @@ pub(crate) enum Command {
         /// The lab's id.
         lab: String,
     },
-    /// Run a lab-specific tool.
+    /// Run one of the labs' tools on your own input.
+    #[command(subcommand, subcommand_value_name = "TOOL", arg_required_else_help = false)]
+    Tool(ToolCall),
+    /// A tool that is named without `tool`, as in earlier versions, or an unknown command.
     #[command(external_subcommand)]
-    Tool(Vec<String>),
+    Other(Vec<String>),
+}
+
+/// A tool's name and arguments, which the tool parses itself.
+#[derive(Debug, Subcommand)]
+pub(crate) enum ToolCall {
+    #[command(external_subcommand)]
+    Words(Vec<String>),
 }
 
 #[derive(Debug, Args)]

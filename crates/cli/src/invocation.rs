@@ -3,11 +3,10 @@
 use std::env;
 
 use clap::{CommandFactory, FromArgMatches};
-use faultscope_catalogue::all_labs;
 
 use crate::arguments::{Command, CommandLine};
 use crate::prelude::*;
-use crate::{suggestions, unused_options};
+use crate::{suggestions, tools, unused_options};
 
 /// The result of parsing the command line.
 pub(crate) enum Invocation {
@@ -24,10 +23,12 @@ pub(crate) fn parse() -> Result<Invocation, CliError> {
     if args.first().is_some_and(|arg| arg == "help") {
         // By convention, `help run` means `run --help`.
         args.remove(0);
-        args.truncate(1);
+        args.truncate(if args.first().is_some_and(|arg| arg == "tool") { 2 } else { 1 });
         args.push("--help".to_owned());
     }
-    let program = CommandLine::command().arg_required_else_help(false).after_help(tools_help());
+    let program = CommandLine::command()
+        .arg_required_else_help(false)
+        .mut_subcommand("tool", |tool| tool.after_help(tools::help()));
     let parsed = suggestions::parse(&program, &args)
         .and_then(|matches| CommandLine::from_arg_matches(&matches).map(|line| (line.command, matches)));
     match parsed {
@@ -39,17 +40,4 @@ pub(crate) fn parse() -> Result<Invocation, CliError> {
         Err(error) if !error.use_stderr() => Ok(Invocation::Print(error.render().to_string())),
         Err(error) => Err(CliError::Input(suggestions::explain(&error, &program, &args))),
     }
-}
-
-/// Returns the names of the built-in subcommands.
-pub(crate) fn subcommands() -> Vec<String> {
-    CommandLine::command().get_subcommands().map(|command| command.get_name().to_owned()).collect()
-}
-
-fn tools_help() -> String {
-    let tools = all_labs().flat_map(|lab| lab.tools);
-    let lines =
-        tools.map(|tool| format!("  {} {}\n      {}\n", tool.name, tool.usage, tool.about.get(Lang::En)));
-    let lines: String = lines.collect();
-    if lines.is_empty() { lines } else { format!("Lab tools:\n{lines}") }
 }

@@ -113,7 +113,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     let tools: Vec<Value> = lab
         .tools
         .iter()
-        .map(|tool| json!({"name": tool.name, "form": tool.usage, "about": localized_json(tool.about)}))
+        .map(|tool| json!({"name": tool.name, "form": tool.synopsis(), "about": localized_json(tool.about)}))
         .collect();
     let properties: Vec<Value> = lab
         .properties

@@ -47,7 +47,7 @@ mod why;
 use std::io::{self, BufWriter, Write};
 use std::process::ExitCode;
 
-use arguments::{Command, LessonFormat, RunFormat};
+use arguments::{Command, LessonFormat, RunFormat, ToolCall};
 use error::{CliError, CliOutcome};
 use invocation::Invocation;
 
@@ -112,6 +112,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Interpreter { file } => program::write_interpreter(file),
         Command::FirstFrames { lab, featured } => first_frames::execute(lab, featured, out),
         Command::Chapter { lab } => chapter::execute(lab, out),
-        Command::Tool(args) => tools::run(args, out),
+        Command::Tool(ToolCall::Words(words)) => tools::execute(words, out),
+        Command::Other(words) => tools::execute_alias(words, out),
     }
 }

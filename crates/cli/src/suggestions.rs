@@ -8,6 +8,7 @@ use clap::{ArgMatches, Command, ValueEnum};
 use faultscope_catalogue::LABS;
 use faultscope_catalogue::experiment;
 use faultscope_lab::Lab;
+use faultscope_lab::cli_tool::one_line;
 use faultscope_lab::i18n::closest_match;
 use faultscope_lab::schema::Setting;
 use faultscope_lab::units::parse_duration_us;
@@ -26,7 +27,7 @@ const SYNONYMS: [(&str, &[&str]); 6] = [
 
 /// Describes a parse error and suggests a correction. `args` excludes the program name.
 pub(crate) fn explain(error: &clap::Error, program: &Command, args: &[String]) -> String {
-    let message = one_line(&error.render().to_string());
+    let message = one_line(error);
     let name = args.first().map_or("", String::as_str);
     if let Some((arg, mut suggestion)) = correct_unknown_arg(error, program, args) {
         // Keep correcting, so that the suggestion does not contain the next mistake.
@@ -52,6 +53,9 @@ pub(crate) fn explain(error: &clap::Error, program: &Command, args: &[String]) -
         ErrorKind::MissingRequiredArgument => {
             format!("{message}; try {} or see `faultscope {name} --help`", format_invocation(&example(name)))
         }
+        ErrorKind::MissingSubcommand if name == "tool" => {
+            "missing tool name; see `faultscope tool --help`".to_owned()
+        }
         ErrorKind::MissingSubcommand => {
             let example = format_invocation(&example("run"));
             format!("missing subcommand; try {example} or see `faultscope --help`")
@@ -63,19 +67,6 @@ pub(crate) fn explain(error: &clap::Error, program: &Command, args: &[String]) -
 /// Parses arguments that exclude the program name.
 pub(crate) fn parse(program: &Command, args: &[String]) -> Result<ArgMatches, clap::Error> {
     program.clone().try_get_matches_from(iter::once(&"faultscope".to_owned()).chain(args))
-}
-
-/// Reduces a clap error to one line, without the usage text.
-fn one_line(text: &str) -> String {
-    let is_trailer = |line: &&str| line.starts_with("Usage:") || line.starts_with("For more information");
-    let lines: Vec<&str> = text
-        .lines()
-        .map(str::trim)
-        .take_while(|line| !is_trailer(line))
-        .filter(|line| !line.is_empty())
-        .collect();
-    let line = lines.join(" ");
-    line.strip_prefix("error: ").unwrap_or(&line).to_owned()
 }
 
 /// Returns the first unrecognised argument and, if possible, a corrected argument list.

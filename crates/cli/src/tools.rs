@@ -1,39 +1,62 @@
-//! Dispatches to lab-specific tools, and does their I/O.
+//! `faultscope tool`: dispatches to the labs' tools, and does their I/O.
 
 use std::io::ErrorKind;
 use std::process::Command;
 
+use clap::CommandFactory;
 use faultscope_catalogue::all_labs;
-use faultscope_lab::cli_tool;
-use faultscope_lab::cli_tool::{Host, ToolError};
+use faultscope_lab::cli_tool::{Host, Tool, ToolError, unknown_name_message};
 use walkdir::WalkDir;
 
+use crate::arguments::CommandLine;
 use crate::input::read_file;
-use crate::invocation::subcommands;
 use crate::prelude::*;
 use crate::suggestions;
 
-/// Runs the tool named by the first argument, passing it the rest.
-pub(crate) fn run(argv: &[String], out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let Some((name, arguments)) = argv.split_first() else {
+fn tools() -> impl Iterator<Item = &'static Tool> {
+    all_labs().flat_map(|lab| lab.tools)
+}
+
+/// Returns the list of tools for `faultscope tool --help`.
+pub(crate) fn help() -> String {
+    let width = tools().map(|tool| tool.name.len()).max().unwrap_or(0);
+    let line = |tool: &Tool| format!("  {:width$}  {}\n", tool.name, tool.about.get(Lang::En));
+    format!(
+        "Tools:\n{}\n`faultscope tool TOOL --help` lists a tool's options.",
+        String::from_iter(tools().map(line))
+    )
+}
+
+/// Runs the tool that the first word names, passing it the rest.
+pub(crate) fn execute(words: &[String], out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    run(words, out, |name| unknown_name_message("tool", name, &Vec::from_iter(tools().map(|tool| tool.name))))
+}
+
+/// Like [`execute`], for words that do not follow `tool`. The first may therefore be a mistyped command.
+pub(crate) fn execute_alias(words: &[String], out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    run(words, out, |name| {
+        if let Some(suggestion) = suggestions::suggest_command(name) {
+            return format!("unknown command “{name}”; {suggestion}");
+        }
+        let program = CommandLine::command();
+        let commands = program.get_subcommands().map(clap::Command::get_name);
+        let known: Vec<&str> = commands.chain(tools().map(|tool| tool.name)).collect();
+        unknown_name_message("command", name, &known)
+    })
+}
+
+/// Runs a tool. `describe_unknown` words the error if no tool has the name.
+fn run(
+    words: &[String],
+    out: &mut dyn Write,
+    describe_unknown: fn(&str) -> String,
+) -> Result<CliOutcome, CliError> {
+    let Some((name, arguments)) = words.split_first() else {
         return Err(CliError::Input("missing subcommand; see `faultscope --help`".to_owned()));
     };
-    let mut tools = all_labs().flat_map(|lab| lab.tools);
-    let Some(found) = tools.clone().find(|tool| tool.name == name) else {
-        if let Some(suggestion) = suggestions::suggest_command(name) {
-            return Err(CliError::Input(format!("unknown command “{name}”; {suggestion}")));
-        }
-        let mut known = subcommands();
-        known.extend(tools.by_ref().map(|tool| tool.name.to_owned()));
-        let known: Vec<&str> = known.iter().map(String::as_str).collect();
-        return Err(CliError::Input(cli_tool::unknown_name_message("command", name, &known)));
-    };
-    if arguments.iter().any(|arg| arg == "--help" || arg == "-h") {
-        let description = found.about.get(Lang::En);
-        writeln!(out, "{description}\n\nUsage: faultscope {} {}", found.name, found.usage)?;
-        return Ok(CliOutcome::Passed);
-    }
-    match (found.run)(arguments, &mut System, out) {
+    let tool =
+        tools().find(|tool| tool.name == name).ok_or_else(|| CliError::Input(describe_unknown(name)))?;
+    match tool.run(arguments, &mut System, out) {
         Ok(()) => Ok(CliOutcome::Passed),
         Err(ToolError::Input(line)) => Err(CliError::Input(format!("{name}: {line}"))),
         Err(ToolError::Output(error)) => Err(CliError::Output(error)),

@@ -48,6 +48,7 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
         | Command::FirstFrames { .. }
         | Command::Interpreter { .. }
         | Command::Labs(_)
+        | Command::Other(_)
         | Command::Search(_)
         | Command::Tool(_)
         | Command::Why(_) => Vec::new(),

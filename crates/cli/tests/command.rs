@@ -965,11 +965,35 @@ fn help_and_version_succeed() {
     for subcommand in ["labs", "run", "check", "explore", "why", "lesson"] {
         assert!(stdout_of(&[subcommand, "--help"]).contains("Usage:"));
     }
-    for tool in labs().iter().flat_map(|lab| lab["tools"].as_array().expect("tools")) {
-        assert!(stdout_of(&["--help"]).contains(as_str(&tool["name"])));
-        assert!(stdout_of(&[as_str(&tool["name"]), "--help"]).contains("Usage:"));
-        assert_rejected(&[as_str(&tool["name"]), "--no-such-flag"], &["--no-such-flag"]);
+}
+
+#[test]
+fn help_omits_tools_and_the_commands_for_contributors() {
+    let help = stdout_of(&["--help"]);
+    let is_listed = |name: &str| help.contains(&format!("\n  {name} "));
+    assert!(is_listed("tool"), "{help}");
+    for name in ["narrator", "bench", "ring"] {
+        assert!(!is_listed(name), "{help}");
+        assert!(stdout_of(&[name, "--help"]).contains("Usage:"));
     }
+}
+
+#[test]
+fn tools_also_answer_to_their_old_names() {
+    let list = stdout_of(&["tool", "--help"]);
+    for name in ["build-raft", "cache-orders", "commit-costs", "mapreduce", "ring", "schedule"] {
+        assert!(list.contains(&format!("\n  {name} ")), "{list}");
+        let help = stdout_of(&["tool", name, "--help"]);
+        assert!(help.contains(&format!("Usage: faultscope tool {name} ")), "{help}");
+        assert_eq!(stdout_of(&[name, "--help"]), help);
+        assert_eq!(stdout_of(&["help", "tool", name]), help);
+        assert_rejected(&["tool", name, "--no-such-flag"], &["--no-such-flag"]);
+        assert_rejected(&[name, "--no-such-flag"], &["--no-such-flag"]);
+    }
+    let costs = ["tool", "commit-costs", "--participants", "3"];
+    assert_eq!(stdout_of(&costs), stdout_of(&costs[1..]));
+    assert_rejected(&["tool"], &["missing tool name"]);
+    assert_rejected(&["tool", "rng"], &["unknown tool “rng”; did you mean “ring”?"]);
 }
 
 #[test]

@@ -111,10 +111,11 @@ fn relative_links_resolve() {
 #[test]
 fn reference_covers_every_subcommand() {
     let reference = fs::read_to_string(root().join("docs/reference/cli.md")).unwrap();
-    let help = String::from_utf8(faultscope(&["--help"], root()).stdout).unwrap();
+    let help = |args: &[&str]| String::from_utf8(faultscope(args, root()).stdout).unwrap();
+    let help = help(&["--help"]) + &help(&["tool", "--help"]);
     let lines = help.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
     let names: Vec<&str> = lines.filter(|name| name.starts_with(char::is_alphabetic)).collect();
-    assert!(names.contains(&"run"), "{help}");
+    assert!(names.contains(&"run") && names.contains(&"ring"), "{help}");
     for name in names {
         assert!(reference.contains(&format!("| `{name}` |")), "docs/reference/cli.md lacks `{name}`");
     }

@@ -462,7 +462,7 @@ pub fn tool_output(
     let [tool] = lab.tools else { panic!("{} should have one tool", lab.id) };
     let args: Vec<String> = args.iter().map(|&word| word.to_owned()).collect();
     let mut out = Vec::new();
-    match (tool.run)(&args, &mut Files(read), &mut out) {
+    match tool.run(&args, &mut Files(read), &mut out) {
         Ok(()) => Ok(String::from_utf8(out).expect("the output should be text")),
         Err(ToolError::Input(reason)) => Err(reason),
         Err(ToolError::Output(error)) => panic!("{error}"),

@@ -62,7 +62,8 @@ pub(crate) fn names_retired_experiment(lab: &Lab, params: &[String]) -> bool {
 
 fn experiment_position(params: &[String]) -> Option<u8> {
     let mut suffixes = params.iter().filter_map(|name| name.strip_prefix(EXPERIMENTS));
-    suffixes.find_map(|suffix| if suffix.is_empty() { Some(0) } else { suffix.strip_prefix('_')?.parse().ok() })
+    suffixes
+        .find_map(|suffix| if suffix.is_empty() { Some(0) } else { suffix.strip_prefix('_')?.parse().ok() })
 }
 
 #[cfg(test)]

@@ -2,13 +2,19 @@
 //!
 //! Four variants keep the cache fresh under their assumptions. The other five fail if a reader is merely slow.
 
+#![cfg_attr(
+    target_family = "wasm",
+    allow(dead_code, reason = "the page lacks the tool, which uses some items")
+)]
+
 mod assumptions;
-mod experiments;
 mod model;
 mod properties;
 mod query;
 mod skills;
 mod strings;
+#[cfg(not(target_family = "wasm"))]
+mod tool;
 mod view;
 
 use faultscope_lab::prelude::*;
@@ -27,7 +33,8 @@ type Step<'a> = TypedStep<'a, CacheAside>;
 /// The cache lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[experiments::TOOL] },
+    #[cfg(not(target_family = "wasm"))]
+    tools: &[tool::TOOL],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "cache:write-delete;r1;s1;automatic=off;@10000do.c1.next;@20000do.c1.next;@30000do.c2.next;\
         @40000do.c2.next;@50000do.c1.next",

@@ -4,6 +4,11 @@
 //! Every variant, from two-phase commit to Paxos Commit, runs [`faultscope_protocol::commit`]; each naive
 //! variant disables one rule, except one-phase commit and rollback on error.
 
+#![cfg_attr(
+    target_family = "wasm",
+    allow(dead_code, reason = "the page lacks the tool, which uses some items")
+)]
+
 mod assumptions;
 mod experiments;
 mod model;
@@ -12,13 +17,14 @@ mod query;
 mod search;
 mod skills;
 mod strings;
+#[cfg(not(target_family = "wasm"))]
+mod tool;
 mod view;
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Rule, Variant as Protocol};
 
 use self::assumptions::{ASSUMPTIONS, SYNCHRONOUS_ASSUMPTIONS};
-use self::experiments::costs;
 use self::model::CommitModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -33,8 +39,8 @@ const PARTICIPANTS_MAX: u64 = 8;
 /// The atomic commit lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    // Keep the command-line tool out of the WebAssembly build.
-    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[costs::TOOL] },
+    #[cfg(not(target_family = "wasm"))]
+    tools: &[tool::TOOL],
     experiments: &[&experiments::COMMIT_COSTS],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "commit:2pc;r1;s2;participants=3;clients=1;transfers=0;accounts=1;@10000do.c1.transfer.20.n2.n3.n4;\

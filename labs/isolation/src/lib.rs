@@ -3,14 +3,20 @@
 //! A weak level is a correct variant that claims less. A naive variant disables a rule, or claims more than its
 //! level guarantees.
 
+#![cfg_attr(
+    target_family = "wasm",
+    allow(dead_code, reason = "the page lacks the tool, which uses some items")
+)]
+
 mod assumptions;
-mod experiments;
 mod model;
 mod percolator;
 mod properties;
 mod query;
 mod skills;
 mod strings;
+#[cfg(not(target_family = "wasm"))]
+mod tool;
 mod view;
 
 pub use faultscope_history::isolation as checker;
@@ -32,7 +38,8 @@ type Step<'a> = TypedStep<'a, Isolation>;
 /// The isolation lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[experiments::TOOL] },
+    #[cfg(not(target_family = "wasm"))]
+    tools: &[tool::TOOL],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "isolation:repeatable-read;r1;s1;automatic=off;@10000do.c1.next;@15000do.c2.next;\
         @30000do.c1.next;@35000do.c2.next;@50000do.c1.next;@55000do.c2.next",

@@ -1,11 +1,12 @@
 //! Typed reads of the nodes' state, and the ids under which the checker knows transactions.
 
+use faultscope_lab::prelude::{Lang, fill};
 use faultscope_lab::schema::Settings;
 use faultscope_protocol::isolation::{
     DATABASE, Engine, Isolation, Scenario, Schedule, ScheduleError, Session, TxnId, Version,
 };
 
-use super::strings::setting;
+use super::strings::{self, setting};
 use super::{Node, World};
 
 /// Returns the database's engine, or `None` while it is down.
@@ -47,6 +48,12 @@ pub(super) const fn txn_id(id: u64) -> TxnId {
 pub(super) fn schedule_error(settings: &Settings) -> Option<ScheduleError> {
     let text = settings.read(setting::SCHEDULE);
     text.parse::<Schedule>().err().filter(|_| !text.is_empty())
+}
+
+/// Describes where a schedule is malformed, and what was expected there.
+pub(super) fn describe_error(error: &ScheduleError, lang: Lang) -> String {
+    let expected = strings::expected(&error.expected, lang);
+    fill!(strings::MALFORMED, lang, position = error.position, expected)
 }
 
 /// Returns the writer of `version` if reading it is a dirty read for `reader`.

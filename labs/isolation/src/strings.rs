@@ -1,7 +1,8 @@
 //! Localised strings generated from `isolation.i18n`, and their formatting helpers.
 
 use faultscope_protocol::isolation::{
-    AbortReason, Command, DeadlockPolicy, Message, Note, Params, Reply, Response, Scenario, TxnId, Version,
+    AbortReason, Command, DeadlockPolicy, Expected, Key, Message, Note, Params, Reply, Response, Scenario,
+    Schedule, TxnId, Version,
 };
 
 use super::checker::Anomaly;

@@ -3,6 +3,11 @@
 //! All variants run [`faultscope_protocol::mapreduce`]. They differ in where the output goes and which rule
 //! is disabled.
 
+#![cfg_attr(
+    target_family = "wasm",
+    allow(dead_code, reason = "the page lacks the tool, which uses some items")
+)]
+
 mod assumptions;
 mod experiments;
 mod model;
@@ -10,13 +15,14 @@ mod properties;
 mod query;
 mod skills;
 mod strings;
+#[cfg(not(target_family = "wasm"))]
+mod tool;
 mod view;
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{MapReduce, OutputDestination, Rule};
 
 use self::assumptions::ASSUMPTIONS;
-use self::experiments::cli_tool;
 use self::model::MapReduceModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -28,8 +34,8 @@ type Step<'a> = TypedStep<'a, MapReduce>;
 /// The `MapReduce` lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    // Keep the CLI tool out of the web build.
-    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[cli_tool::TOOL] },
+    #[cfg(not(target_family = "wasm"))]
+    tools: &[tool::TOOL],
     experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER, &experiments::FAILURES],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),

@@ -3,7 +3,7 @@
 //! Each variant is a challenge, with a workload, properties, and a starter and a solution in `programs`.
 //! The messages follow Maelstrom's protocol (`doc/workloads.md` in jepsen-io/maelstrom),
 //! except for leader election, which Maelstrom does not have. In the Raft challenge, servers also report their roles and
-//! entries, and `experiments` adapts a Go library to it.
+//! entries, and `tool` adapts a Go library to it.
 //!
 //! The program travels in the link as a setting. A compiled program, or the setting `conventions`, selects the task's
 //! `MaelstromTest`, which has other defaults, weaker properties and a finite workload. A `WorkloadGate` holds back its
@@ -11,16 +11,22 @@
 //!
 //! The playground is not in `LABS`, which lists the labs that the course and the conformance tests cover in full.
 
+#![cfg_attr(
+    target_family = "wasm",
+    allow(dead_code, reason = "the page lacks the tool, which uses some items")
+)]
+
 mod assumptions;
-mod experiments;
 mod model;
 mod properties;
 mod protocol;
 mod search;
 mod strings;
+#[cfg(not(target_family = "wasm"))]
+mod tool;
 mod view;
 
-use faultscope_lab::coding_task::CodingTask;
+use faultscope_lab::coding_task::{Builder, CodingTask};
 use faultscope_lab::prelude::*;
 use faultscope_lab::{VariantInfo, VariantTraits};
 
@@ -41,9 +47,23 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     preview_spec: "playground:broadcast;r1;s1;code=solution;t60",
     opening: "playground:echo;r1;s1",
-    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[experiments::TOOL] },
+    #[cfg(not(target_family = "wasm"))]
+    tools: &[tool::TOOL],
     ..strings::LAB
 };
+
+const BUILDER: Builder = Builder {
+    title: strings::BUILDER_TITLE,
+    description: strings::BUILDER_DESCRIPTION,
+    file_name: "build-raft.go",
+    tool_command: "faultscope tool build-raft LAB_FOLDER",
+    command: "go run build-raft.go LAB_FOLDER",
+};
+
+/// Returns the builder of a challenge's compiled programs, if it has one.
+const fn builder(challenge: Challenge) -> Option<&'static Builder> {
+    if matches!(challenge, Challenge::Raft) { Some(&BUILDER) } else { None }
+}
 
 const TRAITS: VariantTraits = VariantTraits {
     has_editor: true,
@@ -77,7 +97,7 @@ macro_rules! challenge {
                 probe: |probe, settings| search::probe(Challenge::$challenge, probe, settings),
                 search: search::space(Challenge::$challenge),
                 requires_crashes: search::requires_crashes,
-                builder: experiments::builder(Challenge::$challenge),
+                builder: builder(Challenge::$challenge),
                 maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
                 efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
             },

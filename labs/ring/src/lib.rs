@@ -1,5 +1,10 @@
 //! The hash ring lab: key placement, and key migration when nodes join or leave.
 
+#![cfg_attr(
+    target_family = "wasm",
+    allow(dead_code, reason = "the page lacks the tool, which uses some items")
+)]
+
 mod assumptions;
 mod experiments;
 mod model;
@@ -8,6 +13,8 @@ mod query;
 mod range;
 mod skills;
 mod strings;
+#[cfg(not(target_family = "wasm"))]
+mod tool;
 mod view;
 
 use faultscope_lab::prelude::*;
@@ -15,7 +22,6 @@ use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Ring, Rule};
 
 use self::assumptions::ASSUMPTIONS;
-use self::experiments::cli_tool;
 use self::model::RingModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -31,8 +37,8 @@ const COORDINATOR: u8 = 1;
 /// The hash ring lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    // Keep the CLI tool out of the web build.
-    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[cli_tool::TOOL] },
+    #[cfg(not(target_family = "wasm"))]
+    tools: &[tool::TOOL],
     experiments: &[
         &experiments::BALANCE,
         &experiments::MOVEMENT,

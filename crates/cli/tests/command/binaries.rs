@@ -26,9 +26,12 @@ fn building_a_raft_lab_names_what_is_missing() {
         std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("lab-{}", std::process::id()));
     std::fs::create_dir_all(folder.join("src/raft")).unwrap();
     let path = folder.to_str().unwrap();
-    assert_rejected(&["build-raft"], &["DIR is missing"]);
+    assert_rejected(&["build-raft"], &["not provided: <DIR>"]);
     assert_rejected(&["build-raft", "--output", "raft.wasm", path], &[path, "no raft.go"]);
-    assert_rejected(&["build-raft", path, "--outptu", "raft.wasm"], &["did you mean “--output”"]);
+    assert_rejected(
+        &["build-raft", path, "--outptu", "raft.wasm"],
+        &["a similar argument exists: '--output'"],
+    );
     std::fs::write(folder.join("src/raft/raft.go"), "package raft\n").unwrap();
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_faultscope"));
     let output = command.args(["build-raft", path]).env("PATH", path).output().unwrap();

@@ -53,7 +53,9 @@ fn default_in<'a>(entry: &Entry<'a>, variant_id: &str) -> (&'a str, &'a str) {
     let (key, default) = first_part(entry.line).split_once('=').expect("KEY=VALUE");
     let own_default = entry.details.iter().find_map(|line| {
         let (ids, differences) = line.strip_prefix("in ")?.split_once(": ")?;
-        first_part(differences).strip_prefix("default ").filter(|_| ids.split(", ").any(|id| id == variant_id))
+        first_part(differences)
+            .strip_prefix("default ")
+            .filter(|_| ids.split(", ").any(|id| id == variant_id))
     });
     (key, own_default.unwrap_or(default))
 }
@@ -68,7 +70,8 @@ fn every_setting_is_listed_once_with_each_variants_default() {
             let id = as_str(&variant["id"]);
             let applicable = settings.iter().filter(|entry| entry.applies_to(id));
             let listed: BTreeSet<_> = applicable.map(|entry| default_in(entry, id)).collect();
-            let actual = items(variant, "settings").iter().map(|it| (as_str(&it["key"]), as_str(&it["default"])));
+            let actual =
+                items(variant, "settings").iter().map(|it| (as_str(&it["key"]), as_str(&it["default"])));
             assert_eq!(listed, actual.collect(), "{}:{id}", lab["id"]);
         }
     }
@@ -99,7 +102,8 @@ fn every_command_is_listed_in_a_form_that_a_run_accepts() {
         let variant_ids = || items(&lab, "variants").iter().map(|variant| as_str(&variant["id"]));
         for (id, variant) in variant_ids().zip(items(&lab, "variants")) {
             let applicable = commands.iter().filter(|entry| entry.applies_to(id));
-            let listed: BTreeSet<_> = applicable.filter_map(|entry| entry.line.split(['.', ' ']).nth(1)).collect();
+            let listed: BTreeSet<_> =
+                applicable.filter_map(|entry| entry.line.split(['.', ' ']).nth(1)).collect();
             let actual = items(variant, "commands").iter().map(|command| as_str(&command["name"]));
             assert_eq!(listed, actual.collect(), "{}:{id}", lab["id"]);
         }

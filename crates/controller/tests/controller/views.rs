@@ -42,10 +42,13 @@ fn old_links_open_the_same_experiment_or_say_that_it_was_removed() {
     ] {
         let page = Page::open(link);
         let shown = match page.controller.layout().overlay {
-            Some(Overlay::Experiments(index)) => Some(page.session().lab().experiments[usize::from(index)].id),
+            Some(Overlay::Experiments(index)) => {
+                Some(page.session().lab().experiments[usize::from(index)].id)
+            }
             _ => None,
         };
-        let has_notice = page.controller.notice().is_some_and(|notice| notice.message().contains("has been removed"));
+        let has_notice =
+            page.controller.notice().is_some_and(|notice| notice.message().contains("has been removed"));
         assert_eq!((shown, has_notice), (expected, expected.is_none()), "{link}");
     }
 }

@@ -1,4 +1,4 @@
-//! The counts of `faultscope cache-orders`, and the results that real caches and databases gave.
+//! The counts of `faultscope tool cache-orders`, and the results that real caches and databases gave.
 
 use faultscope_conformance::testing::{play, session_at, state_of, tool_output, violated_invariants};
 use faultscope_core::NodeId;
@@ -90,10 +90,10 @@ fn prints_the_stale_orders_and_a_run_that_shows_one() {
 #[test]
 fn bad_input_gets_one_clear_error() {
     for (args, part) in [
-        ("", "--variant is missing; known: delete-write"),
-        ("--variant leas", "did you mean “lease”"),
-        ("--variant log --readers two", "--readers two: expected a whole number"),
-        ("--variant log --writers -1", "--writers -1: expected a whole number"),
+        ("", "not provided: --variant <ID>; see `faultscope tool cache-orders --help`"),
+        ("--variant leas", "a similar value exists: 'lease'"),
+        ("--variant log --readers two", "'two' for '--readers <N>': expected a whole number"),
+        ("--variant log --writers -1", "'-1' for '--writers <N>': expected a whole number"),
         ("--variant log --readers 0 --writers 0", "at least one reader or writer"),
         ("--variant write-delete --readers 3 --writers 2", "more than 1,000,000 orders"),
         ("--variant log --readers 99999999999", "more than 1,000,000 orders"),

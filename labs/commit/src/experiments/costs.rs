@@ -11,10 +11,8 @@
 //! critical path to the last participant's decision; write delays count forced writes on the critical path to
 //! COMMIT.
 
-use std::io::Write;
 use std::sync::Arc;
 
-use faultscope_lab::cli_tool::{Arguments, Host, Tool};
 use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, BeginRecipient, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params,
@@ -23,7 +21,6 @@ use faultscope_protocol::commit::{
 use faultscope_sim::{DiskConfig, LatencyDistribution, NetworkConfig, NodeSpec, SimConfig, SimState};
 use serde::Serialize;
 
-use crate::strings::COSTS;
 use crate::{Node, Step, World};
 
 /// Maximum number of participants that [`costs`] accepts.
@@ -33,25 +30,25 @@ pub(super) const FAULTS_MAX: u16 = 20;
 
 /// One measured cost and its predicted value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(super) struct CostLine {
+pub(crate) struct CostLine {
     /// The protocol's display name.
-    pub(super) protocol: &'static str,
+    pub(crate) protocol: &'static str,
     /// The cost model: `textbook`, `none co-located` or `co-located`.
-    pub(super) accounting: &'static str,
+    pub(crate) accounting: &'static str,
     /// The measured quantity, such as messages or stable writes.
-    pub(super) measure: &'static str,
+    pub(crate) measure: &'static str,
     /// The value measured in simulation.
-    pub(super) counted: u64,
+    pub(crate) counted: u64,
     /// The value the formula predicts.
-    pub(super) formula: u64,
+    pub(crate) formula: u64,
     /// The formula in terms of N and F.
     #[serde(rename = "formula_words")]
-    pub(super) formula_text: &'static str,
+    pub(crate) formula_text: &'static str,
 }
 
 /// An error returned by [`costs`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub(super) enum CostError {
+pub(crate) enum CostError {
     /// The number of participants is out of range.
     #[error("{0} participants: expected 2..{PARTICIPANTS_MAX}")]
     Participants(u64),
@@ -70,7 +67,7 @@ pub(super) enum CostError {
 ///
 /// # Errors
 /// Returns an error if N or F is out of range.
-pub(super) fn costs(participants: u64, faults: u64) -> Result<Vec<CostLine>, CostError> {
+pub(crate) fn costs(participants: u64, faults: u64) -> Result<Vec<CostLine>, CostError> {
     let n = u16::try_from(participants).ok().filter(|n| (2..=PARTICIPANTS_MAX).contains(n));
     let n = n.ok_or(CostError::Participants(participants))?;
     let f = u16::try_from(faults).ok().filter(|f| *f <= FAULTS_MAX).ok_or(CostError::Faults(faults))?;
@@ -350,26 +347,4 @@ fn parse_transfer(args: &[&str]) -> Result<Command, ParseCommandError> {
     let credits = (3..=n + 1).map(|number| part(number, 1));
     let parts = std::iter::once(part(2, -i64::from(n - 1))).chain(credits).collect();
     Ok(Command::Transfer { parts })
-}
-
-/// The `commit-costs` command-line tool.
-pub(crate) const TOOL: Tool =
-    Tool { name: "commit-costs", about: COSTS, usage: "--participants N [--faults F] [--json]", run };
-
-fn run(args: &[String], _: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
-    let arguments = Arguments::parse(args, &["--participants", "--faults"], &["--json"])?;
-    let number = |flag: &str, text: &str| {
-        text.parse().map_err(|_| ToolError::Input(format!("{flag} {text}: expected a number")))
-    };
-    let participants: u64 = number("--participants", arguments.required("--participants")?)?;
-    let faults: u64 = number("--faults", arguments.value("--faults").unwrap_or("1"))?;
-    let lines = costs(participants, faults).map_err(|error| ToolError::Input(error.to_string()))?;
-    if arguments.has("--json") {
-        return Ok(writeln!(out, "{}", serde_json::json!(lines))?);
-    }
-    for line in lines {
-        let CostLine { protocol, accounting, measure, counted, formula, formula_text } = line;
-        writeln!(out, "{protocol}\t{accounting}\t{measure}\t{counted}\t{formula_text} = {formula}")?;
-    }
-    Ok(())
 }

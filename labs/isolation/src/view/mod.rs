@@ -24,7 +24,7 @@ use self::verdict::Verdict;
 use super::model::IsolationModel;
 use super::properties::schedule;
 use super::strings::{self, setting, view as text};
-use super::{Node, World, experiments, query};
+use super::{Node, World, query};
 
 const TABLE_TAB: u32 = 1;
 const GRAPH_TAB: u32 = 2;
@@ -237,7 +237,7 @@ fn draw_schedule_help(diagram: &mut Diagram<'_>, mut rect: Rect) {
         let context: String =
             typed.chars().take(end).skip(end.saturating_sub(24)).chain(" ←".chars()).collect();
         widgets.text(rect.take_top(20.0), &context, TextStyle::mono(13.0), ColorToken::Ink);
-        let message = experiments::describe_error(&error, lang);
+        let message = query::describe_error(&error, lang);
         rect.take_top(widgets.paragraph(rect, &message, font::BODY.bold(), ColorToken::Danger) + 4.0);
     }
     widgets.paragraph(rect, text::SCHEDULE_HELP.get(lang), font::BODY, ColorToken::InkSoft);

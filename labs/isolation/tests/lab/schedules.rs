@@ -1,4 +1,4 @@
-//! Tests of `faultscope schedule`, including every schedule recorded on PostgreSQL and MySQL.
+//! Tests of `faultscope tool schedule`, including every schedule recorded on PostgreSQL and MySQL.
 
 use faultscope_conformance::testing::{session_at, tool_output, violated_invariants};
 use faultscope_protocol::isolation::{Schedule, Statement};
@@ -262,11 +262,12 @@ fn a_malformed_schedule_gets_its_position_and_what_was_expected() {
 #[test]
 fn invalid_options_are_rejected() {
     for (options, expected) in [
-        ("--format tsv", "--level is missing; known: repeatable-read"),
-        ("--level", "the schedule is missing"),
-        ("--level serialisable", "did you mean “serializable”"),
-        ("--level percolator", "unknown level"),
-        ("--level serializable --format xml", "unknown format"),
+        ("--format tsv", "not provided: --level <LEVEL>"),
+        ("--level", "'c1' for '--level <LEVEL>' [possible values: repeatable-read"),
+        ("--level two-phase-locking --deadlocks", "not provided: <SCHEDULE>"),
+        ("--level serialisable", "a similar value exists: 'serializable'"),
+        ("--level percolator", "invalid value 'percolator'"),
+        ("--level serializable --format xml", "[possible values: text, tsv]"),
         ("--level serializable --deadlocks detect", "two-phase-locking"),
         ("--level two-phase-locking --deadlocks never", "wound-wait"),
     ] {

@@ -1,7 +1,6 @@
 //! Experiments that check the known formulas for consistent hashing: load balance, lookup cost and key
 //! movement.
 
-pub(super) mod cli_tool;
 mod proxies;
 
 use faultscope_lab::prelude::*;

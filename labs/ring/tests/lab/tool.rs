@@ -378,16 +378,19 @@ fn invalid_lists_are_rejected_with_line_numbers() {
 fn errors_are_single_lines() {
     let files = [NODES, KEYS, ("empty", "\n"), ("twice", "a\nb\na")];
     for (args, part) in [
-        ("", "--algo is missing"),
-        ("--algo rng --nodes nodes --keys keys", "unknown algorithm “rng”; did you mean “ring”?"),
-        ("--algo ring --keys keys", "--nodes is missing"),
+        ("", "not provided: --algo <NAME>"),
+        ("--algo rng --nodes nodes --keys keys", "a similar value exists: 'ring'"),
+        ("--algo ring --keys keys", "not provided: --nodes <FILE>"),
         ("--algo ring --nodes gone --keys keys", "gone: not found"),
         ("--algo ring --nodes empty --keys keys", "empty: no node"),
         ("--algo ring --nodes twice --keys keys", "twice:3: duplicate node “a”"),
-        ("--algo ring --nodes nodes --keys keys --jsn", "unknown argument “--jsn”; did you mean “--json”?"),
-        ("--algo ring --nodes nodes --keys", "--keys needs a value"),
-        ("--algo ring --algo ring", "--algo was given more than once"),
-        ("--algo ring --virtual-nodes 0 --nodes nodes --keys keys", "--virtual-nodes 0: expected 1..4096"),
+        ("--algo ring --nodes nodes --keys keys --jsn", "a similar argument exists: '--json'"),
+        ("--algo ring --nodes nodes --keys", "a value is required for '--keys <FILE>'"),
+        ("--algo ring --algo ring", "'--algo <NAME>' cannot be used multiple times"),
+        (
+            "--algo ring --virtual-nodes 0 --nodes nodes --keys keys",
+            "'--virtual-nodes <N>': 0 is not in 1..=4096",
+        ),
         (
             "--algo ketama --virtual-nodes 3 --nodes nodes --keys keys",
             "--virtual-nodes has no effect with --algo ketama",

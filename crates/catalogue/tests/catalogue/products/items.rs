@@ -69,7 +69,7 @@ pub(super) fn of(lab: &Lab) -> Vec<Item> {
         }
     }
     for tool in lab.tools {
-        let text = all_languages([tool.about]) + tool.usage;
+        let text = all_languages([tool.about]) + &tool.help();
         items.push(Item::new(format!("tool {}", tool.name), "Command-line tool".to_owned(), &text));
     }
     for lesson in lab.lessons {

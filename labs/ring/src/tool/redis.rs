@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, SLOTS};
 
-use super::InputLine;
+use super::input::InputLine;
 
 /// The number of fields before the slots in a line of `CLUSTER NODES`.
 const FIXED_FIELDS: usize = 8;

@@ -1,98 +1,85 @@
-//! `faultscope schedule`: judges a schedule as written, plays it in the simulator as the page does, and checks the
-//! resulting history.
+//! `faultscope tool schedule`: judges a schedule as written, plays it in the simulator as the page does, and checks
+//! the resulting history.
 
 use std::io::{self, Write};
 
-use faultscope_lab::cli_tool::{Arguments, Host, Tool, unknown_name_message};
+use faultscope_lab::cli_tool::{Host, Tool, ToolArguments, one_of};
 use faultscope_lab::config_builder::build_config;
 use faultscope_lab::i18n::excerpt;
 use faultscope_lab::prelude::*;
 use faultscope_lab::schema::SettingValue;
 use faultscope_lab::text_setting;
 use faultscope_protocol::isolation::{
-    AbortReason, Key, Note, Operation, Response, Schedule, ScheduleError, Session, Statement, TxnId,
+    AbortReason, Key, Note, Operation, Response, Schedule, Session, Statement, TxnId,
 };
 
 use super::checker::{Edge, Finding, History, Scope, Status};
 use super::properties::schedule::{Completion, format_order, judge_as_written, record};
-use super::query::{checker_id, dirty_writer, engine, session, txn_id};
-use super::strings::{abort_reason, anomaly, setting};
+use super::query::{checker_id, describe_error, dirty_writer, engine, session, txn_id};
+use super::strings::{self, abort_reason, anomaly, setting};
 use super::{Step, VARIANTS, World};
 
-mod strings {
-    use faultscope_protocol::isolation::{Expected, Key, Schedule};
+pub(super) const TOOL: Tool = Tool::new::<Arguments>("schedule", strings::PLAYS_A_SCHEDULE);
 
-    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
-}
-
-pub(super) const TOOL: Tool = Tool {
-    name: "schedule",
-    about: strings::PLAYS_A_SCHEDULE,
-    usage: "[--level LEVEL] [--deadlocks detect|wait-die|wound-wait] [--format text|tsv] SCHEDULE",
-    run,
-};
-
-const OPTIONS: &[&str] = &["--level", "--deadlocks", "--format"];
 /// The simulated time allowed for each operation, which is far more than the default settings need.
 const OPERATION_US: u64 = 500_000;
 
-/// Describes where a schedule is malformed, and what was expected there.
-pub(super) fn describe_error(error: &ScheduleError, lang: Lang) -> String {
-    let expected = strings::expected(&error.expected, lang);
-    fill!(strings::MALFORMED, lang, position = error.position, expected)
+#[derive(clap::Args)]
+struct Arguments {
+    /// Also play the schedule at this isolation level.
+    #[arg(long, value_parser = one_of(levels(), |variant| variant.info().id))]
+    level: Option<&'static dyn Variant>,
+    /// How two-phase locking handles deadlocks: detect (the default), wait-die or wound-wait.
+    #[arg(long, value_name = "POLICY", requires = "level")]
+    deadlocks: Option<String>,
+    /// Output format (default: text).
+    #[arg(long, value_enum, requires = "level")]
+    format: Option<Format>,
+    /// Operations in order, such as 'r1(x) w2(x=11) c2 c1'. They may span several arguments.
+    #[arg(required = true)]
+    schedule: Vec<String>,
 }
 
-fn run(args: &[String], _: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
-    let (arguments, text) = parse_arguments(args)?;
-    let schedule: Schedule =
-        text.parse().map_err(|error| ToolError::Input(describe_error(&error, Lang::En)))?;
-    if OPTIONS.iter().all(|option| arguments.value(option).is_none()) {
-        return Ok(writeln!(
-            out,
-            "{}\nAdd --level LEVEL to see what a database does with it.",
-            as_written(&schedule)
-        )?);
-    }
-    let variant = find_level(arguments.value("--level"))?;
-    let text = text_setting::intern(schedule.to_string());
-    let mut spec = format!("isolation:{};r1;s1;schedule={}", variant.info().id, text_setting::encode(text));
-    let mut settings = Settings::defaults(&variant.settings());
-    settings.set(setting::SCHEDULE.key, SettingValue::FreeText(text));
-    if let Some(policy) = arguments.value("--deadlocks") {
-        settings.set(setting::DEADLOCKS.key, parse_policy(policy, &settings)?);
-        spec += &format!(";deadlocks={policy}");
-    }
-    let report = Report::simulate(variant, &settings, schedule);
-    match arguments.value("--format").unwrap_or("text") {
-        "text" => Ok(report.write_text(&spec, out)?),
-        "tsv" => Ok(writeln!(out, "{}\t{}", report.results.join(" "), report.rows.join(" "))?),
-        other => Err(ToolError::Input(unknown_name_message("format", other, &["text", "tsv"]))),
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum Format {
+    Text,
+    Tsv,
+}
+
+impl ToolArguments for Arguments {
+    fn run(self, _: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
+        let schedule: Schedule = self
+            .schedule
+            .join(" ")
+            .parse()
+            .map_err(|error| ToolError::Input(describe_error(&error, Lang::En)))?;
+        let Some(variant) = self.level else {
+            let verdict = as_written(&schedule);
+            return Ok(writeln!(out, "{verdict}\nAdd --level LEVEL to see what a database does with it.")?);
+        };
+        let text = text_setting::intern(schedule.to_string());
+        let mut spec =
+            format!("isolation:{};r1;s1;schedule={}", variant.info().id, text_setting::encode(text));
+        let mut settings = Settings::defaults(&variant.settings());
+        settings.set(setting::SCHEDULE.key, SettingValue::FreeText(text));
+        if let Some(policy) = &self.deadlocks {
+            settings.set(setting::DEADLOCKS.key, parse_policy(policy, &settings)?);
+            spec += &format!(";deadlocks={policy}");
+        }
+        let report = Report::simulate(variant, &settings, schedule);
+        match self.format.unwrap_or(Format::Text) {
+            Format::Text => Ok(report.write_text(&spec, out)?),
+            Format::Tsv => Ok(writeln!(out, "{}\t{}", report.results.join(" "), report.rows.join(" "))?),
+        }
     }
 }
 
-/// Separates the options from the schedule, which may span several arguments.
-fn parse_arguments(args: &[String]) -> Result<(Arguments, String), ToolError> {
-    let mut is_value = false;
-    let (options, words): (Vec<_>, Vec<_>) = args.iter().cloned().partition(|arg| {
-        std::mem::replace(&mut is_value, OPTIONS.contains(&arg.as_str())) || arg.starts_with('-')
-    });
-    let arguments = Arguments::parse(&options, OPTIONS, &[])?;
-    if words.is_empty() {
-        return Err(ToolError::Input("the schedule is missing; try 'r1(x) w2(x=11) c2 c1'".to_owned()));
-    }
-    Ok((arguments, words.join(" ")))
-}
-
-fn find_level(id: Option<&str>) -> Result<&'static dyn Variant, ToolError> {
+/// Returns the variants that can play a schedule.
+fn levels() -> impl Iterator<Item = &'static dyn Variant> {
     let has_schedule = |variant: &&dyn Variant| {
         variant.settings().iter().any(|offered| offered.key == setting::SCHEDULE.key)
     };
-    let mut levels = VARIANTS.iter().copied().filter(has_schedule);
-    let known: Vec<&str> = levels.clone().map(|variant| variant.info().id).collect();
-    let id = id.ok_or_else(|| ToolError::Input(format!("--level is missing; known: {}", known.join(" "))))?;
-    levels
-        .find(|variant| variant.info().id == id)
-        .ok_or_else(|| ToolError::Input(unknown_name_message("level", id, &known)))
+    VARIANTS.iter().copied().filter(has_schedule)
 }
 
 fn parse_policy(policy: &str, settings: &Settings) -> Result<SettingValue, ToolError> {

@@ -1,8 +1,8 @@
-//! `faultscope mapreduce`: counts the words of a file on simulated workers, optionally injecting faults.
+//! `faultscope tool mapreduce`: counts the words of a file on simulated workers, optionally injecting faults.
 
 use std::io::Write;
 
-use faultscope_lab::cli_tool::{Arguments, Host, Tool};
+use faultscope_lab::cli_tool::{Host, Tool, ToolArguments};
 use faultscope_lab::config_builder::{build_config, nemesis};
 use faultscope_lab::prelude::*;
 use faultscope_lab::schema::SettingValue;
@@ -13,12 +13,7 @@ use crate::query::{master, output_lines, parse_counts};
 use crate::strings::{self, setting};
 use crate::{MAPREDUCE, World};
 
-pub(crate) const TOOL: Tool = Tool {
-    name: "mapreduce",
-    about: strings::COUNTS_WORDS,
-    usage: "--text FILE [--faults SEED] [--top N] [--json]",
-    run,
-};
+pub(super) const TOOL: Tool = Tool::new::<Arguments>("mapreduce", strings::COUNTS_WORDS);
 
 const MAX_FILE_BYTES: usize = 1_000_000;
 /// The limit on simulated time.
@@ -26,41 +21,52 @@ const TIME_LIMIT_US: u64 = 3_600_000_000;
 /// The simulated time at which fault injection stops.
 const FAULTS_END_US: u64 = 4_000_000;
 
-fn run(args: &[String], host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
-    let arguments = Arguments::parse(args, &["--text", "--faults", "--top"], &["--json"])?;
-    let number = |flag: &str| -> Result<Option<u64>, ToolError> {
-        let invalid =
-            |text: &str| ToolError::Input(format!("{flag} {text}: expected a non-negative integer"));
-        arguments.value(flag).map(|text| text.parse().map_err(|_| invalid(text))).transpose()
-    };
-    let (faults, top) = (number("--faults")?, number("--top")?);
-    let path = arguments.required("--text")?;
-    let text = host.read(path)?;
-    if text.len() > MAX_FILE_BYTES {
-        let bytes = text.len();
-        return Err(ToolError::Input(format!(
-            "{path}: file too large ({bytes} bytes); expected at most {MAX_FILE_BYTES}"
-        )));
+#[derive(clap::Args)]
+struct Arguments {
+    /// File whose words to count.
+    #[arg(long, value_name = "FILE")]
+    text: String,
+    /// Inject random faults, drawn from this seed.
+    #[arg(long, value_name = "SEED", allow_negative_numbers = true)]
+    faults: Option<u64>,
+    /// Print only the N most frequent words.
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    top: Option<usize>,
+    /// Output JSON.
+    #[arg(long)]
+    json: bool,
+}
+
+impl ToolArguments for Arguments {
+    fn run(self, host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
+        let path = &self.text;
+        let text = host.read(path)?;
+        if text.len() > MAX_FILE_BYTES {
+            let bytes = text.len();
+            return Err(ToolError::Input(format!(
+                "{path}: file too large ({bytes} bytes); expected at most {MAX_FILE_BYTES}"
+            )));
+        }
+        let report = simulate_count(&text, self.faults).ok_or_else(|| {
+            ToolError::Input(format!("{path}: the job did not finish within the time limit"))
+        })?;
+        if self.json {
+            let counts: Map<_, _> = report.counts.into_iter().map(|(word, n)| (word, n.into())).collect();
+            serde_json::to_writer(
+                &mut *out,
+                &json!({ "counts": counts, "sequential": report.matches_sequential }),
+            )
+            .map_err(std::io::Error::from)?;
+            return Ok(writeln!(out)?);
+        }
+        for (word, count) in report.counts.iter().take(self.top.unwrap_or(usize::MAX)) {
+            writeln!(out, "{count:>7}  {word}")?;
+        }
+        let total: u64 = report.counts.iter().map(|(_, count)| count).sum();
+        let comparison = if report.matches_sequential { "matches" } else { "DOES NOT match" };
+        writeln!(out, "{total} words, {} distinct; {comparison} a sequential count", report.counts.len())?;
+        Ok(writeln!(out, "{} crashes, {} steps", report.crashes, report.steps)?)
     }
-    let report = simulate_count(&text, faults)
-        .ok_or_else(|| ToolError::Input(format!("{path}: the job did not finish within the time limit")))?;
-    if arguments.has("--json") {
-        let counts: Map<_, _> = report.counts.into_iter().map(|(word, n)| (word, n.into())).collect();
-        serde_json::to_writer(
-            &mut *out,
-            &json!({ "counts": counts, "sequential": report.matches_sequential }),
-        )
-        .map_err(std::io::Error::from)?;
-        return Ok(writeln!(out)?);
-    }
-    let shown = top.map_or(usize::MAX, |top| top as usize);
-    for (word, count) in report.counts.iter().take(shown) {
-        writeln!(out, "{count:>7}  {word}")?;
-    }
-    let total: u64 = report.counts.iter().map(|(_, count)| count).sum();
-    let comparison = if report.matches_sequential { "matches" } else { "DOES NOT match" };
-    writeln!(out, "{total} words, {} distinct; {comparison} a sequential count", report.counts.len())?;
-    Ok(writeln!(out, "{} crashes, {} steps", report.crashes, report.steps)?)
 }
 
 /// The result of a simulated word count.

@@ -3,7 +3,7 @@
 use faultscope_lab::cli_tool::ToolError;
 use faultscope_protocol::ring::placement::{Placement, Proxy};
 
-use super::{InputLine, input_lines, select_pool};
+use super::input::{InputLine, input_lines, select_pool};
 
 const MAX_WEIGHT: u32 = 256;
 /// The keywords that start a section without servers to balance, apart from `defaults`.

@@ -1,8 +1,6 @@
 //! Experiments on block loss, the cost of a straggler without backup tasks, and the failures that Spark
 //! reports.
 
-pub(super) mod cli_tool;
-
 use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Params, Rule, Stable};
 use strings::experiment;

@@ -5,7 +5,7 @@
 use faultscope_lab::cli_tool::ToolError;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, crc32};
 
-use super::{InputLine, input_lines, select_pool};
+use super::input::{InputLine, input_lines, select_pool};
 
 const POINTS_PER_WEIGHT: usize = 160;
 /// The largest supported weight, which bounds the size of the ring.

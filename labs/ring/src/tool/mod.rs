@@ -1,0 +1,223 @@
+//! `faultscope tool ring`: prints the owner of each key, and the keys that move when the node list changes.
+//!
+//! Input files have one name per line; blank lines and `#` comments are ignored. For `ketama`, a weight may
+//! follow a server's name, as in libketama's server lists. With `--as nutcracker`, the file is a nutcracker
+//! config or its list of servers. With `--as nginx` or `--as haproxy`, it is that proxy's config, and a key is the
+//! string that the proxy hashes. For `slots`, it may be the output of Redis's `CLUSTER NODES`.
+//!
+//! `mod-n` and `jump` use an integer key as it is, unless `--hashed` is given. They hash any other key with SHA-1.
+//!
+//! `docs/reference/cli.md` describes the text output, and `docs/reference/json.md` the JSON.
+
+mod cluster;
+mod haproxy;
+mod input;
+mod nginx;
+mod nutcracker;
+mod redis;
+
+use std::io::Write;
+
+use faultscope_lab::cli_tool::{Host, Tool, ToolArguments, one_of};
+use faultscope_lab::prelude::*;
+use faultscope_protocol::ring::placement::{Algorithm, BalanceStats, MovedKey, Placement, PlacementScheme};
+
+use self::cluster::{Change, Cluster, Format, NutcrackerOptions, Owners};
+use crate::strings;
+
+pub(super) const TOOL: Tool = Tool::new::<Arguments>("ring", strings::PLACES_KEYS);
+
+#[derive(clap::Args)]
+struct Arguments {
+    /// Placement algorithm.
+    #[arg(long, value_name = "NAME", value_parser = one_of(Algorithm::ALL, Algorithm::name))]
+    algo: Algorithm,
+    /// File with one node per line, or the config of the program that --as names.
+    #[arg(long, value_name = "FILE")]
+    nodes: String,
+    /// File with one key per line.
+    #[arg(long, value_name = "FILE")]
+    keys: String,
+    /// File with the nodes after a change. The keys that move are reported.
+    #[arg(long, value_name = "FILE")]
+    then: Option<String>,
+    /// Points on the ring for each node.
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    #[arg(value_parser = clap::value_parser!(u32).range(1..=i64::from(PlacementScheme::MAX_VIRTUAL_NODES)))]
+    virtual_nodes: Option<u32>,
+    /// Highest load that bounded-load allows, as a percentage of the mean.
+    #[arg(long, value_name = "PERCENT", allow_negative_numbers = true)]
+    #[arg(value_parser = clap::value_parser!(u32).range(100..=10_000))]
+    bound: Option<u32>,
+    /// Hash integer keys too, which mod-n and jump otherwise use as they are.
+    #[arg(long)]
+    hashed: bool,
+    /// Read the nodes from this program's config, and place keys exactly as it does.
+    #[arg(long = "as", value_parser = one_of(Program::ALL, Program::name))]
+    program: Option<Program>,
+    /// Pool, upstream block or backend to use if the config has several.
+    #[arg(long, value_name = "NAME")]
+    pool: Option<String>,
+    /// Key hash for a list of nutcracker's servers.
+    #[arg(long, value_name = "NAME")]
+    hash: Option<String>,
+    /// The two characters around the hashed part of a key, for a list of nutcracker's servers.
+    #[arg(long, value_name = "XY", allow_hyphen_values = true)]
+    hash_tag: Option<String>,
+    /// Output JSON.
+    #[arg(long)]
+    json: bool,
+}
+
+impl ToolArguments for Arguments {
+    fn run(self, host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
+        let format = self.format().map_err(ToolError::Input)?;
+        let mut read_cluster = |path: &str| Cluster::parse(format, path, &host.read(path)?);
+        let cluster = read_cluster(&self.nodes)?;
+        let later = self.then.as_deref().map(read_cluster).transpose()?.map(|later| cluster.change_to(later));
+        let keys = input::parse_keys(&self.keys, &host.read(&self.keys)?)?;
+        let before = cluster.owners(&keys);
+        let change = later.as_ref().map(|later| Change::new(&cluster, &before, later, &keys));
+        if self.json {
+            write_json(&before, change.as_ref(), out)
+        } else {
+            write_text(&cluster.placement, &before, change.as_ref(), out)
+        }
+    }
+}
+
+impl Arguments {
+    /// Returns the placement scheme, after checking the options that depend on `--algo`.
+    fn scheme(&self) -> Result<PlacementScheme, String> {
+        let inapplicable = |option: &str, algorithms: &str| {
+            Err(format!(
+                "{option} has no effect with --algo {}; use it with --algo {algorithms}",
+                self.algo.name()
+            ))
+        };
+        if self.hashed && !matches!(self.algo, Algorithm::ModN | Algorithm::Jump) {
+            return inapplicable("--hashed", "mod-n or --algo jump");
+        }
+        if self.virtual_nodes.is_some() && !self.algo.has_virtual_nodes() {
+            return inapplicable("--virtual-nodes", Algorithm::Ring.name());
+        }
+        if self.bound.is_some() && self.algo != Algorithm::BoundedLoad {
+            return inapplicable("--bound", Algorithm::BoundedLoad.name());
+        }
+        let default = PlacementScheme::new(self.algo);
+        Ok(PlacementScheme {
+            hashed_keys: self.hashed,
+            virtual_nodes: self.virtual_nodes.unwrap_or(default.virtual_nodes),
+            bound_percent: self.bound.unwrap_or(default.bound_percent),
+            ..default
+        })
+    }
+
+    /// Returns the format of the node files, after checking the options that depend on `--as`.
+    fn format(&self) -> Result<Format<'_>, String> {
+        let scheme = self.scheme()?;
+        let [pool, hash, tag] = [&self.pool, &self.hash, &self.hash_tag].map(Option::as_deref);
+        let hash_option = hash.map(|_| "--hash").or(tag.map(|_| "--hash-tag"));
+        match (self.program, hash_option) {
+            (Some(program), _) if self.algo != program.algorithm() => {
+                Err(format!("--as {} requires --algo {}", program.name(), program.algorithm().name()))
+            }
+            (program, Some(option)) if program != Some(Program::Nutcracker) => {
+                Err(format!("{option} has no effect without --as nutcracker"))
+            }
+            (None, _) if pool.is_some() => Err("--pool has no effect without --as".to_owned()),
+            (Some(program), _) if self.virtual_nodes.is_some() => Err(format!(
+                "--virtual-nodes has no effect with --as {}; set the servers' weights",
+                program.name()
+            )),
+            (None, _) => Ok(Format::Nodes(scheme)),
+            (Some(Program::Nutcracker), _) => Ok(Format::Nutcracker(NutcrackerOptions { pool, hash, tag })),
+            (Some(Program::Nginx), _) => Ok(Format::Nginx { pool }),
+            (Some(Program::Haproxy), _) => Ok(Format::Haproxy { pool }),
+        }
+    }
+}
+
+/// A program whose config describes the nodes.
+#[derive(Clone, Copy, PartialEq)]
+enum Program {
+    Nutcracker,
+    Nginx,
+    Haproxy,
+}
+
+impl Program {
+    const ALL: [Self; 3] = [Self::Nutcracker, Self::Nginx, Self::Haproxy];
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Nutcracker => "nutcracker",
+            Self::Nginx => "nginx",
+            Self::Haproxy => "haproxy",
+        }
+    }
+
+    const fn algorithm(self) -> Algorithm {
+        match self {
+            Self::Nutcracker | Self::Nginx => Algorithm::Ketama,
+            Self::Haproxy => Algorithm::ByPosition,
+        }
+    }
+}
+
+fn write_json(
+    before: &Owners<'_>,
+    change: Option<&Change<'_>>,
+    out: &mut dyn Write,
+) -> Result<(), ToolError> {
+    let owners = |owners: &Owners<'_>| -> Value {
+        owners.iter().map(|(key, node)| ((*key).to_owned(), Value::from(*node))).collect::<Map<_, _>>().into()
+    };
+    let mut output = Map::new();
+    output.insert("owner".into(), owners(before));
+    if let Some(Change { after, moved, between_remaining }) = change {
+        let changes: Map<String, Value> = moved
+            .iter()
+            .map(|&MovedKey { key, from, to }| (key.to_owned(), json!({"from": from, "to": to})))
+            .collect();
+        output.insert("then".into(), owners(after));
+        output.insert("moved".into(), changes.into());
+        output.insert(
+            "moved_between_remaining".into(),
+            json!({"count": between_remaining.len(), "keys": between_remaining}),
+        );
+    }
+    Ok(writeln!(out, "{}", Value::Object(output))?)
+}
+
+fn write_text(
+    placement: &Placement,
+    before: &Owners<'_>,
+    change: Option<&Change<'_>>,
+    out: &mut dyn Write,
+) -> Result<(), ToolError> {
+    for (key, node) in before {
+        match change.and_then(|change| change.after.get(key)) {
+            None => writeln!(out, "{key}\t{node}")?,
+            Some(later) => writeln!(out, "{key}\t{node}\t{later}")?,
+        }
+    }
+    let loads = placement.loads(before);
+    for (node, load) in placement.nodes().iter().zip(&loads) {
+        writeln!(out, "# {node}: {load} keys")?;
+    }
+    let balance = BalanceStats::from_loads(&loads);
+    writeln!(
+        out,
+        "# max/mean load {}.{:03}, coefficient of variation {}.{:03}",
+        balance.max_to_mean_ppm / 1_000_000,
+        balance.max_to_mean_ppm % 1_000_000 / 1000,
+        balance.variation_ppm / 1_000_000,
+        balance.variation_ppm % 1_000_000 / 1000
+    )?;
+    if let Some(change) = change {
+        writeln!(out, "# {} keys moved between nodes that stay", change.between_remaining.len())?;
+        writeln!(out, "# {} of {} keys moved", change.moved.len(), before.len())?;
+    }
+    Ok(())
+}
