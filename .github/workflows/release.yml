@@ -40,7 +40,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
-      - run: cargo build --locked --release --package faultscope-cli
+      - run: cargo build --locked --profile dist --package faultscope-cli --features wasmtime
       - name: Package
         shell: bash
         env:
@@ -49,7 +49,7 @@ jobs:
           target=$(rustc --print host-tuple)
           name="faultscope-$GITHUB_REF_NAME-$target"
           mkdir "$name"
-          cp "target/release/faultscope$EXE" README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT "$name"
+          cp "target/dist/faultscope$EXE" README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT "$name"
           cargo xtask licenses "$target" > "$name/third-party-licenses.txt"
           tar -czf "$name.tar.gz" "$name"
       - uses: actions/upload-artifact@v4

@@ -26,12 +26,13 @@ const MEDIABUNNY_SOURCE: &str = "Copyright (c) Vanilagy and contributors. Includ
 /// Returns the notices for the site: its crates, the code editor, the video library and the JavaScript interpreter.
 pub(crate) fn site_notices() -> Result<String> {
     let scripts = npm_notice(&CODEMIRROR, "")? + &npm_notice(&MEDIABUNNY, MEDIABUNNY_SOURCE)?;
-    Ok(crate_notices("faultscope", WASM_TARGET)? + &scripts + &npm_notice(&QUICKJS, QUICKJS_COPYRIGHT)?)
+    Ok(crate_notices("faultscope", WASM_TARGET, &[])? + &scripts + &npm_notice(&QUICKJS, QUICKJS_COPYRIGHT)?)
 }
 
-/// Returns the notices for the CLI on `target`: its crates and the JavaScript interpreter.
+/// Returns the notices for the published CLI on `target`: its crates and the JavaScript interpreter.
 pub(crate) fn cli_notices(target: &str) -> Result<String> {
-    Ok(crate_notices("faultscope-cli", target)? + &npm_notice(&QUICKJS, QUICKJS_COPYRIGHT)?)
+    let crates = crate_notices("faultscope-cli", target, &["--features=faultscope-cli/wasmtime"])?;
+    Ok(crates + &npm_notice(&QUICKJS, QUICKJS_COPYRIGHT)?)
 }
 
 fn npm_notice(package: &faultscope_npm::Package, remark: &str) -> Result<String> {
@@ -39,12 +40,12 @@ fn npm_notice(package: &faultscope_npm::Package, remark: &str) -> Result<String>
     Ok(format!("\n{}\n{} {}\n{remark}\n{}\n", "=".repeat(80), package.name, package.version, text.trim_end()))
 }
 
-/// Returns the notices of the crates that `package` links on `target`.
-fn crate_notices(package: &str, target: &str) -> Result<String> {
+/// Returns the notices of the crates that `package` links on `target`, given these Cargo options for features.
+fn crate_notices(package: &str, target: &str, features: &[&str]) -> Result<String> {
     let mut tree = workspace::cargo();
-    tree.args(["tree", "--package", package, "--target", target]);
+    tree.args(["tree", "--package", package, "--target", target]).args(features);
     let linked = console::read_stdout(tree.args(["--edges", "normal,no-proc-macro", "--prefix", "none"]))?;
-    let mut packages = workspace::metadata(&["--filter-platform", target])?.packages;
+    let mut packages = workspace::metadata(&[&["--filter-platform", target], features].concat())?.packages;
     // This omits workspace crates, whose lines end with their path.
     packages.retain(|Package { name, version, .. }| {
         let label = format!("{name} v{version}");
