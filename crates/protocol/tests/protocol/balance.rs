@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use faultscope_core::{DisabledRules, NodeId};
 
-use crate::test_cluster::{TestCluster, TestOracle, TestRng, c, disable, n};
+use crate::test_cluster::{Chaos, ChaosStep, Network, TestCluster, TestOracle, TestRng, c, disable, n};
 use faultscope_protocol::balance::*;
 
 fn new_cluster(params: Params, clients: u16) -> TestCluster<Balance, CompletedRequests> {
@@ -267,6 +267,46 @@ fn standby_takes_over_address() {
         !cluster.balancer(1).is_active && cluster.balancer(2).is_active,
         "the restarted balancer should not preempt"
     );
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 3_000,
+    weights: &[
+        (60, ChaosStep::NextEvent),
+        (4, ChaosStep::FireTimer),
+        (1, ChaosStep::Crash),
+        (2, ChaosStep::Restart),
+        (1, ChaosStep::Partition),
+        (1, ChaosStep::Pause),
+        (6, ChaosStep::SubmitCommand),
+    ],
+    network: Network { latency_us: 5_000, tail_latency_us: 400_000, loss_percent: 5, duplicate_percent: 5 },
+    disk_us: 0,
+};
+
+/// Requests may fail under random faults, but each completes once and the load counters return to zero.
+#[test]
+#[ignore = "slow"]
+fn requests_complete_once_under_random_faults() {
+    let checks =
+        [HealthChecking::Active, HealthChecking::Passive, HealthChecking::Both, HealthChecking::Registry];
+    for (seed, checks) in (0..60).zip(checks.into_iter().cycle()) {
+        let mut cluster = new_cluster(Params { checks, balancers: 2, ..Params::default() }, 2);
+        cluster.run_chaos(&CHAOS, seed, |cluster, _| {
+            if cluster.is_up(c(1)) {
+                let is_slow = cluster.rng.one_in(10);
+                cluster.get(is_slow);
+            }
+        });
+        cluster.clear_faults();
+        cluster.advance_by(5_000_000);
+        assert!(cluster.oracle.0.len() > 50, "{seed}: {}", cluster.oracle.0.len());
+        let op = cluster.get(false);
+        cluster.advance_by(1_000_000);
+        assert_eq!(cluster.replies.get(&op), Some(&Reply::Ended(Status::Ok)), "{seed}");
+        let open: u32 = (1..=2).flat_map(|it| &cluster.balancer(it).backends).map(|it| it.open).sum();
+        assert_eq!(open, 0, "{seed}: a load counter leaked");
+    }
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use faultscope_core::{DisabledRules, Message as _, NodeId, Note as _};
 
 use crate::test_cluster::{
-    self, ChaosStep, Network, TestOracle, TestRng, disable, for_each_disabled_rule, n,
+    self, Chaos, ChaosStep, Network, TestOracle, TestRng, disable, for_each_disabled_rule, n,
 };
 use faultscope_protocol::election::*;
 
@@ -228,15 +228,21 @@ fn restarted_nodes_exchange_epochs() {
     assert_eq!((cluster.leaders(), cluster.leader_view(5).epoch), (vec![5], 3));
 }
 
-#[test]
-fn disabling_a_rule_never_panics() {
-    let step_weights = [
+const CHAOS: Chaos = Chaos {
+    steps: 2_000,
+    weights: &[
         (80, ChaosStep::NextEvent),
         (12, ChaosStep::FireTimer),
         (4, ChaosStep::SubmitCommand),
         (2, ChaosStep::Crash),
         (12, ChaosStep::Restart),
-    ];
+    ],
+    network: Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 5, duplicate_percent: 5 },
+    disk_us: 1_000,
+};
+
+#[test]
+fn disabling_a_rule_never_panics() {
     for_each_disabled_rule(Rule::SWITCHABLE, 1, |without, seed| {
         for variant in
             [Variant::RandomMax, Variant::Bully, Variant::Ring, Variant::Znode, Variant::ZnodeSameWord]
@@ -244,14 +250,9 @@ fn disabling_a_rule_never_panics() {
             let params = Params { variant, without, ..Params::default() };
             let service = if variant.uses_service() { params.service.count } else { 0 };
             let mut cluster = Cluster::new(params, &[(5, PARTICIPANT), (service, 0)], 0);
-            (cluster.rng, cluster.disk_us) = (TestRng(seed * 64 + u64::from(without.0.ilog2())), 1_000);
-            cluster.network =
-                Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 5, duplicate_percent: 5 };
-            for step in 0..2_000 {
-                if cluster.chaos_step(&step_weights) {
-                    cluster.elect(n(1 + step % 5));
-                }
-            }
+            cluster.run_chaos(&CHAOS, seed * 64 + u64::from(without.0.ilog2()), |cluster, step| {
+                cluster.elect(n(1 + step % 5));
+            });
         }
     });
 }

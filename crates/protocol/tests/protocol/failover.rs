@@ -1,10 +1,10 @@
-//! Tests of takeover and failback, with manual message delivery.
+//! Tests with manual message delivery, and random runs with crashes, loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{NodeId, Note as _};
 
-use crate::test_cluster::{self, c, disable, n};
+use crate::test_cluster::{self, Chaos, ChaosStep, Network, c, disable, for_each_disabled_rule, n};
 use faultscope_protocol::failover::*;
 use faultscope_protocol::replication::Write;
 
@@ -189,4 +189,60 @@ fn every_rule_has_a_note() {
     ];
     let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 1_500,
+    weights: &[
+        (120, ChaosStep::NextEvent),
+        (6, ChaosStep::FireTimer),
+        (8, ChaosStep::SubmitCommand),
+        (2, ChaosStep::CrashServer),
+        (8, ChaosStep::Restart),
+    ],
+    network: Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 10, duplicate_percent: 5 },
+    disk_us: 1_000,
+};
+
+/// Runs with reordering, loss, duplication, crashes during disk writes and arbitrary timer firings.
+fn random_run(params: Params, seed: u64) -> Cluster {
+    let mut cluster = new_cluster(params);
+    cluster.run_chaos(&CHAOS, seed, |cluster, step| {
+        let (node, command) =
+            if step % 16 == 0 { (n(1 + step / 16 % 2), Command::Activate) } else { (c(1), Command::Write) };
+        if cluster.is_up(node) {
+            cluster.command(node, command);
+        }
+    });
+    cluster
+}
+
+fn has_violation(cluster: &Cluster) -> bool {
+    !cluster.oracle.lost.is_empty() || cluster.oracle.has_two_active
+}
+
+#[test]
+#[ignore = "slow"]
+fn random_runs_are_safe_unless_a_rule_is_disabled() {
+    let runs = |params: Params| (0..300).map(move |seed| random_run(params.clone(), seed));
+    for decider in [FailoverTrigger::Machine, FailoverTrigger::Person] {
+        let params = Params { decider, ..Params::default() };
+        assert_eq!(runs(params).position(|cluster| has_violation(&cluster)), None, "{decider:?}");
+    }
+    let progress = runs(Params::default())
+        .map(|cluster| (cluster.oracle.acknowledged.len(), cluster.oracle.leaders.len()));
+    let (written, epochs) = progress.fold((0, 0), |sum, run| (sum.0 + run.0, sum.1 + run.1));
+    assert!(written > 1_000 && epochs > 600, "{written} writes, {epochs} epochs");
+    for rule in [Rule::BothSites, Rule::AskWitness, Rule::UpToDate, Rule::FlushFirst] {
+        assert!(runs(without(rule)).any(|cluster| has_violation(&cluster)), "{rule:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn disabling_a_rule_never_panics() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 10, |without, seed| {
+        let params = Params { without, ..Params::default() };
+        random_run(params, seed)
+    });
 }

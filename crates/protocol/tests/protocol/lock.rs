@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 
 use crate::test_cluster::{
-    ChaosStep, Envelope, Network, TestCluster, TestRng, c, disable, for_each_disabled_rule, n,
+    Chaos, ChaosStep, Envelope, Network, TestCluster, c, disable, for_each_disabled_rule, n,
 };
 use faultscope_protocol::lock::*;
 
@@ -171,15 +171,21 @@ fn unsupported_commands_return_wrong_role() {
     assert!(replies.eq([Reply::WrongRole, Reply::WrongRole, Reply::Promoted { epoch: 0 }]));
 }
 
-#[test]
-fn disabling_a_rule_never_panics() {
-    let weights = [
+const CHAOS: Chaos = Chaos {
+    steps: 2_000,
+    weights: &[
         (80, ChaosStep::NextEvent),
         (12, ChaosStep::FireTimer),
         (6, ChaosStep::SubmitCommand),
         (2, ChaosStep::Crash),
         (12, ChaosStep::Restart),
-    ];
+    ],
+    network: Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 5, duplicate_percent: 5 },
+    disk_us: 1_000,
+};
+
+#[test]
+fn disabling_a_rule_never_panics() {
     for_each_disabled_rule(Rule::SWITCHABLE, 1, |without, seed| {
         for (variant, servers) in [
             (Variant::Store, (2, STORE)),
@@ -189,14 +195,9 @@ fn disabling_a_rule_never_panics() {
         ] {
             let params = Params { variant, without, stores: servers.0, ..Params::default() };
             let mut cluster: TestCluster<Lock> = TestCluster::new(params, &[(1, RESOURCE), servers], 3);
-            (cluster.rng, cluster.disk_us) = (TestRng(seed * 64 + u64::from(without.0.ilog2())), 1_000);
-            cluster.network =
-                Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 5, duplicate_percent: 5 };
-            for step in 0..2_000 {
-                if cluster.chaos_step(&weights) {
-                    cluster.command(c(1 + step % 3), Command::Increment);
-                }
-            }
+            cluster.run_chaos(&CHAOS, seed * 64 + u64::from(without.0.ilog2()), |cluster, step| {
+                cluster.command(c(1 + step % 3), Command::Increment);
+            });
         }
     });
 }

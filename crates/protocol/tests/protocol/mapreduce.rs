@@ -1,11 +1,11 @@
-//! Scripted tests of `MapReduce`.
+//! Scripted `MapReduce` tests, followed by randomised runs with crashes, message loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, TestOracle, disable, n};
+use crate::test_cluster::{self, Chaos, ChaosStep, Network, TestOracle, disable, for_each_disabled_rule, n};
 use faultscope_protocol::mapreduce::*;
 
 /// A cluster of the master n1 and its workers.
@@ -272,4 +272,57 @@ fn master_with_an_empty_disk_completes_a_job() {
     cluster.fire_all(&Timer::Beat);
     run_tasks(&mut cluster);
     assert_eq!(cluster.replies.get(&op), Some(&Reply::Counted { turn: 3 }));
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 2_000,
+    weights: &[
+        (200, ChaosStep::NextEvent),
+        (4, ChaosStep::FireTimer),
+        (1, ChaosStep::Crash),
+        (4, ChaosStep::Restart),
+        (1, ChaosStep::Pause),
+    ],
+    network: Network { latency_us: 5_000, tail_latency_us: 200_000, loss_percent: 10, duplicate_percent: 5 },
+    disk_us: 1_000,
+};
+
+/// Runs with reordering, loss, duplication, crashes during writes and arbitrary timer firings, then heals all
+/// faults.
+fn random_run(params: Params, seed: u64) -> Cluster {
+    let mut cluster = new_cluster(params);
+    cluster.run_chaos(&CHAOS, seed, |_, _| {});
+    cluster.clear_faults();
+    cluster.advance_by(5_000_000);
+    cluster
+}
+
+#[test]
+#[ignore = "slow"]
+fn random_runs_terminate_with_correct_counts() {
+    for output in [OutputDestination::Files, OutputDestination::Memory] {
+        let params = Params { jobs: 1_000, output, ..params() };
+        let mut jobs = 0;
+        for seed in 0..60 {
+            let cluster = random_run(params.clone(), seed);
+            let finished = &cluster.oracle.finished;
+            let wrong = finished.iter().find(|(_, counts)| **counts != COUNTS);
+            assert_eq!(wrong, None, "{output:?}, seed {seed}");
+            let master = master(&cluster);
+            assert!(master.outcome.job + 1 >= master.jobs_started && finished.len() > 5, "seed {seed} hangs");
+            jobs += finished.len();
+        }
+        assert!(jobs > 600, "{jobs}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn disabling_a_rule_never_panics() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
+        for output in [OutputDestination::Files, OutputDestination::Memory] {
+            let params = Params { without, jobs: 1_000, output, ..params() };
+            random_run(params, seed);
+        }
+    });
 }

@@ -1,14 +1,58 @@
-//! Scripted tests of quorums, repair and versions.
+//! Scripted quorum tests, followed by randomised runs with crashes, partitions and message loss.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{DisabledRules, Note as _};
+use faultscope_core::{DisabledRules, NodeId, Note as _, Outcome, Reply as _};
 
-use crate::test_cluster::{self, c, disable, n};
+use crate::test_cluster::{
+    self, Chaos, ChaosStep, Network, TestOracle, c, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::quorum::*;
 
 /// Five servers and two clients. The replicas of k1 are n1, n2 and n3.
-type Cluster = test_cluster::TestCluster<Quorum>;
+type Cluster = test_cluster::TestCluster<Quorum, StaleReadOracle>;
+
+/// An oracle that detects stale reads. Time is measured in steps.
+#[derive(Default)]
+struct StaleReadOracle {
+    step: u64,
+    /// The start and, if it completed, the end of each write, by value.
+    writes: BTreeMap<u32, (u64, Option<u64>)>,
+    /// The latest start of any completed write. Writes that ended before it are overwritten.
+    newest: u64,
+    /// The value of `newest` when each client's pending read began.
+    reads: BTreeMap<NodeId, u64>,
+    completed: u64,
+    stale: Vec<String>,
+}
+
+impl TestOracle<Quorum> for StaleReadOracle {
+    fn on_step(&mut self, _: NodeId, _: &Quorum) {
+        self.step += 1;
+    }
+
+    fn on_reply(&mut self, node: NodeId, command: &Command, reply: &Reply) {
+        self.completed += u64::from(reply.outcome() == Outcome::Ok);
+        match (command, reply) {
+            (Command::Write { value, .. }, Reply::Written { .. }) => {
+                if let Some(write) = self.writes.get_mut(value) {
+                    write.1 = Some(self.step);
+                    self.newest = self.newest.max(write.0);
+                }
+            }
+            (Command::Read { .. }, Reply::Value { records, .. }) => {
+                let newest = self.reads.remove(&node).unwrap_or(0);
+                let ended = |value: &u32| self.writes.get(value).and_then(|write| write.1);
+                let is_overwritten = |value: &u32| ended(value).is_some_and(|ended| ended < newest);
+                let values = items(records);
+                if newest > 0 && values.iter().all(is_overwritten) {
+                    self.stale.push(format!("{node} reads {values:?} at {}", self.step));
+                }
+            }
+            _ => drop(self.reads.remove(&node)),
+        }
+    }
+}
 
 const ALL_RULES: DisabledRules = DisabledRules(0);
 /// Dynamo's configuration: sloppy quorums and no write-back.
@@ -189,4 +233,79 @@ fn every_rule_has_a_note() {
     let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     let all: BTreeSet<&str> = Rule::ALL.iter().copied().collect();
     assert_eq!(all.difference(&named).copied().collect::<Vec<_>>(), ["stable-storage"]);
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 1_499,
+    weights: &[
+        (100, ChaosStep::NextEvent),
+        (1, ChaosStep::FireTimer),
+        (6, ChaosStep::SubmitCommand),
+        (1, ChaosStep::Crash),
+        (1, ChaosStep::Partition),
+        (1, ChaosStep::Pause),
+        (6, ChaosStep::Restart),
+    ],
+    network: Network { latency_us: 5_000, tail_latency_us: 60_000, loss_percent: 10, duplicate_percent: 5 },
+    disk_us: 1_000,
+};
+
+/// Runs two clients that write and read one key under random faults.
+fn random_run(params: Params, seed: u64) -> Cluster {
+    let mut cluster = Cluster::new(params, &[(5, 0)], 2);
+    cluster.run_chaos(&CHAOS, seed, |cluster, step| {
+        let client = c(1 + (cluster.rng.below(2)) as u16);
+        // Issue one command at a time, or a read's start would include its time in the queue.
+        if !matches!(&cluster.nodes[&client].machine, Some(Quorum::Client(client)) if client.call.is_none()) {
+            return;
+        }
+        let (key, value) = (1, 1 + u32::from(step));
+        if cluster.rng.one_in(2) {
+            cluster.oracle.writes.insert(value, (cluster.oracle.step, None));
+            cluster.command(client, Command::Write { key, value });
+        } else {
+            cluster.oracle.reads.insert(client, cluster.oracle.newest);
+            cluster.command(client, Command::Read { key });
+        }
+    });
+    cluster
+}
+
+#[test]
+#[ignore = "slow"]
+fn overlapping_quorums_prevent_stale_reads() {
+    let runs = |params: &Params| {
+        let params = params.clone();
+        (0..60).map(move |seed| random_run(params.clone(), seed))
+    };
+    for without in [ALL_RULES, disable!(Rule::WriteBack), disable!(Rule::AntiEntropy)] {
+        let params = Params { without, ..Params::default() };
+        let mut completed = 0;
+        for cluster in runs(&params) {
+            assert_eq!(cluster.oracle.stale, Vec::<String>::new(), "{without:?}");
+            completed += cluster.oracle.completed;
+        }
+        assert!(completed > 1_000, "{completed}");
+    }
+    let defaults = Params::default();
+    let naive = [
+        Params { read_quorum: 1, write_quorum: 1, ..defaults.clone() },
+        Params { without: disable!(Rule::NewestVersion), ..defaults.clone() },
+        Params { without: disable!(Rule::StableStorage), ..defaults.clone() },
+        Params { without: DYNAMO, ..defaults },
+    ];
+    for params in naive {
+        assert!(runs(&params).any(|cluster| !cluster.oracle.stale.is_empty()), "{params:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn disabling_a_rule_never_panics() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
+        for versions in [Versioning::Number, Versioning::Clock, Versioning::Vector] {
+            let params = Params { without, versions, ..Params::default() };
+            random_run(params, seed);
+        }
+    });
 }

@@ -1,14 +1,26 @@
-//! Tests of checkpoints, rollback and replay, with manual message delivery.
+//! Tests with manual message delivery, and random runs that must conserve money.
 
 use std::collections::BTreeSet;
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, c, disable, n};
+use crate::test_cluster::{
+    self, Chaos, ChaosStep, Network, TestOracle, c, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::recovery::*;
 
 /// A cluster of three branches and two clients.
-type Cluster = test_cluster::TestCluster<RecoveryNode>;
+type Cluster = test_cluster::TestCluster<RecoveryNode, CompletedOrders>;
+
+/// An oracle that counts executed orders.
+#[derive(Default)]
+struct CompletedOrders(u32);
+
+impl TestOracle<RecoveryNode> for CompletedOrders {
+    fn on_reply(&mut self, _: NodeId, _: &Order, reply: &Reply) {
+        self.0 += u32::from(matches!(reply, Reply::Done { .. }));
+    }
+}
 
 const NONE_DISABLED: DisabledRules = DisabledRules(0);
 
@@ -30,6 +42,18 @@ impl Cluster {
 
     fn balances(&self) -> [u32; 3] {
         [1, 2, 3].map(|number| self.branch(number).account.balance)
+    }
+
+    /// Returns the sum of all balances, in-flight transfers and withdrawals.
+    fn total_money(&self) -> u32 {
+        let accounts = [1, 2, 3].map(|number| (n(number), &self.branch(number).account));
+        let settled = accounts.iter().map(|(_, account)| account.balance + account.paid_out).sum::<u32>();
+        let in_flight = accounts.iter().flat_map(|(from, sender)| {
+            accounts.iter().map(move |(to, receiver)| {
+                sender.link(*to).sent.saturating_sub(receiver.link(*from).received)
+            })
+        });
+        settled + in_flight.sum::<u32>()
     }
 }
 
@@ -191,4 +215,89 @@ fn every_rule_has_a_note() {
     ];
     let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 4_000,
+    weights: &[
+        (200, ChaosStep::NextEvent),
+        (1, ChaosStep::FireTimer),
+        (12, ChaosStep::SubmitCommand),
+        (1, ChaosStep::CrashServer),
+        (1, ChaosStep::Partition),
+        (1, ChaosStep::Pause),
+        (6, ChaosStep::Restart),
+    ],
+    network: Network { latency_us: 5_000, tail_latency_us: 60_000, loss_percent: 10, duplicate_percent: 5 },
+    disk_us: 1_000,
+};
+
+/// Runs transfers and withdrawals from two clients under random faults, then heals all faults.
+fn random_run(params: Params, seed: u64) -> Cluster {
+    let mut cluster = Cluster::new(params, &[(3, 0)], 2);
+    cluster.run_chaos(&CHAOS, seed, |cluster, _| {
+        let client = c(1 + cluster.rng.below(2) as u16);
+        if !matches!(cluster.node(client), RecoveryNode::Client(client) if client.queue.is_empty()) {
+            return;
+        }
+        let from = 1 + cluster.rng.below(3) as u16;
+        let to = 1 + (from + cluster.rng.below(2) as u16) % 3;
+        let cash = Order::Withdraw { from: n(from), amount: 1 };
+        let order = if cluster.rng.one_in(8) { cash } else { transfer(from, to, 10) };
+        cluster.command(client, order);
+    });
+    cluster.clear_faults();
+    cluster.advance_by(3_000_000);
+    cluster
+}
+
+/// Returns whether money is conserved, none is in flight, and the clients' cash equals the branches'
+/// withdrawals.
+fn is_money_conserved(cluster: &Cluster) -> bool {
+    let paid_out: u32 = [1, 2, 3].map(|number| cluster.branch(number).account.paid_out).iter().sum();
+    let cash = [1, 2].map(|number| match cluster.node(c(number)) {
+        RecoveryNode::Client(client) => client.cash,
+        RecoveryNode::Branch(_) => 0,
+    });
+    let has_arrived = cluster.balances().iter().sum::<u32>() + paid_out == 3 * OPENING_BALANCE;
+    has_arrived && cluster.total_money() == 3 * OPENING_BALANCE && cash.iter().sum::<u32>() == paid_out
+}
+
+#[test]
+#[ignore = "slow"]
+fn money_is_conserved_under_random_faults() {
+    let runs = |method: CheckpointMethod, without: DisabledRules| {
+        (0..40).map(move |seed| random_run(Params { method, without, ..Params::default() }, seed))
+    };
+    for method in [CheckpointMethod::TwoPhase, CheckpointMethod::Markers, CheckpointMethod::Log] {
+        let mut answered = 0;
+        for (seed, cluster) in runs(method, NONE_DISABLED).enumerate() {
+            assert!(
+                is_money_conserved(&cluster),
+                "{method:?} {seed}: {:?}, {}",
+                cluster.balances(),
+                cluster.total_money()
+            );
+            answered += cluster.oracle.0;
+        }
+        assert!(answered > 1_000, "{method:?}: {answered}");
+    }
+    for (method, rule) in [
+        (CheckpointMethod::TwoPhase, Rule::Together),
+        (CheckpointMethod::TwoPhase, Rule::OutputCommit),
+        (CheckpointMethod::Log, Rule::LogFirst),
+    ] {
+        assert!(runs(method, disable!(rule)).any(|cluster| !is_money_conserved(&cluster)), "{rule:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn disabling_a_rule_never_panics() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
+        for method in [CheckpointMethod::TwoPhase, CheckpointMethod::Markers, CheckpointMethod::Log] {
+            let params = Params { without, method, ..Params::default() };
+            random_run(params, seed);
+        }
+    });
 }

@@ -1,10 +1,12 @@
-//! Scripted tests of replication and promotion.
+//! Scripted replication tests, followed by randomised runs with crashes, message loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, TestOracle, c, disable, n};
+use crate::test_cluster::{
+    self, Chaos, ChaosStep, Network, TestOracle, c, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::replication::*;
 
 /// Data servers n1 to n3, the manager n4 and one client.
@@ -17,6 +19,7 @@ struct SafetyOracle {
     leaders: BTreeMap<u32, (NodeId, Log)>,
     /// Acknowledged writes that a later primary did not have.
     lost: BTreeSet<Write>,
+    has_two_writers: bool,
 }
 
 impl TestOracle<Replication> for SafetyOracle {
@@ -32,6 +35,7 @@ impl TestOracle<Replication> for SafetyOracle {
     fn on_step(&mut self, node: NodeId, machine: &Replication) {
         let Replication::Server(Server { epoch, log, leading: Some(_), .. }) = machine else { return };
         let known = self.leaders.get(epoch);
+        self.has_two_writers |= known.is_some_and(|(leader, _)| *leader != node);
         // Check a new primary, or one that lost records in a crash.
         if known.is_none_or(|(_, known)| log.end() < known.end()) {
             self.lost.extend(self.acknowledged.iter().filter(|write| !log.contains(**write)));
@@ -188,4 +192,63 @@ fn every_rule_has_a_note() {
     ];
     let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 1_500,
+    weights: &[
+        (120, ChaosStep::NextEvent),
+        (6, ChaosStep::FireTimer),
+        (8, ChaosStep::SubmitCommand),
+        (2, ChaosStep::CrashServer),
+        (8, ChaosStep::Restart),
+    ],
+    network: Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 10, duplicate_percent: 5 },
+    disk_us: 1_000,
+};
+
+/// Runs with reordering, loss, duplication, crashes during writes and arbitrary timer firings.
+fn random_run(params: Params, seed: u64) -> Cluster {
+    let mut cluster = new_cluster(params);
+    cluster.run_chaos(&CHAOS, seed, |cluster, _| {
+        cluster.command(c(1), Command::Write);
+    });
+    cluster
+}
+
+fn is_violated(cluster: &Cluster) -> bool {
+    !cluster.oracle.lost.is_empty() || cluster.oracle.has_two_writers
+}
+
+#[test]
+#[ignore = "slow"]
+fn acked_writes_survive_only_with_overlapping_quorums() {
+    let runs = |params: Params| (0..200).map(move |seed| random_run(params.clone(), seed));
+    let with = |wait_for, ask| Params { wait_for, ask, ..Params::default() };
+    for (wait_for, ask) in [(1, 2), (2, 1)] {
+        let violating_seed = runs(with(wait_for, ask)).position(|cluster| is_violated(&cluster));
+        assert_eq!(violating_seed, None, "{wait_for} + {ask}");
+    }
+    let activity =
+        runs(with(1, 2)).map(|cluster| (cluster.oracle.acknowledged.len(), cluster.oracle.leaders.len()));
+    let (written, epochs) = activity.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
+    assert!(written > 1_000 && epochs > 400, "{written} writes, {epochs} epochs");
+    for naive in [with(0, 2), with(1, 1), Params { without: disable!(Rule::Fence), ..with(0, 2) }] {
+        assert!(runs(naive.clone()).any(|cluster| is_violated(&cluster)), "{naive:?}");
+    }
+    for rule in [Rule::FlushFirst, Rule::Newest] {
+        let naive = Params { without: disable!(rule), ..with(1, 2) };
+        assert!(runs(naive).any(|cluster| is_violated(&cluster)), "{rule:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn disabling_a_rule_never_panics() {
+    for_each_disabled_rule(Rule::SWITCHABLE, 10, |without, seed| {
+        for mode in [ReplicationMode::Stream, ReplicationMode::Pull] {
+            let params = Params { without, mode, ..Params::default() };
+            random_run(params, seed);
+        }
+    });
 }

@@ -2,7 +2,7 @@
 
 use faultscope_core::{NodeId, Note as _};
 
-use crate::test_cluster::{TestCluster, c, disable, n};
+use crate::test_cluster::{Chaos, ChaosStep, Network, TestCluster, c, disable, n};
 use faultscope_protocol::saga::*;
 
 const BOOK: Order = Order { client: NodeId::client(1), number: 1, is_return: false };
@@ -150,4 +150,54 @@ fn outbox_replies_before_remaining_steps_finish() {
     cluster.restart(n(4));
     cluster.advance_by(500_000);
     assert_eq!((cluster.balances(), cluster.service(3).outbox.len()), (vec![600, 200, 100], 0));
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 2_000,
+    weights: &[
+        (60, ChaosStep::NextEvent),
+        (4, ChaosStep::FireTimer),
+        (1, ChaosStep::Crash),
+        (2, ChaosStep::Restart),
+        (1, ChaosStep::Partition),
+        (1, ChaosStep::Pause),
+        (6, ChaosStep::SubmitCommand),
+    ],
+    network: Network { latency_us: 5_000, tail_latency_us: 400_000, loss_percent: 5, duplicate_percent: 5 },
+    disk_us: 5_000,
+};
+
+/// Every order ends up applied at all services or none, and money is conserved.
+#[test]
+#[ignore = "slow"]
+fn orders_are_atomic_under_random_faults() {
+    let mut undone = 0;
+    for (seed, style) in (0..80).zip(STYLES.into_iter().cycle()) {
+        let rooms = if style == CoordinationStyle::Outbox { 3 } else { 1 };
+        let mut cluster = new_cluster(Params { rooms, ..with_style(style) });
+        cluster.run_chaos(&CHAOS, seed, |cluster, _| {
+            let client = c(1 + cluster.rng.below(3) as u16);
+            if cluster.is_up(client) {
+                let command = if cluster.rng.one_in(2) { Command::Book } else { Command::Return };
+                cluster.command(client, command);
+            }
+        });
+        cluster.clear_faults();
+        cluster.advance_by(20_000_000);
+        let Saga::Orders(orders) = cluster.node(n(1)) else { panic!("n1 should be the order service") };
+        assert!(orders.open.is_empty(), "{seed} {style:?}: {orders:?}");
+        assert_eq!(cluster.balances().iter().sum::<i32>(), 900, "{seed} {style:?}");
+        let services: Vec<&Service> = (2..=4).map(|number| cluster.service(number)).collect();
+        assert!(services.iter().all(|service| service.holds.is_empty()), "{seed} {style:?}");
+        let known = services[0].records.keys().chain(services[1].records.keys());
+        for &order in known {
+            let applied = services.iter().filter(|service| service.state(order) == Some(State::Done)).count();
+            assert!(
+                applied == 0 || applied == 3,
+                "{seed} {style:?}: {order} is applied at {applied} services"
+            );
+            undone += usize::from(applied == 0);
+        }
+    }
+    assert!(undone > 100, "{undone}");
 }

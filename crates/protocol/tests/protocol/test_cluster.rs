@@ -3,8 +3,8 @@
 //! A test can mix three ways of driving it. *Manual* control ([`TestCluster::deliver_at`],
 //! [`TestCluster::settle`], [`TestCluster::fire`], [`TestCluster::crash`]) picks each event explicitly.
 //! *Timed* execution ([`TestCluster::next_event`], [`TestCluster::advance_by`]) processes events in deadline
-//! order. *Chaos* ([`TestCluster::chaos_step`]) samples weighted random steps, including premature timeouts
-//! and crashes in the middle of a write.
+//! order. *Chaos* ([`TestCluster::run_chaos`], [`TestCluster::chaos_step`]) samples weighted random steps,
+//! including premature timeouts and crashes in the middle of a write.
 //!
 //! The cluster is protocol-agnostic and checks no properties. Protocol-specific checks belong in a
 //! [`TestOracle`].
@@ -129,6 +129,16 @@ pub(crate) enum ChaosStep {
 }
 
 const MAX_FAULT_DURATION_US: u64 = 800_000;
+
+/// The conditions of a random run.
+pub(crate) struct Chaos {
+    pub(crate) steps: u16,
+    /// The relative frequency of each kind of step.
+    pub(crate) weights: &'static [(u64, ChaosStep)],
+    pub(crate) network: Network,
+    /// The maximum write latency.
+    pub(crate) disk_us: u64,
+}
 
 pub(crate) struct Node<P: Protocol> {
     role: u8,
@@ -482,6 +492,17 @@ impl<P: Protocol, W: TestOracle<P>> TestCluster<P, W> {
     }
 
     // Chaos testing.
+
+    /// Performs a random run, and calls `submit` with the number of each step that is due to submit a command. The
+    /// faults remain until [`TestCluster::clear_faults`].
+    pub(crate) fn run_chaos(&mut self, chaos: &Chaos, seed: u64, mut submit: impl FnMut(&mut Self, u16)) {
+        (self.rng, self.network, self.disk_us) = (TestRng(seed), chaos.network, chaos.disk_us);
+        for step in 0..chaos.steps {
+            if self.chaos_step(chaos.weights) {
+                submit(self, step);
+            }
+        }
+    }
 
     /// Performs one step, sampled by weight. Returns `true` if the test should submit a command.
     pub(crate) fn chaos_step(&mut self, step_weights: &[(u64, ChaosStep)]) -> bool {

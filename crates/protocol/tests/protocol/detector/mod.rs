@@ -4,7 +4,7 @@ mod monitor;
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, Network, n};
+use crate::test_cluster::{self, Chaos, ChaosStep, Network, n};
 use faultscope_protocol::detector::*;
 
 type Cluster = test_cluster::TestCluster<Member>;
@@ -194,4 +194,32 @@ fn gossip_is_faster_than_pings() {
     };
     let (gossip_us, pings_us) = (dissemination_us(50_000), dissemination_us(0));
     assert!(gossip_us < 150_000 && pings_us > 2 * gossip_us, "{gossip_us} {pings_us}");
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 3_000,
+    weights: &[
+        (60, ChaosStep::NextEvent),
+        (2, ChaosStep::FireTimer),
+        (1, ChaosStep::Crash),
+        (2, ChaosStep::Restart),
+        (1, ChaosStep::Partition),
+        (1, ChaosStep::Pause),
+    ],
+    network: Network { latency_us: 5_000, tail_latency_us: 400_000, loss_percent: 5, duplicate_percent: 5 },
+    disk_us: 0,
+};
+
+#[test]
+#[ignore = "slow"]
+fn all_members_are_trusted_after_faults_heal() {
+    for seed in 0..40 {
+        let method = METHODS[seed as usize % 4];
+        let mut cluster = new_cluster(method, 5, &[]);
+        cluster.run_chaos(&CHAOS, seed, |_, _| {});
+        cluster.clear_faults();
+        cluster.advance_by(20_000_000);
+        let accused: Vec<u16> = (1..=5).filter(|member| !cluster.accusers(*member).is_empty()).collect();
+        assert_eq!(accused, [0; 0], "{seed} {method:?}");
+    }
 }

@@ -7,9 +7,7 @@ use std::sync::Arc;
 
 use faultscope_core::{DisabledRules, Message as _, NodeId, Note as _};
 
-use crate::test_cluster::{
-    self, ChaosStep, Network, TestOracle, TestRng, disable, for_each_disabled_rule, n,
-};
+use crate::test_cluster::{self, Chaos, ChaosStep, Network, TestOracle, disable, for_each_disabled_rule, n};
 use faultscope_protocol::paxos::*;
 
 const INSTANCE: u64 = 1;
@@ -24,6 +22,8 @@ struct AgreementOracle {
     /// The acceptors that have ever sent `Accepted` for each proposal.
     accepted: BTreeMap<Vote, BTreeSet<NodeId>>,
     learned: BTreeSet<u32>,
+    /// The values that a node learned while they were not chosen.
+    learned_early: BTreeSet<u32>,
 }
 
 impl TestOracle<Paxos> for AgreementOracle {
@@ -37,6 +37,9 @@ impl TestOracle<Paxos> for AgreementOracle {
     fn on_note(&mut self, _: NodeId, note: &Note) {
         if let Note::Learned { value, .. } = *note {
             self.learned.insert(value);
+            if !self.chosen().contains(&value) {
+                self.learned_early.insert(value);
+            }
         }
     }
 }
@@ -283,25 +286,43 @@ fn every_rule_has_a_note() {
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 
-/// Runs two proposers under reordering, loss, duplication, mid-write crashes and premature timeouts.
-fn random_run(without: DisabledRules, seed: u64) -> Cluster {
-    let mut cluster = Cluster::with_disabled(without);
-    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
-    cluster.network =
-        Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 15, duplicate_percent: 5 };
-    let step_weights = [
+const CHAOS: Chaos = Chaos {
+    steps: 600,
+    weights: &[
         (80, ChaosStep::NextEvent),
         (12, ChaosStep::FireTimer),
         (5, ChaosStep::SubmitCommand),
         (3, ChaosStep::Crash),
         (12, ChaosStep::Restart),
-    ];
-    for step in 0..600 {
-        if cluster.chaos_step(&step_weights) {
-            cluster.propose(1 + (step % 2) as u16, 10 + step);
-        }
-    }
+    ],
+    network: Network { latency_us: 1_000, tail_latency_us: 20_000, loss_percent: 15, duplicate_percent: 5 },
+    disk_us: 1_000,
+};
+
+/// Runs two proposers under reordering, loss, duplication, mid-write crashes and premature timeouts.
+fn random_run(without: DisabledRules, seed: u64) -> Cluster {
+    let mut cluster = Cluster::with_disabled(without);
+    cluster.run_chaos(&CHAOS, seed, |cluster, step| {
+        cluster.propose(1 + step % 2, 10 + u32::from(step));
+    });
     cluster
+}
+
+fn violates_safety(cluster: &Cluster) -> bool {
+    cluster.oracle.chosen().len() > 1 || !cluster.oracle.learned_early.is_empty()
+}
+
+#[test]
+#[ignore = "slow"]
+fn random_faults_violate_safety_only_in_flawed_variants() {
+    let runs = |without| (0..400).map(move |seed| random_run(without, seed));
+    assert!(!runs(NONE_DISABLED).any(|cluster| violates_safety(&cluster)));
+    let decided = runs(NONE_DISABLED).filter(|cluster| !cluster.oracle.chosen().is_empty()).count();
+    assert!(decided > 300, "{decided}");
+    let naive = [disable!(Rule::StableStorage), disable!(Rule::Phase2aBound), disable!(Rule::Chosen)];
+    for without in naive {
+        assert!(runs(without).any(|cluster| violates_safety(&cluster)), "{without:?}");
+    }
 }
 
 #[test]

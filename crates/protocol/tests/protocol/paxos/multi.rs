@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use crate::test_cluster::{self, Chaos, ChaosStep, Network, TestOracle, for_each_disabled_rule, n};
 use faultscope_protocol::paxos::multi::*;
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
 
@@ -133,23 +133,24 @@ fn journal_equals_the_log_whatever_the_order_of_learning() {
     assert_eq!(journal_of((1..=80).collect()), journal_of((1..=80).rev().collect()));
 }
 
-fn random_run(without: DisabledRules, seed: u64) -> Cluster {
-    let step_weights = [
+const CHAOS: Chaos = Chaos {
+    steps: 599,
+    weights: &[
         (80, ChaosStep::NextEvent),
         (15, ChaosStep::FireTimer),
         (6, ChaosStep::SubmitCommand),
         (3, ChaosStep::Crash),
         (12, ChaosStep::Restart),
-    ];
+    ],
+    network: Network { latency_us: 1_000, tail_latency_us: 5_000, loss_percent: 4, duplicate_percent: 12 },
+    disk_us: 1_000,
+};
+
+fn random_run(without: DisabledRules, seed: u64) -> Cluster {
     let mut cluster = Cluster::with_disabled(without);
-    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
-    cluster.network =
-        Network { latency_us: 1_000, tail_latency_us: 5_000, loss_percent: 4, duplicate_percent: 12 };
-    for value in 1..600 {
-        if cluster.chaos_step(&step_weights) {
-            cluster.write(value);
-        }
-    }
+    cluster.run_chaos(&CHAOS, seed, |cluster, step| {
+        cluster.write(1 + u32::from(step));
+    });
     cluster
 }
 

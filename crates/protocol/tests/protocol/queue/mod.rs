@@ -1,13 +1,30 @@
-//! Scripted tests of the replicated log.
+//! Scripted tests of the replicated log, followed by randomised runs with crashes, message loss and
+//! duplication.
 
 mod work_queue;
 
-use crate::test_cluster::{self, c, disable, n};
-use faultscope_core::DisabledRules;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::test_cluster::{self, Chaos, ChaosStep, Network, TestOracle, c, disable, n};
+use faultscope_core::{DisabledRules, NodeId};
 use faultscope_protocol::queue::*;
 
 /// The controller n1, the brokers n2 to n4, a producer c1, and consumers.
-type Cluster = test_cluster::TestCluster<Queue>;
+type Cluster = test_cluster::TestCluster<Queue, ProcessedRecords>;
+
+/// The values that consumers processed at each partition and offset.
+#[derive(Default)]
+struct ProcessedRecords {
+    processed: BTreeMap<(TopicPartition, u64), Vec<u32>>,
+}
+
+impl TestOracle<Queue> for ProcessedRecords {
+    fn on_note(&mut self, _: NodeId, note: &Note) {
+        if let Note::Processed { partition, offset, value, .. } = *note {
+            self.processed.entry((partition, offset)).or_default().push(value);
+        }
+    }
+}
 
 const SOLE_PARTITION: TopicPartition = TopicPartition::new(0, 1);
 
@@ -250,4 +267,80 @@ fn partition_is_reassigned_only_after_release() {
         cluster.settle();
     }
     assert_eq!((owned(&cluster, c(2)), owned(&cluster, c(3))), (vec![0], vec![1]));
+}
+
+const CHAOS: Chaos = Chaos {
+    steps: 12_000,
+    weights: &[
+        (1_000, ChaosStep::NextEvent),
+        (3, ChaosStep::FireTimer),
+        (1, ChaosStep::CrashServer),
+        (8, ChaosStep::Restart),
+        (2, ChaosStep::Partition),
+        (2, ChaosStep::Pause),
+        (15, ChaosStep::SubmitCommand),
+    ],
+    network: Network { latency_us: 3_000, tail_latency_us: 90_000, loss_percent: 2, duplicate_percent: 2 },
+    disk_us: 2_000,
+};
+
+/// With durable disks and arbitrary faults, no acknowledged record is lost or duplicated, and the group
+/// processes all of them.
+#[test]
+#[ignore = "slow"]
+fn random_runs_lose_no_acknowledged_record() {
+    let mut acked = 0;
+    for seed in 0..60 {
+        let transactions = seed % 3 == 0;
+        let without = if seed % 2 == 0 { DisabledRules(0) } else { disable!(Rule::EligibleLeader) };
+        let params = Params {
+            partitions: 2,
+            flushes: true,
+            transactions,
+            read_committed: true,
+            without,
+            ..Params::default()
+        };
+        let mut cluster = Cluster::for_queue(params, 2);
+        let mut sent: BTreeMap<u64, u32> = BTreeMap::new();
+        cluster.run_chaos(&CHAOS, seed, |cluster, _| {
+            let value = sent.len() as u32 * 2;
+            sent.insert(cluster.command(c(1), Command::Send { value, count: 2 }), value);
+            for consumer in [c(2), c(3)] {
+                if !cluster.nodes[&consumer].pending_commands.values().any(|it| *it == Command::Poll) {
+                    cluster.command(consumer, Command::Poll);
+                }
+            }
+        });
+        cluster.clear_faults();
+        for _ in 0..40 {
+            cluster.advance_by(100_000);
+            for consumer in [c(2), c(3)] {
+                if cluster.nodes[&consumer].pending_commands.is_empty() {
+                    cluster.command(consumer, Command::Poll);
+                }
+            }
+        }
+        let values: Vec<u32> = cluster.oracle.processed.values().map(|values| values[0]).collect();
+        let unique: BTreeSet<u32> = values.iter().copied().collect();
+        assert_eq!(unique.len(), values.len(), "seed {seed}: duplicate record");
+        assert!(
+            cluster.oracle.processed.values().all(|at_offset| at_offset.iter().all(|it| *it == at_offset[0])),
+            "seed {seed}"
+        );
+        for (op, value) in &sent {
+            match cluster.replies.get(op) {
+                Some(Reply::Stored | Reply::Committed) => {
+                    acked += 1;
+                    assert!(
+                        unique.contains(value) && unique.contains(&(value + 1)),
+                        "seed {seed}: {value} is lost"
+                    );
+                }
+                Some(Reply::Aborted) => assert!(!unique.contains(value), "seed {seed}: {value} was aborted"),
+                other => panic!("seed {seed}: {value}: {other:?}"),
+            }
+        }
+    }
+    assert!(acked > 2_000, "{acked}");
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, disable, n};
+use crate::test_cluster::{self, Chaos, ChaosStep, Network, TestOracle, c, disable, n};
 use faultscope_core::{DisabledRules, NodeId};
 use faultscope_protocol::queue::work_queue::*;
 
@@ -121,9 +121,9 @@ fn unconfirmed_writes_wait_until_idle() {
     assert_eq!(remaining(&mut cluster), 2);
 }
 
-#[test]
-fn random_runs_process_every_message() {
-    let weights = [
+const CHAOS: Chaos = Chaos {
+    steps: 8_000,
+    weights: &[
         (1_000, ChaosStep::NextEvent),
         (3, ChaosStep::FireTimer),
         (3, ChaosStep::CrashServer),
@@ -131,21 +131,21 @@ fn random_runs_process_every_message() {
         (2, ChaosStep::Partition),
         (2, ChaosStep::Pause),
         (15, ChaosStep::SubmitCommand),
-    ];
+    ],
+    network: Network { latency_us: 3_000, tail_latency_us: 90_000, loss_percent: 2, duplicate_percent: 2 },
+    disk_us: 2_000,
+};
+
+#[test]
+fn random_runs_process_every_message() {
     let mut duplicates = 0;
     for seed in 0..40 {
         let mut cluster = new_cluster(Params::default());
-        cluster.rng = test_cluster::TestRng(seed);
-        cluster.disk_us = 2_000;
-        cluster.network =
-            Network { latency_us: 3_000, tail_latency_us: 90_000, loss_percent: 2, duplicate_percent: 2 };
         let mut published = 0;
-        for _ in 0..8_000 {
-            if cluster.chaos_step(&weights) {
-                cluster.command(c(1), Command::Publish { value: published, count: 1 });
-                published += 1;
-            }
-        }
+        cluster.run_chaos(&CHAOS, seed, |cluster, _| {
+            cluster.command(c(1), Command::Publish { value: published, count: 1 });
+            published += 1;
+        });
         cluster.clear_faults();
         cluster.advance_by(20_000_000);
         let done = &cluster.oracle.0;
