@@ -211,14 +211,6 @@ impl View {
         Arc::new(Self { version, membership, tables: CachedValue(tables) })
     }
 
-    /// Returns the next view, in which the removal of the dead member `node` begins.
-    pub fn removing(&self, params: &Params, node: NodeId) -> Arc<Self> {
-        let mut membership = self.membership.clone();
-        membership.dead.insert(node);
-        membership.change = Some(MembershipChange { kind: ChangeKind::Remove, node, phase: Phase::Copy });
-        Self::new(params, self.version + 1, membership)
-    }
-
     /// Returns the view number, starting at 1.
     pub fn version(&self) -> u64 {
         self.version

@@ -270,7 +270,6 @@ fn draw_dots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, insides: &[(NodeI
         .max((size.width / 14.0) as usize);
     let pitch = (size.width / columns as f64).min(size.height / places.div_ceil(columns) as f64);
     let bucket = |server: NodeId| insides.iter().position(|&(id, _)| id == server);
-    let view = &cluster.ownership.view;
     let [mut passed, mut settled, mut leaving] = [(); 3].map(|()| vec![0; insides.len()]);
     let next = |counts: &mut [usize], bucket: usize| {
         counts[bucket] += 1;
@@ -295,8 +294,8 @@ fn draw_dots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, insides: &[(NodeI
         );
         // A dot is named after its last place at rest, which is where the next change finds it.
         let name = match cluster.is_changing() {
-            true => digest((view.members(), old, old_place)),
-            false => digest((view.members_next(), new, new_place)),
+            true => digest((cluster.ownership.members_before(), old, old_place)),
+            false => digest((cluster.ownership.members_after(), new, new_place)),
         };
         let color = tint(key.before).stroke();
         let (radius, style) = match key.moves() {

@@ -155,7 +155,7 @@ impl<'a> Cluster<'a> {
 
     /// Returns whether there is a change to report, in progress or complete.
     pub(super) fn has_change(&self) -> bool {
-        self.ownership.view.change().is_some()
+        self.ownership.members_before() != self.ownership.members_after()
     }
 
     /// Returns whether reads go to the owners after the change.
@@ -196,8 +196,8 @@ impl<'a> Cluster<'a> {
 
     /// Counts the keys that move between servers that are members both before and after the latest change.
     pub(super) fn needless_moves(&self) -> u64 {
-        let view = &self.ownership.view;
-        let stays = |server| view.members().contains(&server) && view.members_next().contains(&server);
+        let (old, new) = (self.ownership.members_before(), self.ownership.members_after());
+        let stays = |server| old.contains(&server) && new.contains(&server);
         self.table.count(&|before, after| before != after && stays(before) && stays(after))
     }
 
@@ -242,6 +242,6 @@ impl<'a> Cluster<'a> {
     /// Returns the loads of the members before and after the latest change, in ID order.
     pub(super) fn loads(&self) -> Vec<ServerLoad> {
         let servers = self.world.servers().map(|node| node.id);
-        servers.filter(|&id| self.ownership.view.involves(id)).map(|id| self.load(id)).collect()
+        servers.filter(|&id| self.ownership.involves(id)).map(|id| self.load(id)).collect()
     }
 }

@@ -79,8 +79,8 @@ fn draw_header(
     let is_stacked = rect.height > HEADER_HEIGHT;
     let mut first = rect.take_top(if is_stacked { 44.0 } else { 26.0 });
     let (bar, mut last) = (rect.take_top(9.0).inset(0.0, 1.5), rect.take_top(17.0));
-    let view = &cluster.ownership.view;
-    let [before, after] = [view.members(), view.members_next()].map(|members| members.len().to_string());
+    let before = cluster.ownership.members_before().len().to_string();
+    let after = cluster.ownership.members_after().len().to_string();
     let (percent, all_text) = (table.moved_percent().to_string(), format_thousands(all));
     let (share, servers, keys) = match cluster.has_change() {
         true => (
@@ -115,7 +115,7 @@ fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, t
     let places = NodePositions::inside(cluster, geometry.center, geometry.inner_radius());
     RingGeometry::draw_flows(diagram, table, &places);
     let mut widgets = diagram.widgets(None);
-    for disc in places.discs.iter().filter(|disc| cluster.ownership.view.involves(disc.server)) {
+    for disc in places.discs.iter().filter(|disc| cluster.ownership.involves(disc.server)) {
         let (tint, radius) = (tint(disc.server), places.diameter / 2.0 - 1.5);
         let mut widgets = widgets.nested(("modulo", disc.server));
         widgets.pen().circle(disc.center, radius, Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.5));

@@ -56,23 +56,15 @@ impl History<Ring> for RingHistory {
             || matches!(step.kind, StepKind::Crash | StepKind::Restart | StepKind::Fault)
             || step.writes > 0;
         let Some(view) = may_change_view.then(|| newest_view(world)).flatten() else { return };
-        let earlier = self.view.replace(view.clone());
+        let previous = self.view.replace(view.clone());
         if !self.ownership.as_ref().is_some_and(|known| known.describes(view)) {
-            let removal = earlier.and_then(|earlier| skipped_removal(&earlier, view, world.params()?));
-            self.ownership = Some(Arc::new(Ownership::new(removal.as_ref().unwrap_or(view))));
+            // Changes start and finish within one step if the coordinator has nobody to wait for. Only the difference
+            // from the previous view then shows them.
+            let before = previous.filter(|it| view.change().is_none() && it.version() < view.version());
+            self.ownership = Some(Arc::new(Ownership::new(before.as_ref().unwrap_or(view), view)));
             self.requested_key = None;
         }
     }
-}
-
-/// Returns the first view of a removal that was over within one step, since it left the coordinator nobody to wait for.
-fn skipped_removal(earlier: &View, view: &View, params: &Params) -> Option<Arc<View>> {
-    let ([_], [_, _], None, None) = (view.members(), earlier.members(), view.change(), earlier.change())
-    else {
-        return None;
-    };
-    let removed = earlier.members().iter().find(|member| !view.members().contains(member))?;
-    Some(earlier.removing(params, *removed))
 }
 
 /// One key with its owners before and after the change.
@@ -141,24 +133,42 @@ pub(super) struct ArcOwners {
     pub(super) after: NodeId,
 }
 
-/// The key and arc ownership tables of one view. Without a pending change, owners are the same before and after.
+/// The key and arc ownership tables of a change. Without a change, owners are the same before and after.
 pub(super) struct Ownership {
-    pub(super) view: Arc<View>,
+    /// The view whose current members and placement precede the change.
+    before: Arc<View>,
+    /// The view whose next members and placement follow it. Both are the same view if the change was seen in progress.
+    after: Arc<View>,
     keys: OnceLock<KeyTable>,
     keys_under_mod_n: OnceLock<KeyTable>,
     arcs: OnceLock<Vec<ArcOwners>>,
 }
 
 impl Ownership {
-    fn new(view: &Arc<View>) -> Self {
+    fn new(before: &Arc<View>, after: &Arc<View>) -> Self {
         let (keys, keys_under_mod_n, arcs) = Default::default();
-        Self { view: view.clone(), keys, keys_under_mod_n, arcs }
+        Self { before: before.clone(), after: after.clone(), keys, keys_under_mod_n, arcs }
+    }
+
+    /// Returns the members before the change.
+    pub(super) fn members_before(&self) -> &[NodeId] {
+        self.before.members()
+    }
+
+    /// Returns the members after the change.
+    pub(super) fn members_after(&self) -> &[NodeId] {
+        self.after.members_next()
+    }
+
+    /// Returns whether `node` is a member before or after the change.
+    pub(super) fn involves(&self, node: NodeId) -> bool {
+        self.members_before().contains(&node) || self.members_after().contains(&node)
     }
 
     /// Returns whether `view` is a phase or the result of the same change.
     fn describes(&self, view: &View) -> bool {
-        view.members_next() == self.view.members_next()
-            && (view.change().is_none() || view.members() == self.view.members())
+        view.members_next() == self.members_after()
+            && (view.change().is_none() || view.members() == self.members_before())
     }
 
     /// Converts a position to turns. Positions of algorithms without a ring are taken as 64-bit hashes.
@@ -167,18 +177,18 @@ impl Ownership {
     }
 
     fn ring_bits(&self) -> u32 {
-        self.view.placement().scheme().algorithm.ring_bits().unwrap_or(u64::BITS)
+        self.before.placement().scheme().algorithm.ring_bits().unwrap_or(u64::BITS)
     }
 
     /// Returns the owners of the preloaded keys.
     pub(super) fn keys(&self, params: &Params) -> &KeyTable {
         self.keys.get_or_init(|| {
-            let view = &self.view;
             let mut ordered: Vec<(u64, u32)> =
-                params.key_ids().map(|key| (view.position(key), key)).collect();
+                params.key_ids().map(|key| (self.before.position(key), key)).collect();
             sort(&mut ordered);
             let owners = |(rank, (position, key))| {
-                let (before, after) = (*view.replicas(key).first()?, *view.replicas_next(key).first()?);
+                let before = *self.before.replicas(key).first()?;
+                let after = *self.after.replicas_next(key).first()?;
                 Some(KeyOwners { key, rank, direction: unit_vector(self.turn(position)), before, after })
             };
             KeyTable::new(ordered.into_iter().enumerate().filter_map(owners).collect())
@@ -193,7 +203,7 @@ impl Ownership {
                 let hash = scheme.position(&key_name(known.key), 0);
                 let owner =
                     |nodes: &[NodeId]| nodes.get(hash.checked_rem(nodes.len() as u64)? as usize).copied();
-                let (before, after) = (owner(self.view.members())?, owner(self.view.members_next())?);
+                let (before, after) = (owner(self.members_before())?, owner(self.members_after())?);
                 Some(KeyOwners { before, after, ..*known })
             };
             KeyTable::new(self.keys(params).keys.iter().filter_map(owners).collect())
@@ -203,7 +213,7 @@ impl Ownership {
     /// Returns the arcs in clockwise order. Each ends at a virtual node, unless there are too many to draw.
     pub(super) fn arcs(&self) -> &[ArcOwners] {
         self.arcs.get_or_init(|| {
-            let (old, new) = (self.view.placement(), self.view.placement_next());
+            let (old, new) = (self.before.placement(), self.after.placement_next());
             let mut ends: Vec<u64> =
                 old.points().iter().chain(new.points()).map(|point| point.position).collect();
             sort(&mut ends);
@@ -220,8 +230,8 @@ impl Ownership {
             let arc = |&end: &u64| {
                 let sweep = self.turn(end) - start;
                 let start = std::mem::replace(&mut start, self.turn(end));
-                let before = owner(old, self.view.members(), end)?;
-                Some(ArcOwners { start, sweep, before, after: owner(new, self.view.members_next(), end)? })
+                let before = owner(old, self.members_before(), end)?;
+                Some(ArcOwners { start, sweep, before, after: owner(new, self.members_after(), end)? })
             };
             ends.iter().filter_map(arc).collect()
         })

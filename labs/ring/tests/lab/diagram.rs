@@ -384,3 +384,14 @@ fn keys_are_missing_when_the_only_other_server_is_removed() {
         texts(&session_at(&LAB, &format!("{settings};@100000crash.n2;@200000do.n1.remove.n2"), 400_000));
     assert!(texts.iter().any(|text| text.starts_with("Missing from their owner")), "{texts:?}");
 }
+
+/// The first removal waits for the other dead server, so both finish in the step that declares that one dead.
+#[test]
+fn removals_that_finish_in_one_step_are_shown_as_one_change() {
+    let settings = JOIN.replace("join_after_us=200000", "join_after_us=0");
+    let actions = "@100000crash.n2;@100000crash.n3;@200000do.n1.remove.n2;@300000do.n1.remove.n3";
+    let texts = texts(&session_at(&LAB, &format!("{settings};{actions}"), 400_000));
+    for expected in ["9 of 12", "Missing from their owner: 9"] {
+        assert!(texts.iter().any(|text| text.starts_with(expected)), "{expected} in {texts:?}");
+    }
+}
