@@ -112,8 +112,11 @@ impl Database {
         match message {
             Message::Select { id, key } => self.on_select(Query { client, id, key }, fx),
             Message::Update { id } | Message::Commit { id } => self.on_write(client, id, message, fx),
-            Message::Log { version } if self.stable.receive_log(client, version, fx) => {
-                self.schedule_apply(fx);
+            Message::Log { version } => {
+                let is_new = self.stable.receive_log(client, version, fx);
+                if is_new {
+                    self.schedule_apply(fx);
+                }
             }
             Message::LogAck { version } => {
                 if let Some(acknowledged) = self.subscribers.get_mut(&client) {

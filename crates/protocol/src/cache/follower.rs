@@ -37,7 +37,12 @@ impl Follower {
 
     pub(super) fn on_message(&mut self, from: NodeId, message: Message, fx: &mut NodeEffects<'_>) {
         match message {
-            Message::Log { version } if self.stable.receive_log(from, version, fx) => self.plan(fx),
+            Message::Log { version } => {
+                let is_new = self.stable.receive_log(from, version, fx);
+                if is_new {
+                    self.plan(fx);
+                }
+            }
             Message::Done { id, .. } if id == u64::from(self.stable.version) + 1 => {
                 self.advance(self.stable.version + 1, fx);
             }
