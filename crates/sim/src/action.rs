@@ -66,27 +66,39 @@ impl FaultKind {
     ];
 
     /// The crash-recovery model in an asynchronous, lossy network: every kind but lost disks.
-    pub const CRASH_RECOVERY: [Self; 12] = [
-        Self::Crash,
-        Self::CrashClient,
-        Self::Pause,
-        Self::Partition,
-        Self::OneWayPartition,
-        Self::Loss,
-        Self::Duplication,
-        Self::Latency,
-        Self::SlowDisk,
-        Self::Reordering,
-        Self::SlowProcessor,
-        Self::Clock,
-    ];
+    pub const CRASH_RECOVERY: [Self; 12] = Self::all_except(&[Self::LostDisk]);
 
     /// The crash-recovery model without client crashes.
-    pub const WITHOUT_CLIENTS: [Self; 11] = {
-        let [crash, mut kinds @ ..] = Self::CRASH_RECOVERY;
-        kinds[0] = crash;
+    pub const WITHOUT_CLIENTS: [Self; 11] = Self::all_except(&[Self::CrashClient, Self::LostDisk]);
+
+    /// The crash-recovery model with accurate clocks.
+    pub const WITHOUT_CLOCKS: [Self; 11] = Self::all_except(&[Self::Clock, Self::LostDisk]);
+
+    /// Returns the `N` kinds that are not `excluded`, in the order of [`Self::ALL`].
+    ///
+    /// # Panics
+    /// Panics if another number of kinds remains. In a constant, this is a compile error.
+    pub const fn all_except<const N: usize>(excluded: &[Self]) -> [Self; N] {
+        assert!(N + excluded.len() == Self::ALL.len(), "N should be the number of kinds that remain");
+        let mut kinds = [Self::Crash; N];
+        let (mut index, mut count) = (0, 0);
+        // Constant functions cannot use iterators.
+        while index < Self::ALL.len() {
+            if !Self::ALL[index].is_among(excluded) {
+                kinds[count] = Self::ALL[index];
+                count += 1;
+            }
+            index += 1;
+        }
         kinds
-    };
+    }
+
+    const fn is_among(self, kinds: &[Self]) -> bool {
+        match kinds {
+            [] => false,
+            [first, rest @ ..] => *first as u8 == self as u8 || self.is_among(rest),
+        }
+    }
 }
 
 /// An intervention in the world by a user or a script.

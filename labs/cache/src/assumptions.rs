@@ -20,18 +20,7 @@ pub(super) const SURVIVING_WRITER: Assumptions = Assumptions {
 
 /// A cache that restarts also forgets which version it had.
 pub(super) const SURVIVING_CACHE: Assumptions = Assumptions {
-    faults: &[
-        FaultKind::Pause,
-        FaultKind::Partition,
-        FaultKind::OneWayPartition,
-        FaultKind::Loss,
-        FaultKind::Duplication,
-        FaultKind::Latency,
-        FaultKind::SlowDisk,
-        FaultKind::Reordering,
-        FaultKind::SlowProcessor,
-        FaultKind::Clock,
-    ],
+    faults: &FaultKind::all_except::<10>(&[FaultKind::Crash, FaultKind::CrashClient, FaultKind::LostDisk]),
     max_down_percent: 0,
     other: &[strings::WRITER_SURVIVES, strings::CACHE_SURVIVES],
 };

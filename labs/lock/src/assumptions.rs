@@ -20,24 +20,9 @@ const SAFETY: &[PropertyId] = &[
 /// The properties that depend on timing. Fencing keeps the others when a lease or session ends early.
 const LIVENESS: &[PropertyId] = &[property::LOCK_GRANTED, ANSWERED];
 
-/// All faults that preserve disk contents and clock accuracy.
-const FAULTS: [FaultKind; 11] = [
-    FaultKind::Crash,
-    FaultKind::CrashClient,
-    FaultKind::Pause,
-    FaultKind::Partition,
-    FaultKind::OneWayPartition,
-    FaultKind::Loss,
-    FaultKind::Duplication,
-    FaultKind::Latency,
-    FaultKind::SlowDisk,
-    FaultKind::Reordering,
-    FaultKind::SlowProcessor,
-];
-
 /// The assumptions that tutorials leave implicit, and the faults under which their locks are checked.
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
-    faults: &FAULTS,
+    faults: &FaultKind::WITHOUT_CLOCKS,
     max_down_percent: 100,
     other: &[strings::DISKS_KEEP, strings::STORE_CLOCK],
 };
@@ -46,7 +31,7 @@ pub(super) const FENCED_ASSUMPTIONS: Assumptions =
     Assumptions { other: &[strings::NO_FAILOVER, strings::CLOCK_FOR_GRANTS], ..ASSUMPTIONS };
 
 pub(super) const REDLOCK_ASSUMPTIONS: Assumptions = Assumptions {
-    faults: &FAULTS,
+    faults: &FaultKind::WITHOUT_CLOCKS,
     max_down_percent: 50,
     other: &[strings::CLOCKS_ALIKE, strings::MASTERS_REMEMBER],
 };

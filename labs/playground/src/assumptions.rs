@@ -15,17 +15,12 @@ const RECOVERY_TIME_US: u64 = 8_000_000;
 /// The fault model. It omits duplication, because clients send each request once and a duplicate would count as
 /// a second request.
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
-    faults: &[
-        FaultKind::Crash,
-        FaultKind::Pause,
-        FaultKind::Partition,
-        FaultKind::OneWayPartition,
-        FaultKind::Loss,
-        FaultKind::Latency,
-        FaultKind::SlowDisk,
-        FaultKind::Reordering,
-        FaultKind::SlowProcessor,
-    ],
+    faults: &FaultKind::all_except::<9>(&[
+        FaultKind::CrashClient,
+        FaultKind::Duplication,
+        FaultKind::Clock,
+        FaultKind::LostDisk,
+    ]),
     max_down_percent: 100,
     other: &[strings::DISK_SURVIVES],
 };

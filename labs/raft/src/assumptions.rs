@@ -46,17 +46,9 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
 
 /// Raft's assumptions plus bounded clock drift, which leases rely on.
 pub(super) const LEASE_ASSUMPTIONS: Assumptions = Assumptions {
-    faults: &NON_CLOCK_FAULTS,
+    faults: &FaultKind::WITHOUT_CLOCKS,
     max_down_percent: 100,
     other: &[strings::DISKS_KEEP, strings::NO_FALSE_MESSAGES, strings::CLOCKS_DRIFT_LITTLE],
-};
-
-/// The crash-recovery fault kinds, except clock faults.
-const NON_CLOCK_FAULTS: [FaultKind; 11] = {
-    let [rest @ .., FaultKind::Clock] = FaultKind::CRASH_RECOVERY else {
-        panic!("the clock fault should be the last kind")
-    };
-    rest
 };
 
 /// The size below which random faults do not shrink a cluster, so that it still tolerates a failure.

@@ -9,20 +9,7 @@ use super::{CLAIMS, Node};
 
 /// A lost disk is excluded, because a replica that forgets its votes is one more traitor.
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
-    faults: &[
-        FaultKind::Crash,
-        FaultKind::CrashClient,
-        FaultKind::Pause,
-        FaultKind::Partition,
-        FaultKind::OneWayPartition,
-        FaultKind::Loss,
-        FaultKind::Duplication,
-        FaultKind::Latency,
-        FaultKind::SlowDisk,
-        FaultKind::Reordering,
-        FaultKind::SlowProcessor,
-        FaultKind::Clock,
-    ],
+    faults: &FaultKind::CRASH_RECOVERY,
     max_down_percent: 100,
     other: &[strings::UNFORGEABLE_SIGNATURES],
 };

@@ -8,19 +8,7 @@ use crate::strings::property;
 
 /// Clock faults are excluded, because ε does not bound them.
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
-    faults: &[
-        FaultKind::Crash,
-        FaultKind::Pause,
-        FaultKind::Partition,
-        FaultKind::OneWayPartition,
-        FaultKind::Loss,
-        FaultKind::Duplication,
-        FaultKind::Latency,
-        FaultKind::SlowDisk,
-        FaultKind::Reordering,
-        FaultKind::SlowProcessor,
-        FaultKind::LostDisk,
-    ],
+    faults: &FaultKind::all_except::<11>(&[FaultKind::CrashClient, FaultKind::Clock]),
     max_down_percent: 100,
     other: &[],
 };

@@ -9,13 +9,7 @@ use super::{Node, strings};
 /// Excludes only the simulator's clock faults, which move the hardware counter under both of a node's clocks. The
 /// wall clock may be set at any time, with a command.
 pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
-    faults: &{
-        let mut kinds = FaultKind::WITHOUT_CLIENTS;
-        let [.., last] = &mut kinds;
-        assert!(matches!(last, FaultKind::Clock));
-        *last = FaultKind::LostDisk;
-        kinds
-    },
+    faults: &FaultKind::all_except::<11>(&[FaultKind::CrashClient, FaultKind::Clock]),
     max_down_percent: 100,
     other: &[strings::BOUNDED_DRIFT],
 };
