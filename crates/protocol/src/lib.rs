@@ -37,3 +37,4 @@ pub mod recovery;
 pub mod replication;
 pub mod ring;
 pub mod saga;
+mod stepping;

@@ -166,15 +166,3 @@ pub enum Command {
         queries: u32,
     },
 }
-
-/// The immediate result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
-#[serde(rename_all = "snake_case")]
-pub enum Reply {
-    /// The command was applied.
-    #[reply(ok)]
-    Accepted,
-    /// The command does not apply to the node, or not now.
-    #[reply(fail)]
-    Ignored,
-}

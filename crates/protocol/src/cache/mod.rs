@@ -19,12 +19,13 @@ pub mod orders;
 mod params;
 mod store;
 
+pub use crate::stepping::Reply;
 pub use app::{App, Request};
 pub use database::{Database, Query};
 use faultscope_core::collections::VecSet;
 use faultscope_core::{Effects, Input, NodeId, Protocol};
 pub use follower::Follower;
-pub use message::{Command, Message, Reply, Timer};
+pub use message::{Command, Message, Timer};
 pub use note::Note;
 pub use params::{
     ABSENT_KEYS, CACHE, Key, Operation, PRICE, PRIMARY, Params, Remedy, Role, Rule, Strategy, Version,

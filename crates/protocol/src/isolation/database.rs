@@ -4,12 +4,13 @@ use faultscope_core::Input;
 use faultscope_core::collections::VecMap;
 
 use super::engine::Engine;
-use super::message::{Command, Message, Reply, Timer};
+use super::message::{Command, Message, Timer};
 use super::note::Note;
 use super::params::{Rule, Scenario};
 use super::schedule::Operation;
 use super::statement::{AbortReason, DATABASE, Response, Statement, TxnId};
 use super::{Isolation, NodeEffects};
+use crate::stepping::Reply;
 
 /// The number of commits by others after which an idle transaction is aborted even without a timeout. This bounds
 /// the versions and dependencies that are retained for it.

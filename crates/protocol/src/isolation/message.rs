@@ -74,15 +74,3 @@ pub enum Command {
     /// transaction of its own, as session 0.
     Reset,
 }
-
-/// The immediate result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
-#[serde(rename_all = "snake_case")]
-pub enum Reply {
-    /// The command was applied or queued.
-    #[reply(ok)]
-    Accepted,
-    /// The node has no such statement to run.
-    #[reply(fail)]
-    Ignored,
-}

@@ -18,10 +18,11 @@ mod schedule;
 mod session;
 mod statement;
 
+pub use crate::stepping::Reply;
 pub use database::Database;
 pub use engine::{Conflicts, Engine, Lock, LockMode, LockTable, Transaction};
 use faultscope_core::{Effects, Input, Protocol};
-pub use message::{Command, Message, Reply, Timer};
+pub use message::{Command, Message, Timer};
 pub use note::Note;
 pub use params::{DeadlockPolicy, Level, Params, Rule, Scenario};
 pub use schedule::{Expected, Operation, Schedule, ScheduleError};

@@ -2,11 +2,12 @@
 
 use faultscope_core::{Input, signed_us};
 
-use super::message::{Command, Message, Reply, Timer};
+use super::message::{Command, Message, Timer};
 use super::note::Note;
 use super::params::Scenario;
 use super::statement::{DATABASE, Key, Response, Statement, TxnId};
 use super::{Isolation, NodeEffects};
+use crate::stepping::Reply;
 
 /// The interval between the automatic transactions of a story, in think times. Sessions begin at its multiples, so
 /// that their transactions overlap.
