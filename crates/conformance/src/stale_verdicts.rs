@@ -30,3 +30,29 @@ pub fn work_that_becomes_overdue_is_not_met_before(lab: &'static Lab) {
     }
     assert!(problems.is_empty(), "{problems:#?}");
 }
+
+/// A property that is undecided during a fault is not met after the repair until its monitor has seen it hold again.
+pub fn repair_alone_does_not_make_stalled_work_met(lab: &'static Lab) {
+    let mut problems = BTreeSet::new();
+    for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
+        let nodes = variant.cluster_spec(&Settings::defaults(&variant.settings())).nodes;
+        // The last node is usually a client.
+        let ids: BTreeSet<NodeId> = nodes.iter().take(2).chain(nodes.last()).map(|node| node.id).collect();
+        let faults = ids.iter().flat_map(|id| {
+            [(format!("crash.{id}"), format!("restart.{id}")), (format!("cut.{id}"), "heal".to_owned())]
+        });
+        for (fault, repair) in faults {
+            let faulty = format!("{};r1;s1;@1000000{fault}", qualified_name(lab, variant));
+            let repaired = format!("{faulty};@2000000{repair}");
+            let [before, after] = [&faulty, &repaired].map(|spec| play(lab, spec, 2_000_000));
+            for (old, new) in before.properties().iter().zip(after.properties()) {
+                let became_met = verdict::for_session(&before, old).is_undecided()
+                    && verdict::for_session(&after, new).is_satisfied();
+                if became_met && old.premise_count == new.premise_count {
+                    problems.insert(format!("{}: {repaired}", new.id));
+                }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}

@@ -5,7 +5,9 @@ pub(super) mod record_tracker;
 mod skipped_records;
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::queue::{Message, Note, Queue, RecordId, Reply, TopicPartition, TransactionState};
+use faultscope_protocol::queue::{
+    Command, Message, Note, Queue, RecordId, Reply, TopicPartition, TransactionState,
+};
 
 use self::record_tracker::{LastStableOffsetCursor, RequiredRecords, acknowledged};
 use self::skipped_records::{SkipMonitor, none_skipped};
@@ -208,6 +210,8 @@ struct ProgressMonitor {
     intervention_us: u64,
     /// The time at which the group last reached a new record, in microseconds.
     advanced_us: u64,
+    /// The time at which a poll last ended, in microseconds.
+    polled_us: u64,
     is_stuck: bool,
 }
 
@@ -215,7 +219,9 @@ struct ProgressMonitor {
 fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let was_stuck = monitor.is_stuck;
     let has_polled = matches!(step.reply(), Some(Reply::Processed { .. }));
-    monitor.is_counted &= !has_polled;
+    if has_polled {
+        (monitor.is_counted, monitor.polled_us) = (false, step.at_us);
+    }
     match step.delivered() {
         Some(Message::OffsetCommitResponse { is_ok: true, .. }) => monitor.rejections = 0,
         Some(Message::OffsetCommitResponse { .. })
@@ -249,8 +255,8 @@ fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_
     }
 }
 
-/// Returns when the group last reached a new record, if its commits keep failing, or if a committed record awaits it
-/// during a fault. Without a fault, a backlog only means that the consumers have not polled.
+/// Returns when the group last reached a new record, if its commits keep failing or a committed record awaits it. A
+/// backlog does not count once the consumers have stopped polling, unless a fault or its repair may be the reason.
 fn behind_since_us(monitor: &ProgressMonitor, world: World<'_>) -> Option<u64> {
     let has_backlog = |partition| {
         let Some((_, position)) = query::group_position(world, partition) else { return false };
@@ -260,7 +266,10 @@ fn behind_since_us(monitor: &ProgressMonitor, world: World<'_>) -> Option<u64> {
             records.any(|(_, record)| record.is_data())
         })
     };
-    let is_held_up = !world.active_faults().is_empty() && world.params()?.all_partitions().any(has_backlog);
+    let is_polling = world.live_commands().any(|pending| pending.body.get() == Some(&Command::Poll));
+    let idle_us = world.now_us().saturating_sub(monitor.polled_us.max(world.last_intervention_us()));
+    let has_stopped = !is_polling && idle_us >= MIN_SETTLE_TIME_US && world.active_faults().is_empty();
+    let is_held_up = !has_stopped && world.params()?.all_partitions().any(has_backlog);
     (monitor.rejections >= LIVELOCK_REJECTIONS || is_held_up).then_some(monitor.advanced_us)
 }
 

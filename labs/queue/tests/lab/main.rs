@@ -8,8 +8,8 @@ mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_conformance::open_link;
-use faultscope_conformance::testing::{open, oracle_seeds, play, random_trial, state_of};
+use faultscope_conformance::testing::{open, oracle_seeds, play, random_trial, state_of, verdict_on};
+use faultscope_conformance::{open_link, stale_verdicts};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::assumptions::AssumptionViolation;
@@ -258,4 +258,16 @@ fn more_topics_than_partitions_is_rejected() {
         .expect("the settings should be rejected");
     let message = error.message(Lang::En);
     assert!(message.contains("topics") && message.contains("partitions=1"), "{message}");
+}
+
+#[test]
+fn backlog_after_a_repair_counts_until_the_group_advances_or_stops_polling() {
+    let verdict = |spec, until_us| verdict_on(&stale_verdicts::play(&LAB, spec, until_us), "group-advances");
+    let restarted = "queue:acks-all;r1;s7;@1000000crash.c2;@2000000restart.c2";
+    assert!(verdict(restarted, 2_001_000).is_undecided());
+    assert!(verdict(restarted, 4_000_000).is_satisfied());
+    let unpolled = "queue:acks-all;r1;s7;sends=0;@300000do.c1.send.1.2;@400000do.c2.poll;\
+                    @1000000crash.c2;@1100000do.c1.send.3.2;@2000000restart.c2";
+    assert!(verdict(unpolled, 2_500_000).is_undecided());
+    assert!(verdict(unpolled, 6_000_000).is_satisfied());
 }
