@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use faultscope_framework::analysis::assumptions;
 use faultscope_lab::config_builder::build_config;
 use faultscope_sim::{ActionTime, Run, ScheduledAction};
 
 use crate::prelude::*;
 
 /// The labs that are tested. Fault models do not say whether timers may fire early, and leases, for one, are unsafe
-/// if they do. Other protocols that tolerate it have random tests of their own in the protocol crate.
+/// if they do. The protocol crate also fires timers early, with more seeds and with oracles in place of the monitors.
 pub(super) const LAB_IDS: &[&str] = &[
     "balance",
     "detector",
@@ -47,17 +48,9 @@ const OTHER_SPECS: &[&str] = &[
     "saga:tcc;r1;s1;rooms=1",
 ];
 
-/// The properties that need not hold, by the prefix of the run spec.
-const EXEMPTIONS: &[(&str, &str)] = &[
-    // Assumes that timeouts are longer than a healthy server takes to respond.
-    ("balance:", "healthy-answers"),
-    // Assumes that a lease lasts until it is renewed.
-    ("balance:registry;", "up-stays-up"),
-    // Assumes active health checks or a registry.
-    ("balance:round-robin;r1;s1;checks=passive;", "dead-left-out"),
-    // Assumes that the interval is longer than the ping timeout, and the timeout longer than a round trip.
-    ("detector:ping;", "flapping-seen"),
-];
+/// The prefix of a run spec whose settings are outside the variant's assumptions, and the property that it need not
+/// satisfy. Passive checks send requests to a dead server again after each ejection, even if no timer fires early.
+const EXEMPTION: (&str, &str) = ("balance:round-robin;r1;s1;checks=passive;", "dead-left-out");
 
 const FIRING_INTERVAL_US: u64 = 11_000;
 
@@ -96,8 +89,9 @@ pub fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
     for text in defaults.chain(others.map(|text| (*text).to_owned())) {
         let spec: RunSpec = text.parse().expect("the run spec should parse");
         let session = Session::at_start(lab, &spec).unwrap_or_else(|error| panic!("{text}: {error:?}"));
-        let is_exempt =
-            |id: &str| EXEMPTIONS.iter().any(|&(prefix, exempt)| text.starts_with(prefix) && exempt == id);
+        let exempt = text.starts_with(EXEMPTION.0).then_some(EXEMPTION.1);
+        let violated = assumptions::violations(&session, 0);
+        assert!(exempt.is_none_or(|id| assumptions::is_excused(&violated, id)), "{text} names no assumption");
         for seed in 0..by_tier(8, 40) {
             let mixed = Trial {
                 settings: session.settings().clone(),
@@ -108,7 +102,7 @@ pub fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
             let premature = Trial { until_us: UNTIL_US, ..with_premature_timers(&Trial { faults, ..mixed }) };
             let result = premature.evaluate();
             assert!(!result.hit_step_limit && fires_a_timer(&premature), "{}", result.run);
-            let mut required = result.properties.iter().filter(|outcome| !is_exempt(outcome.id));
+            let mut required = result.properties.iter().filter(|outcome| Some(outcome.id) != exempt);
             let failure = required.find(|outcome| outcome.is_violated() || outcome.verdict.is_undecided());
             assert_eq!(failure, None, "{}", result.run);
         }

@@ -280,6 +280,10 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
             continue;
         };
         let pings = history.entry((id, sent.to)).or_default();
+        // A round that is started early cancels the previous ping before it times out.
+        if matches!(step.action, Some(Action::Fire { .. })) {
+            pings.missed &= !1;
+        }
         let missing = pings.missed.count_ones();
         let is_trusted = member.peers.get(&sent.to).is_some_and(|peer| peer.status == PeerStatus::Trusted);
         if is_trusted && missing >= MAX_MISSES {
