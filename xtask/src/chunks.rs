@@ -17,12 +17,13 @@ use std::process::Command;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use data_encoding::{BASE64, HEXLOWER};
+use faultscope_npm::minify;
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
 use crate::workspace;
 use crate::workspace::APP_NAME;
-use crate::{console, dom_calls, minify_js};
+use crate::{console, dom_calls};
 
 /// Directory of the chunk files within the site.
 pub(crate) const CHUNK_DIR: &str = "chunks";
@@ -145,19 +146,19 @@ pub(crate) fn bundle(splitter: &Path, fragments: &[Fragment], folder: &Path, sit
         let pairs: Vec<_> = files.iter().map(|file| &urls[file]).collect();
         entries.push(format!("{chunk}: {}", serde_json::to_string(&pairs)?));
     }
-    let loader = minify_js::minify(&fs::read_to_string(workspace::root().join("static/js/chunk-loader.js"))?);
-    let loader =
-        format!("{MANIFEST_PREFIX}{} }};\n{}{loader}", entries.join(",\n"), packing::decoder_constants());
-    install_loader(site, LOADER_MODULE, &loader)?;
-    pack_main_module(site)
+    let loader = fs::read_to_string(workspace::root().join("static/js/chunk-loader.js"))?;
+    install_loader(site, LOADER_MODULE, &(packing::decoder_constants() + &loader))?;
+    pack_main_module(site, &format!("{MANIFEST_PREFIX}{} }};\n", entries.join(",\n")))
 }
 
 /// Packs the site's main module, makes the script unpack it, and minifies the script and the names of the imports.
-fn pack_main_module(site: &Path) -> Result<()> {
+/// The chunk manifest is prepended as it is, so that [`parse_manifest`] can read it.
+fn pack_main_module(site: &Path, manifest: &str) -> Result<()> {
     let (wasm, script) = (site.join(format!("{APP_NAME}_bg.wasm")), site.join(format!("{APP_NAME}.js")));
-    let source = minify_js::minify(&fs::read_to_string(&script)?);
+    let source = fs::read_to_string(&script)?;
     ensure!(source.contains(FETCH_STATEMENT), "the app script lacks `{FETCH_STATEMENT}`");
     let source = source.replace(FETCH_STATEMENT, "module_or_path = fetchMainModule(module_or_path);");
+    let source = format!("{manifest}{}", minify::script(&source)?);
     let (mut source, mut module) = (source.into_bytes(), fs::read(&wasm)?);
     import_names::renumber(&mut source, &mut module);
     fs::write(script, source)?;
@@ -207,7 +208,7 @@ pub(crate) fn preload_links(script: &str) -> Result<String> {
 /// Adds the stub loader to unsplit wasm-bindgen output.
 pub(crate) fn install_stub_loader(folder: &Path) -> Result<()> {
     let code = fs::read_to_string(workspace::root().join("static/js/chunk-loader-stub.js"))?;
-    install_loader(folder, PLACEHOLDER_MODULE, &minify_js::minify(&code))
+    install_loader(folder, PLACEHOLDER_MODULE, &code)
 }
 
 /// Strips custom sections, exports the function table, replaces the script's import of `module` with `code`, and

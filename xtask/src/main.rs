@@ -14,7 +14,6 @@ mod i18n_fields;
 mod labs;
 mod licenses;
 mod lighthouse;
-mod minify_js;
 mod package;
 mod postprocess;
 mod release;

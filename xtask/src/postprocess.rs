@@ -32,6 +32,7 @@ use std::env;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
+use faultscope_npm::minify;
 use flate2::Crc;
 use fs_err as fs;
 
@@ -41,7 +42,7 @@ use crate::content::{GeneratedContent, SEARCH_INDEX_FILE};
 use crate::lab_selection::LabSelection;
 use crate::labs::CliProfile;
 use crate::workspace::APP_NAME;
-use crate::{chunks, featured, minify_js, workspace};
+use crate::{chunks, featured, workspace};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BuildMode {
@@ -80,14 +81,9 @@ pub(crate) fn finish_site(
     write_lessons(&workspace::root(), site)?;
     let mut featured = featured::load()?;
     featured.retain(|run| selection.contains(&run.lab));
-    let mut page = shell::with_featured_runs(&minify_inline_scripts(&css::bundle(site, page)?), &featured)?;
+    let mut page = shell::with_featured_runs(&minify_inline_scripts(&css::bundle(site, page)?)?, &featured)?;
     let links = chunks::preload_links(&fs::read_to_string(site.join(format!("{APP_NAME}.js")))?)?;
     page = page.replacen("</head>", &format!("{links}</head>"), 1);
-    for name in ["worker.js", "fault-scope.js"] {
-        let path = site.join(name);
-        let minified = minify_js::minify(&fs::read_to_string(&path)?);
-        fs::write(&path, minified)?;
-    }
     if let Some(content @ GeneratedContent { labs, coding_labs, search_index, interpreter, .. }) = generated {
         playground::write(site, interpreter)?;
         fs::write(site.join(playground::BUILDER_FILE), &content.raft_builder)?;
@@ -95,6 +91,12 @@ pub(crate) fn finish_site(
         page = first_frames::with_index(&shell::with_labs(&page, labs)?, content, &featured)?;
         embed::add_lab_titles(site, labs.iter().chain(coding_labs))?;
         fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;
+    }
+    // This must follow `add_lab_titles`, which looks for a line of the source.
+    for name in ["worker.js", "fault-scope.js"] {
+        let path = site.join(name);
+        let minified = minify::script(&fs::read_to_string(&path)?)?;
+        fs::write(&path, minified)?;
     }
     if mode == BuildMode::Release {
         page = page.replacen(
@@ -130,19 +132,19 @@ pub(crate) fn finish_site(
     offline::write_manifest(site, |name, content| asset_url(&pages, name, content))
 }
 
-/// Applies [`minify_js::minify`] to inline scripts, except the start-up module.
-fn minify_inline_scripts(page: &str) -> String {
+/// Minifies the inline scripts, except the start-up module.
+fn minify_inline_scripts(page: &str) -> Result<String> {
     let mut out = String::with_capacity(page.len());
     let mut from = 0;
     for (tag, content) in html::inline_scripts(page) {
         if html::attribute(&page[tag], "type").is_none() {
             out.push_str(&page[from..content.start]);
-            out.push_str(&minify_js::minify(&page[content.clone()]));
+            out.push_str(&minify::script(&page[content.clone()])?);
             from = content.end;
         }
     }
     out.push_str(&page[from..]);
-    out
+    Ok(out)
 }
 
 /// Returns the URL by which the page requests a file.

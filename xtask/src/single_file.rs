@@ -8,6 +8,7 @@ use std::path::Path;
 
 use anyhow::{Result, bail};
 use data_encoding::BASE64;
+use faultscope_npm::minify;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use fs_err as fs;
@@ -16,7 +17,7 @@ use crate::content::SEARCH_INDEX_FILE;
 use crate::postprocess::metadata::{Metadata, Page};
 use crate::postprocess::text::Labels;
 use crate::postprocess::{csp, css, html, playground, video};
-use crate::{licenses, minify_js, workspace};
+use crate::{licenses, workspace};
 
 /// The output file, written next to `index.html`.
 pub(crate) const FILE_NAME: &str = "faultscope.html";
@@ -84,14 +85,14 @@ fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
          <script>{}</script>\n\
          <script id=\"glue\">{}</script>\n<script>{}</script>\n",
         check_inlinable("script", &notices)?,
-        check_inlinable("script", &minify_js::minify(&worker))?,
+        check_inlinable("script", &worker)?,
         data_files_json(site)?,
         BASE64.encode(&gzip_compress(&wasm)?),
         BASE64.encode(&gzip_compress(&fs::read(site.join(playground::INTERPRETER_FILE))?)?),
         check_inlinable("script", &fs::read_to_string(site.join(playground::EDITOR_SCRIPT_FILE))?)?,
         check_inlinable("script", &fs::read_to_string(site.join(video::FILE_NAME))?)?,
-        check_inlinable("script", &glue)?,
-        check_inlinable("script", &minify_js::minify(&bootstrap))?,
+        check_inlinable("script", &minify::script(&glue)?)?,
+        check_inlinable("script", &minify::script(&bootstrap)?)?,
     ))
 }
 

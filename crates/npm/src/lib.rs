@@ -2,10 +2,13 @@
 //!
 //! Each archive is verified against a pinned hash, and no package scripts are run.
 
+pub mod minify;
+pub mod program;
+
 use std::env;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::process::{self, Command};
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, Result, anyhow, ensure};
 use data_encoding::BASE64;
@@ -101,8 +104,11 @@ impl Package {
     /// # Errors
     /// Fails if the download fails, or the archive has another hash or lacks a file.
     pub fn ensure_installed(&self) -> Result<PathBuf> {
+        // The threads of a process would share a temporary directory.
+        static INSTALLING: Mutex<()> = Mutex::new(());
+        let _guard = INSTALLING.lock().unwrap_or_else(PoisonError::into_inner);
         let Self { name, version, .. } = self;
-        let install_dir = tools_dir()?.join(format!("{name}-{version}"));
+        let install_dir = tools_dir()?.join(format!("{}-{version}", name.replace('/', "-")));
         if !self.is_installed(&install_dir) {
             eprintln!("fetching {name} {version} into {}", install_dir.display());
             self.fetch(&install_dir).with_context(|| format!("cannot fetch {name} {version}"))?;
@@ -117,7 +123,7 @@ impl Package {
 
     /// Downloads, verifies and extracts into a temporary directory, then renames it into place.
     fn fetch(&self, install_dir: &Path) -> Result<()> {
-        let temp_dir = install_dir.with_file_name(format!("unfinished-{}-{}", self.name, process::id()));
+        let temp_dir = install_dir.with_file_name(format!("unfinished-{}", process::id()));
         fs::create_dir_all(&temp_dir)?;
         let archive = download(&self.tarball_url(&registry()), &temp_dir.join("package.tgz"))?;
         self.verify(&archive)?;
@@ -134,7 +140,9 @@ impl Package {
     }
 
     fn tarball_url(&self, registry: &str) -> String {
-        format!("{}/{name}/-/{name}-{}.tgz", registry.trim_end_matches('/'), self.version, name = self.name)
+        let Self { name, version, .. } = self;
+        let unscoped = name.split_once('/').map_or(*name, |(_, unscoped)| unscoped);
+        format!("{}/{name}/-/{unscoped}-{version}.tgz", registry.trim_end_matches('/'))
     }
 
     /// Checks an archive against the pinned hash.
@@ -155,9 +163,8 @@ impl Package {
             if let Some((_, name)) =
                 self.files.iter().find(|(required, _)| path.strip_prefix("package/") == Some(required))
             {
-                let mut content = Vec::new();
-                entry.read_to_end(&mut content)?;
-                fs::write(folder.join(name), content)?;
+                // This keeps a program's permission to execute.
+                entry.unpack(folder.join(name))?;
             }
         }
         if let Some(page) = self.index_html {
@@ -226,6 +233,7 @@ mod tests {
         for (path, content) in files {
             let mut header = tar::Header::new_gnu();
             header.set_size(content.len() as u64);
+            header.set_mode(0o644);
             header.set_cksum();
             builder.append_data(&mut header, path, content.as_bytes()).unwrap();
         }

@@ -6,19 +6,20 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 use faultscope_i18n::parse;
+use faultscope_npm::minify;
 use fs_err as fs;
 
 use super::course::{self, Chapter};
 use super::csp::{Deployment, with_policy};
 use super::metadata::{Metadata, Page};
 use super::text::{Labels, escape_html};
-use super::{BuildMode, css, offline};
+use super::{BuildMode, offline};
 use crate::content::GeneratedContent;
 use crate::content::chapters::ChapterContent;
 use crate::i18n_fields::bilingual;
 use crate::lab_selection::LABS_DIR;
 use crate::labs::{Lab, Language, Lesson};
-use crate::{minify_js, workspace};
+use crate::workspace;
 
 const LOGO: &str = "<svg class=\"logo\" viewBox=\"0 0 24 24\" aria-hidden=\"true\"><circle cx=\"12\" cy=\"12\" r=\"9.5\"/>\
     <path d=\"M12 2.5v7l-3 3 5 2.5-2 2.5v4\"/></svg>";
@@ -86,8 +87,8 @@ impl<'a> ChapterPage<'a> {
              <style>{}</style>\n<script>{}</script>\n</head>\n<body>\n{}<main>\n{}{}</main>\n{}</body>\n</html>\n",
             language.tag(),
             lab.id,
-            css::minify(&style.concat()),
-            minify_js::minify(&read_static("js/chapter.js")?),
+            minify::style_sheet(&style.concat())?,
+            minify::script(&read_static("js/chapter.js")?)?,
             self.render_header()?,
             self.render_lessons()?,
             self.render_ending()?,

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result};
+use faultscope_npm::minify;
 use fs_err as fs;
 
 use super::html;
@@ -20,7 +21,7 @@ pub(crate) fn bundle(site: &Path, page: &str) -> Result<String> {
     for link in &links {
         let name = html::attribute(&page[link.clone()], "href").unwrap_or_default().trim_start_matches("./");
         let path = site.join(name);
-        joined.push_str(&minify(&fs::read_to_string(&path)?));
+        joined += &minify::style_sheet(&fs::read_to_string(&path)?).with_context(|| name.to_owned())?;
         fs::remove_file(&path)?;
     }
     let path = site.join(FILE_NAME);
@@ -30,88 +31,9 @@ pub(crate) fn bundle(site: &Path, page: &str) -> Result<String> {
     Ok(page)
 }
 
-/// Removes comments and insignificant whitespace. Spaces before `:` and around `+` and `-` are kept because they can
-/// matter in selectors and `calc()`.
-pub(super) fn minify(sheet: &str) -> String {
-    let mut out = String::with_capacity(sheet.len());
-    let mut chars = sheet.chars().peekable();
-    while let Some(ch) = chars.next() {
-        match ch {
-            '"' | '\'' => copy_string(ch, &mut chars, &mut out),
-            '/' if chars.peek() == Some(&'*') => {
-                skip_comment(&mut chars);
-                push_space(&mut out);
-            }
-            space if space.is_whitespace() => push_space(&mut out),
-            '{' | '}' | ';' | ',' | '>' => {
-                trim_trailing_space(&mut out);
-                if ch == '}' && out.ends_with(';') {
-                    out.pop();
-                }
-                out.push(ch);
-            }
-            other => out.push(other),
-        }
-    }
-    trim_trailing_space(&mut out);
-    out
-}
-
-fn copy_string(quote: char, chars: &mut impl Iterator<Item = char>, out: &mut String) {
-    out.push(quote);
-    while let Some(ch) = chars.next() {
-        out.push(ch);
-        if ch == '\\' {
-            out.extend(chars.next());
-        } else if ch == quote {
-            return;
-        }
-    }
-}
-
-fn skip_comment(chars: &mut impl Iterator<Item = char>) {
-    chars.next();
-    let mut last = ' ';
-    for ch in chars {
-        if last == '*' && ch == '/' {
-            return;
-        }
-        last = ch;
-    }
-}
-
-/// Appends a space, unless the output is empty or already ends with a space or delimiter.
-fn push_space(out: &mut String) {
-    if !out.ends_with([' ', '{', '}', ';', ',', '>', ':']) && !out.is_empty() {
-        out.push(' ');
-    }
-}
-
-fn trim_trailing_space(out: &mut String) {
-    if out.ends_with(' ') {
-        out.pop();
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn minify_preserves_meaning() {
-        for (sheet, expected) in [
-            (
-                "a { color : red ; }\n\n/* b */\n.c > d,\n e { top: calc(1px + 2px) }\n",
-                "a{color :red}.c>d,e{top:calc(1px + 2px)}",
-            ),
-            ("a :hover { x: \"  /* kept */ ; \" }", "a :hover{x:\"  /* kept */ ; \"}"),
-            ("a::before { content: '\\'  }' }", "a::before{content:'\\'  }'}"),
-            ("a/**/b { c: d }", "a b{c:d}"),
-            ("@media (max-width: 3px) { a { b: c; d: e; } }", "@media (max-width:3px){a{b:c;d:e}}"),
-        ] {
-            assert_eq!(minify(sheet), expected);
-        }
-    }
 
     #[test]
     fn bundles_style_sheets_in_order() {

@@ -8,13 +8,14 @@ use std::path::Path;
 
 use anyhow::Result;
 use data_encoding::BASE64;
+use faultscope_npm::minify;
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
 use super::{playground, video};
 use crate::chunks::{BINARY_CHUNK, CHUNK_DIR};
 use crate::content::chapters;
-use crate::{minify_js, workspace};
+use crate::workspace;
 
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
 pub(crate) const FILE_NAME: &str = "offline.js";
@@ -47,7 +48,7 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
     }
     let version = encode_digest(&version.finalize());
     let path = site.join(FILE_NAME);
-    let worker = minify_js::minify(&fs::read_to_string(&path)?);
+    let worker = minify::script(&fs::read_to_string(&path)?)?;
     let manifest = serde_json::json!({ "version": version, "files": files, "optional": optional });
     Ok(fs::write(&path, format!("const site = {manifest};\n{worker}"))?)
 }

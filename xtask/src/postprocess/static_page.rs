@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::Result;
+use faultscope_npm::minify;
 use fs_err as fs;
 
 use super::csp::{Deployment, with_policy};
@@ -10,7 +11,7 @@ use super::metadata::{Metadata, Page};
 use super::text::{Labels, escape_html};
 use super::version_asset_urls;
 use crate::labs::Language;
-use crate::{minify_js, workspace};
+use crate::workspace;
 
 /// The pages in the navigation bar. Each name is both a file stem and a label id.
 const PAGES: [&str; 3] = ["course", "glossary", "tutorials"];
@@ -37,11 +38,11 @@ pub(super) fn write(site: &Path, name: &str, body: &str, metadata: &Metadata) ->
          <nav>{links}</nav><div class=\"toolbar\"><button type=\"button\" class=\"btn language\">{}</button>\
          <button type=\"button\" class=\"btn print\">{}</button></div></header>\n<main>\n{body}</main>\n\
          <script>{}</script>\n</body>\n</html>\n",
-        minify_js::minify(&read_static("js/pre-paint.js")?),
-        read_static("css/static-page.css")?,
+        minify::script(&read_static("js/pre-paint.js")?)?,
+        minify::style_sheet(&read_static("css/static-page.css")?)?,
         labels.get("other-language")?,
         labels.get("print")?,
-        minify_js::minify(&read_static("js/static-page.js")?),
+        minify::script(&read_static("js/static-page.js")?)?,
     );
     let page = with_policy(&version_asset_urls(site, page)?, Deployment::StaticHost);
     let path = site.join(name);

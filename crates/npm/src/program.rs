@@ -1,0 +1,98 @@
+//! Native programs that their authors publish as one npm package per platform.
+
+use std::env::consts::{ARCH, EXE_SUFFIX, OS};
+use std::path::PathBuf;
+
+use anyhow::Result;
+
+use crate::Package;
+
+/// The esbuild minifier.
+pub(crate) const ESBUILD: Program = Program {
+    name: "esbuild",
+    version: "0.28.2",
+    files: if cfg!(windows) { &[("esbuild.exe", "esbuild.exe")] } else { &[("bin/esbuild", "esbuild")] },
+    builds: [
+        (
+            "@esbuild/darwin-arm64",
+            "sha512-n4KqkOQrraxHJcgjM1RvwbigfQKIKJVpM7xp+KsxiyUSrRdIXnt73VhrPAx0fV44hgfmIVKjxMN9J1t5jySVkw==",
+        ),
+        (
+            "@esbuild/darwin-x64",
+            "sha512-uq6suIWYP37qzGddBKPw5QEQPi6HiLGsO7UmkpfyaYNQ3D+rN6w6WfwH+nuqcGXWvawGwxOEroO4YGnFh95azw==",
+        ),
+        (
+            "@esbuild/linux-arm64",
+            "sha512-pW4AC0P3it8c7do9MVM4p51FzHzdM/TZrerurgRcHJ2WTa1VQ1CIq18xncfpBJw4ojkiZZrKW2yIBWBP92j6Ug==",
+        ),
+        (
+            "@esbuild/linux-x64",
+            "sha512-4xTZr1FUmSoQW4XIWmit3tzQrUTZM+N3P0XV8xROKYF50XfI7xeO90+1bZvNwxIufQ9hDQVRJH5YhgPVF8A/HQ==",
+        ),
+        (
+            "@esbuild/win32-arm64",
+            "sha512-PIhhEkE9uPBleRBrQEJpUn7MBnibZzbGzYWPmY3x+YoVg/95zbjB4CxPPOQ8l5tYYM4mMaCthF8/1DIfBQQyWQ==",
+        ),
+        (
+            "@esbuild/win32-x64",
+            "sha512-5ebpxr3nWMzrL/rnUI755Jkuee0bHL/Gq0WTF9lvcpv73wAp5eu8MfBUgWK9bhWvZjj7yX8etf/8tI8Ney695g==",
+        ),
+    ],
+};
+
+/// A pinned program that runs without Node.js.
+pub struct Program {
+    /// The name of the executable.
+    name: &'static str,
+    /// The exact version.
+    version: &'static str,
+    /// Pairs of a path in this platform's package and a destination.
+    files: &'static [(&'static str, &'static str)],
+    /// The name and hash of the packages for macOS, Linux and Windows, each on ARM64 and x86-64.
+    builds: [(&'static str, &'static str); 6],
+}
+
+impl Program {
+    /// Returns the path of the executable, downloading it if it is missing. On a platform without a pinned build,
+    /// returns only its name, so that it is looked up in `PATH`.
+    ///
+    /// # Errors
+    /// Fails if the download fails, or the archive has another hash or lacks a file.
+    pub fn ensure_installed(&self) -> Result<PathBuf> {
+        let executable = format!("{}{EXE_SUFFIX}", self.name);
+        match self.package(OS, ARCH) {
+            Some(package) => Ok(package.ensure_installed()?.join(executable)),
+            None => Ok(executable.into()),
+        }
+    }
+
+    /// Returns the package for an operating system and an architecture, as Rust names them.
+    fn package(&self, os: &str, arch: &str) -> Option<Package> {
+        let os = match os {
+            "macos" => "darwin",
+            "windows" => "win32",
+            other => other,
+        };
+        let arch = match arch {
+            "aarch64" => "arm64",
+            "x86_64" => "x64",
+            _ => return None,
+        };
+        let platform = format!("{os}-{arch}");
+        let (name, integrity) = self.builds.into_iter().find(|(name, _)| name.contains(&platform))?;
+        Some(Package { name, version: self.version, integrity, files: self.files, index_html: None })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn selects_the_package_of_a_platform() {
+        let url = |os, arch| ESBUILD.package(os, arch).map(|package| package.tarball_url(""));
+        assert_eq!(url("macos", "aarch64").unwrap(), "/@esbuild/darwin-arm64/-/darwin-arm64-0.28.2.tgz");
+        assert_eq!(url("windows", "x86_64").unwrap(), "/@esbuild/win32-x64/-/win32-x64-0.28.2.tgz");
+        assert_eq!((url("linux", "arm"), url("freebsd", "x86_64")), (None, None));
+    }
+}
