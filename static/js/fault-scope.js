@@ -2,7 +2,7 @@
 // elements. docs/authors.md describes the attributes, methods and events.
 //
 // The element shows a card, which a click replaces with an iframe of the same size, so the layout does not shift. The
-// card of a built-in lesson or opening run has its first frame; see `crates/cli/src/first_frames/embed.rs`.
+// card of a built-in lesson or opening run has its first frame; see `crates/site/src/first_frames/embed.rs`.
 // `static/js/embed-frame.js` is the other end of the iframe's messages. An iframe that is out of view stops at once, and is
 // unloaded after a while to free its memory; it resumes where it was.
 

@@ -1,13 +1,13 @@
 // Shows pre-rendered frames in place of the diagrams until they are painted: the featured runs on the home page, or the
 // start of a lab or built-in lesson. Any other link gets no picture, because only the simulator knows its run.
-// `crates/cli/src/first_frames.rs` renders the frames. This script precedes the style sheet, so that they are requested
+// `crates/site/src/first_frames.rs` renders the frames. This script precedes the style sheet, so that they are requested
 // before the chunks compete for the connection.
 
 {
   const root = document.documentElement;
   const { lesson, start, embed } = root.dataset;
   const fragment = location.hash.slice(1);
-  // See `xtask/src/postprocess/first_frames.rs`. Builds without frames have no index.
+  // See `static/templates/shell/frame-index.html`. Builds without frames have no index.
   const index = document.querySelector('meta[name="faultscope-frames"]')?.content ?? '';
   const [[version, ...featured], ...labs] = index.split('\n').map((line) => line.split(' '));
 

@@ -16,11 +16,13 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, Result, anyhow, ensure};
+use askama::Template;
 use data_encoding::{BASE64, HEXLOWER};
 use faultscope_npm::minify;
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
+use crate::html::Tag;
 use crate::workspace;
 use crate::workspace::APP_NAME;
 use crate::{console, dom_calls};
@@ -198,11 +200,9 @@ pub(crate) fn preload_links(script: &str) -> Result<String> {
             chunks_by_file.entry(file).or_default().push(chunk.clone());
         }
     }
-    let link = |([url, digest], chunks): ([String; 2], Vec<String>)| {
-        let chunks = chunks.join(" ");
-        format!("<link rel=\"chunk\" href=\"{url}\" integrity=\"{digest}\" data-for=\"{chunks}\">\n")
-    };
-    Ok(chunks_by_file.into_iter().map(link).collect())
+    let link =
+        |([url, digest], chunks): (&[String; 2], &Vec<String>)| Tag::Chunk { url, digest, chunks }.render();
+    Ok(chunks_by_file.iter().map(link).collect::<Result<_, _>>()?)
 }
 
 /// Adds the stub loader to unsplit wasm-bindgen output.

@@ -6,22 +6,23 @@
 //! `dist/cards/` holds the social cards, which only previews of shared links request.
 
 use anyhow::Result;
+use faultscope_site_shared::BaseUrl;
+use faultscope_site_shared::paths::SINGLE_FILE_PAGE;
 use fs_err as fs;
 
-use crate::labs::CliProfile;
-use crate::postprocess::BuildMode;
-use crate::postprocess::metadata::{BaseUrl, Metadata};
+use crate::content::Options;
+use crate::postprocess::{BuildMode, metadata};
+use crate::programs::Profile;
 use crate::site;
 use crate::staging::build_and_replace;
-use crate::{console, single_file};
-use crate::{licenses, workspace};
+use crate::{console, licenses, workspace};
 
 /// Builds the site and prints its location, or that of the single-file build.
-pub(crate) fn run(is_single_file: bool, cli: CliProfile, base_url: Option<BaseUrl>) -> Result<()> {
+pub(crate) fn run(is_single_file: bool, generator: Profile, base_url: Option<BaseUrl>) -> Result<()> {
     let is_relative = base_url.is_none();
-    build(cli, base_url)?;
+    build(generator, base_url)?;
     if is_single_file {
-        println!("built dist/{}: a self-contained page that opens without a server", single_file::FILE_NAME);
+        println!("built dist/{SINGLE_FILE_PAGE}: a self-contained page that opens without a server");
     } else if is_relative {
         println!("built dist/: all paths are relative, so it can be served from any directory");
     } else {
@@ -31,18 +32,19 @@ pub(crate) fn run(is_single_file: bool, cli: CliProfile, base_url: Option<BaseUr
 }
 
 /// Builds the release site, replacing `dist/` only once the build is complete.
-pub(crate) fn build(cli: CliProfile, base_url: Option<BaseUrl>) -> Result<()> {
-    let metadata = Metadata { base_url, has_cards: true };
+pub(crate) fn build(generator: Profile, base_url: Option<BaseUrl>) -> Result<()> {
+    let options = Options { generator, has_cards: true, base_url };
     let (app, generated) = console::with_progress("compiling the page and its content", "6 min", || {
-        let options = site::Options { cli, has_cards: metadata.has_cards, ..site::Options::default() };
         let (app, content) = site::build(BuildMode::Release, &options, &|_| ());
         let generated = content.wait();
         Ok((app?, generated?))
     })?;
     console::with_progress("writing dist/", "10 s", || {
         build_and_replace(&workspace::dist(), |site| {
-            app.write_site(site, Some(&generated), &metadata)?;
-            metadata.write_sitemap(site)?;
+            app.write_site(site, Some(&generated))?;
+            if options.base_url.is_some() {
+                metadata::write_sitemap(site)?;
+            }
             for name in ["LICENSE-APACHE", "LICENSE-MIT"] {
                 fs::copy(workspace::root().join(name), site.join(name))?;
             }

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
+use cargo_metadata::Package;
 use faultscope_npm::{CODEMIRROR, MEDIABUNNY, QUICKJS};
 use fs_err as fs;
 
 use crate::console;
 use crate::tools::WASM_TARGET;
-use crate::workspace::{self, Package};
+use crate::workspace;
 
 /// The name of the notices file in the site.
 pub(crate) const FILE_NAME: &str = "third-party-licenses.txt";
@@ -71,7 +72,7 @@ fn render(packages: &[Package]) -> Result<String> {
             let entry = entry?;
             let file_name = entry.file_name().to_string_lossy().to_uppercase();
             if NOTICE_PREFIXES.iter().any(|prefix| file_name.starts_with(prefix)) && entry.path().is_file() {
-                crates_by_text.entry(fs::read_to_string(entry.path())?).or_default().push(name);
+                crates_by_text.entry(fs::read_to_string(entry.path())?).or_default().push(name.as_str());
             }
         }
     }

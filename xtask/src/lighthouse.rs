@@ -12,13 +12,12 @@ use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, Result, bail, ensure};
 use faultscope_devserver::{Config, Encoding, Server, find_program};
+use faultscope_site_shared::paths;
 use fs_err as fs;
 use serde_json::Value;
 
 use crate::console;
-use crate::labs::{Language, chapter_path};
-use crate::postprocess::html;
-use crate::{brotli, chromium, workspace};
+use crate::{brotli, chromium, html, workspace};
 
 /// Lighthouse runs per page. The median performance is reported.
 const RUNS: usize = 5;
@@ -50,7 +49,7 @@ pub(crate) fn run() -> Result<()> {
     let encoding = Some(Encoding { name: "br", read: read_compressed });
     let server = Server::start(dist, Config { cache_versioned: true, encoding, ..Config::default() })?;
     let mut failures = Vec::new();
-    let chapters = Language::ALL.map(|language| chapter_path(&lab, language));
+    let chapters = ["en", "zh"].map(|language| paths::chapter(&lab, language));
     for path in [String::new(), format!("#{lab}")].into_iter().chain(chapters) {
         let url = format!("{}{path}", server.url());
         let mut reports = Vec::new();
@@ -87,9 +86,8 @@ fn page_label(path: &str) -> &str {
 
 /// Returns the id of the first lab that the static page lists.
 fn first_lab(page: &str) -> Result<String> {
-    let mut links = html::tags(page, "a").into_iter().map(|tag| &page[tag]);
-    let card = links.find(|tag| html::attribute(tag, "class") == Some("lab-card"));
-    let lab = card.and_then(|tag| html::attribute(tag, "href")?.strip_prefix('#'));
+    let links = html::attribute_values(page, "a.lab-card", "href")?;
+    let lab = links.first().and_then(|url| url.strip_prefix('#'));
     lab.map(str::to_owned).context("dist/index.html has no link to a lab")
 }
 
@@ -196,8 +194,6 @@ fn find_failures(report: &Value, path: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::labs::test_lab;
-    use crate::postprocess::shell;
 
     fn lighthouse_report(performance: f64, seo: f64) -> Value {
         format!(
@@ -237,7 +233,9 @@ mod tests {
     #[test]
     fn finds_first_lab_of_the_shell() {
         assert_eq!(first_lab(r##"<a href="#">home</a>"##).ok(), None);
-        let page = shell::with_labs(r##"<a href="#">home</a><!-- labs -->"##, &[test_lab()]).unwrap();
-        assert_eq!(first_lab(&page).unwrap(), "a");
+        // The generator's test `lists_labs_by_family` checks that the shell has this markup.
+        let page =
+            r##"<a href="#">home</a><a class="lab-card" href="#a"></a><a class="lab-card" href="#b"></a>"##;
+        assert_eq!(first_lab(page).unwrap(), "a");
     }
 }

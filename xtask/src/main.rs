@@ -10,12 +10,12 @@ mod content;
 mod dist;
 mod dom_calls;
 mod featured;
-mod i18n_fields;
-mod labs;
+mod html;
 mod licenses;
 mod lighthouse;
 mod package;
 mod postprocess;
+mod programs;
 mod release;
 mod screenshots;
 mod serve;
@@ -31,6 +31,7 @@ mod workspace;
 use std::process::ExitCode;
 
 use clap::Parser;
+use faultscope_site_shared::BaseUrl;
 
 /// Builds, serves and tests Faultscope.
 #[derive(Debug, Parser)]
@@ -42,7 +43,7 @@ enum Task {
     /// Serve the site locally and rebuild on changes
     Serve(serve::Options),
     /// Build the site that `serve` shows into target/site/
-    Site(site::Options),
+    Site(content::Options),
     /// Build the static site and the single-file page into dist/
     Dist {
         /// Print the location of the single-file page
@@ -50,10 +51,10 @@ enum Task {
         single_file: bool,
         /// Add canonical links, hreflang links and a sitemap for a site published at this address
         #[arg(long, value_name = "URL")]
-        base_url: Option<postprocess::metadata::BaseUrl>,
-        /// The build of the CLI that generates the content
+        base_url: Option<BaseUrl>,
+        /// The build of the site generator
         #[arg(long, value_enum, default_value_t, hide = true)]
-        cli: labs::CliProfile,
+        generator: programs::Profile,
     },
     /// Write a site archive, an npm tarball and a Python wheel to target/packages/
     Package {
@@ -93,7 +94,7 @@ fn main() -> ExitCode {
     let result = match Task::parse() {
         Task::Serve(options) => serve::run(&options),
         Task::Site(options) => site::build_development(&options),
-        Task::Dist { single_file, base_url, cli } => dist::run(single_file, cli, base_url),
+        Task::Dist { single_file, base_url, generator } => dist::run(single_file, generator, base_url),
         Task::Package { no_build } => package::run(no_build),
         Task::Release(step) => release::run(&step),
         Task::Test(options) => test::run(&options),
@@ -126,7 +127,6 @@ mod tests {
             "test format tidy",
             "release check v1.2.0",
             "dist --base-url https://example.org/a",
-            "serve --labs ring,raft",
             "test --skip format,tidy",
         ] {
             parse(valid).unwrap();
@@ -143,8 +143,6 @@ mod tests {
             "release pack-site main",
             "dist --base-url example.org",
             "test tidy --skip format",
-            "serve --labs ring,rnig",
-            "serve --labs ring --release",
         ] {
             assert!(parse(invalid).is_err(), "{invalid}");
         }

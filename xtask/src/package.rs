@@ -10,15 +10,17 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use askama::Template;
 use data_encoding::BASE64URL_NOPAD;
+use faultscope_site_shared::paths::{
+    self, BOOK_FOLDER, CARDS_FOLDER, EMBED_FRAMES_FOLDER, FRAMES_FOLDER, SINGLE_FILE_PAGE,
+};
 use fs_err as fs;
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
-use crate::content::{EMBED_FRAMES_FOLDER, FRAMES_FOLDER, cards, chapters};
-use crate::labs::CliProfile;
-use crate::postprocess::first_frames;
-use crate::{dist, licenses, single_file, workspace};
+use crate::programs::Profile;
+use crate::{dist, html, licenses, workspace};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const LICENSE_EXPRESSION: &str = env!("CARGO_PKG_LICENSE");
@@ -27,10 +29,19 @@ const PYTHON_NAME: &str = "faultscope_embed";
 /// The site's licence files, which each package also has in its conventional place.
 const LICENSE_FILES: [&str; 3] = ["LICENSE-APACHE", "LICENSE-MIT", licenses::FILE_NAME];
 /// The files of the site that the integrations refer to.
-const ENTRY_POINTS: [&str; 2] = ["fault-scope.js", single_file::FILE_NAME];
+const ENTRY_POINTS: [&str; 2] = ["fault-scope.js", SINGLE_FILE_PAGE];
 
 /// File contents keyed by `/`-separated relative path.
 type Files = BTreeMap<String, Vec<u8>>;
+
+/// A page that leads from a chapter to its lab.
+#[derive(Template)]
+#[template(path = "redirect.html")]
+struct Redirect<'a> {
+    /// The URL of the site's directory, relative to the page.
+    root: &'a str,
+    lab: &'a str,
+}
 
 /// The paths of the written packages.
 pub(crate) struct Packages {
@@ -42,7 +53,7 @@ pub(crate) struct Packages {
 /// Builds the site unless `no_build` is set, then writes the packages and prints their paths.
 pub(crate) fn run(no_build: bool) -> Result<()> {
     if !no_build {
-        dist::build(CliProfile::Tools, None)?;
+        dist::build(Profile::Tools, None)?;
     }
     let Packages { site, npm, wheel } = write_all()?;
     for path in [site, npm, wheel] {
@@ -65,7 +76,7 @@ pub(crate) fn write_all() -> Result<Packages> {
         wheel: folder.join(format!("{PYTHON_NAME}-{}-py3-none-any.whl", python_version(VERSION))),
     };
     fs::write(&packages.site, archive::zip(&site_archive(&site))?)?;
-    let site = without_book(without_shell_frames(site)?);
+    let site = without_book(without_shell_frames(site)?)?;
     fs::write(&packages.npm, npm_tarball(&site)?)?;
     fs::write(&packages.wheel, archive::zip(&wheel(&site)?)?)?;
     Ok(packages)
@@ -86,24 +97,24 @@ fn without_shell_frames(mut site: Files) -> Result<Files> {
         !Path::new(path).starts_with(FRAMES_FOLDER) || Path::new(path).starts_with(EMBED_FRAMES_FOLDER)
     });
     let page = site.get_mut("index.html").context("index.html is missing")?;
-    *page = first_frames::without_index(str::from_utf8(page)?).into_bytes();
+    // Without their index, the page requests no frames.
+    *page = html::remove(str::from_utf8(page)?, "meta[name=faultscope-frames]")?.into_bytes();
     Ok(site)
 }
 
 /// Removes the book's thousands of figures and its social cards, which embeds do not show either. The site links to
 /// each chapter, so that leads to its lab instead.
-fn without_book(site: Files) -> Files {
-    let replace = |(path, content): (String, Vec<u8>)| {
-        if ![chapters::FOLDER, cards::FOLDER].iter().any(|folder| Path::new(&path).starts_with(folder)) {
-            return Some((path, content));
+fn without_book(site: Files) -> Result<Files> {
+    let (book, mut site): (Files, Files) = site.into_iter().partition(|(path, _)| {
+        [BOOK_FOLDER, CARDS_FOLDER].iter().any(|folder| Path::new(path).starts_with(folder))
+    });
+    for path in book.into_keys() {
+        if let Some(lab) = path.rsplit('/').next().and_then(|name| name.strip_suffix(".html")) {
+            let page = Redirect { root: &paths::root_from(&path), lab }.render()?;
+            site.insert(path, page.into_bytes());
         }
-        let (root, lab) =
-            ("../".repeat(path.matches('/').count()), path.rsplit('/').next()?.strip_suffix(".html")?);
-        let page =
-            format!("<!doctype html>\n<meta http-equiv=\"refresh\" content=\"0; url={root}#{lab}\">\n");
-        Some((path, page.into_bytes()))
-    };
-    site.into_iter().filter_map(replace).collect()
+    }
+    Ok(site)
 }
 
 /// Reads the sources in `packages/NAME`, without the caches that Python and npm may have left there.
@@ -234,7 +245,7 @@ mod tests {
             ["book/zh/raft.html", "book/zh/raft/a.svg", "cards/raft.zh.png"]
                 .map(|path| (path.to_owned(), Vec::new())),
         );
-        let mut site = without_book(site);
+        let mut site = without_book(site).unwrap();
         assert!(take_text(&mut site, "book/zh/raft.html").unwrap().contains("url=../../#raft"));
         assert_eq!(site, small_site());
     }

@@ -1,30 +1,20 @@
 //! Post-processes a built site. Trunk runs this through `cargo xtask postprocess` (see `Trunk.toml`).
 //!
 //! - Bundles each lab's lessons into one file, which the app fetches on demand.
-//! - Merges the style sheets, minifies scripts and lists the labs and their first frames in the static shell.
+//! - Merges the style sheets, minifies scripts and puts the generated lists into the static shell.
 //! - Appends a content hash (`?v=`) to asset URLs, so that browsers can cache them indefinitely without
 //!   mixing versions. File names stay fixed because the worker loads the app's script and shares its compiled
 //!   WebAssembly. Only `index.html` needs revalidation, which static hosts do by default.
-//! - Generates the chapters and the course, glossary and tutorials pages, and adds the search index.
-//! - Writes the page that embeds load, the video encoder, and the playground's interpreter, editor and builder.
+//! - Adds the pages and data files that `crates/site` generates.
+//! - Writes the page that embeds load, the video encoder, and the playground's editor.
 //! - Adds each page's title and description, the Content Security Policy and the service worker's manifest.
 
-mod book;
-mod course;
 pub(crate) mod csp;
 pub(crate) mod css;
 mod embed;
-pub(crate) mod first_frames;
-mod glossary;
-pub(crate) mod html;
 pub(crate) mod metadata;
 pub(crate) mod offline;
 pub(crate) mod playground;
-pub(crate) mod shell;
-mod static_page;
-pub(crate) mod text;
-mod textbooks;
-mod tutorials;
 pub(crate) mod video;
 
 use std::collections::BTreeMap;
@@ -32,17 +22,18 @@ use std::env;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
+use askama::Template;
 use faultscope_npm::minify;
+use faultscope_site_shared::Fragments;
+use faultscope_site_shared::paths::{self, BOOK_FOLDER, COURSE_PAGE, EMBED_PAGE, HOME_PAGE};
 use flate2::Crc;
 use fs_err as fs;
 
-use self::metadata::{Metadata, Page};
-use self::text::Labels;
-use crate::content::{GeneratedContent, SEARCH_INDEX_FILE};
-use crate::lab_selection::LabSelection;
-use crate::labs::CliProfile;
+use self::csp::Deployment;
+use crate::content::{self, GeneratedContent};
+use crate::html::{self, InlineCode, Position, Tag};
 use crate::workspace::APP_NAME;
-use crate::{chunks, featured, workspace};
+use crate::{chunks, workspace};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BuildMode {
@@ -60,10 +51,9 @@ pub(crate) fn run() -> Result<()> {
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
     let mode = if is_release { BuildMode::Release } else { BuildMode::Development };
     chunks::install_stub_loader(&site)?;
-    let page = fs::read_to_string(site.join("index.html"))?;
-    let selection = LabSelection::default();
-    let generated = GeneratedContent::generate(CliProfile::Tools, &selection, false)?;
-    finish_site(&site, &page, mode, &selection, Some(&generated), &Metadata::default())?;
+    let page = fs::read_to_string(site.join(HOME_PAGE))?;
+    let generated = GeneratedContent::generate(&content::Options::default())?;
+    finish_site(&site, &page, mode, Some(&generated))?;
     generated.write_pictures(&site)
 }
 
@@ -74,23 +64,22 @@ pub(crate) fn finish_site(
     site: &Path,
     page: &str,
     mode: BuildMode,
-    selection: &LabSelection,
     generated: Option<&GeneratedContent>,
-    metadata: &Metadata,
 ) -> Result<()> {
     write_lessons(&workspace::root(), site)?;
-    let mut featured = featured::load()?;
-    featured.retain(|run| selection.contains(&run.lab));
-    let mut page = shell::with_featured_runs(&minify_inline_scripts(&css::bundle(site, page)?)?, &featured)?;
+    let mut page = minify_inline_code(&css::bundle(site, page)?)?;
     let links = chunks::preload_links(&fs::read_to_string(site.join(format!("{APP_NAME}.js")))?)?;
-    page = page.replacen("</head>", &format!("{links}</head>"), 1);
-    if let Some(content @ GeneratedContent { labs, coding_labs, search_index, interpreter, .. }) = generated {
-        playground::write(site, interpreter)?;
-        fs::write(site.join(playground::BUILDER_FILE), &content.raft_builder)?;
+    page = html::insert(&page, Position::End, "head", &links)?;
+    if mode == BuildMode::Release {
+        let tag = Tag::Meta { name: "faultscope-offline", content: &format!("./{}", offline::FILE_NAME) };
+        page = html::insert(&page, Position::Before, "title", &tag.render()?)?;
+    }
+    if let Some(content) = generated {
+        content.write_data(site)?;
+        playground::write(site)?;
         video::write(site)?;
-        page = first_frames::with_index(&shell::with_labs(&page, labs)?, content, &featured)?;
-        embed::add_lab_titles(site, labs.iter().chain(coding_labs))?;
-        fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;
+        embed::add_lab_titles(site, &content.fragments.lab_titles)?;
+        page = fill_shell(&page, &content.fragments).context(HOME_PAGE)?;
     }
     // This must follow `add_lab_titles`, which looks for a line of the source.
     for name in ["worker.js", "fault-scope.js"] {
@@ -98,33 +87,22 @@ pub(crate) fn finish_site(
         let minified = minify::script(&fs::read_to_string(&path)?)?;
         fs::write(&path, minified)?;
     }
-    if mode == BuildMode::Release {
-        page = page.replacen(
-            "<title>",
-            &format!("<meta name=\"faultscope-offline\" content=\"./{}\">\n<title>", offline::FILE_NAME),
-            1,
-        );
-    }
     page = version_asset_urls(site, page)?;
-    // These pages refer to every lab.
-    if let Some(content @ GeneratedContent { labs, .. }) = generated.filter(|_| selection.is_all()) {
-        book::write(site, content, mode, metadata)?;
-        course::write(site, labs, metadata)?;
-        glossary::write(site, labs, metadata)?;
-        tutorials::write(site, labs, metadata)?;
-        page = shell::with_course_links(&page, course::FILE_NAME)?;
+    let mut embed_page = version_asset_urls(site, embed::write_scripts(site, &page)?)?;
+    if let Some(GeneratedContent { fragments, pages, .. }) = generated {
+        page = metadata::with_head_tags(&page, &fragments.home_tags)?;
+        embed_page = metadata::with_head_tags(&embed_page, &fragments.embed_tags)?;
+        for (path, source) in pages {
+            let finished = finish_generated_page(site, path, source, mode).with_context(|| path.clone())?;
+            workspace::write_file(&site.join(path), finished.as_bytes())?;
+        }
     }
     let deployment = match mode {
-        BuildMode::Release => csp::Deployment::StaticHost,
-        BuildMode::Development => csp::Deployment::Development,
+        BuildMode::Release => Deployment::StaticHost,
+        BuildMode::Development => Deployment::Development,
     };
-    let embed_page = version_asset_urls(site, embed::write_scripts(site, &page)?)?;
-    let labels = Labels::load()?;
-    let embed_page =
-        metadata.with_head_tags(&embed_page, &Page::bilingual(embed::FILE_NAME, "embed", &labels)?)?;
-    let page = metadata.with_head_tags(&page, &Page::bilingual("index.html", "home", &labels)?)?;
-    fs::write(site.join(embed::FILE_NAME), csp::with_policy(&embed_page, deployment))?;
-    fs::write(site.join("index.html"), csp::with_policy(&page, deployment))?;
+    fs::write(site.join(EMBED_PAGE), csp::with_policy(&embed_page, deployment)?)?;
+    fs::write(site.join(HOME_PAGE), csp::with_policy(&page, deployment)?)?;
     if mode == BuildMode::Development {
         return Ok(());
     }
@@ -132,26 +110,48 @@ pub(crate) fn finish_site(
     offline::write_manifest(site, |name, content| asset_url(&pages, name, content))
 }
 
-/// Minifies the inline scripts, except the start-up module.
-fn minify_inline_scripts(page: &str) -> Result<String> {
-    let mut out = String::with_capacity(page.len());
-    let mut from = 0;
-    for (tag, content) in html::inline_scripts(page) {
-        if html::attribute(&page[tag], "type").is_none() {
-            out.push_str(&page[from..content.start]);
-            out.push_str(&minify::script(&page[content.clone()])?);
-            from = content.end;
-        }
+/// Replaces the placeholders of `index.html`, and adds the `help` link from which the app learns of the course.
+fn fill_shell(page: &str, fragments: &Fragments) -> Result<String> {
+    let help = Tag::Link { relation: "help", file: COURSE_PAGE }.render()?;
+    let mut page = html::insert(page, Position::Before, "title", &help)?;
+    for (name, markup) in [
+        ("frames", &fragments.frame_index),
+        ("course", &fragments.course_link),
+        ("featured", &fragments.featured_runs),
+        ("labs", &fragments.lab_list),
+    ] {
+        page = html::fill_placeholder(&page, name, markup)?;
     }
-    out.push_str(&page[from..]);
-    Ok(out)
+    Ok(page)
+}
+
+/// Post-processes the generated page that belongs at `path` in the site.
+fn finish_generated_page(site: &Path, path: &str, source: &str, mode: BuildMode) -> Result<String> {
+    let mut page = minify_inline_code(source)?;
+    if !Path::new(path).starts_with(BOOK_FOLDER) {
+        return csp::with_policy(&version_asset_urls(site, page)?, Deployment::StaticHost);
+    }
+    if mode == BuildMode::Release {
+        let worker = paths::root_from(path) + offline::FILE_NAME;
+        page = html::edit(&page, "html", |root| Ok(root.set_attribute("data-service-worker", &worker)?))?;
+    }
+    csp::with_policy(&page, Deployment::Chapter)
+}
+
+/// Minifies the inline scripts and style sheets, except the start-up module.
+fn minify_inline_code(page: &str) -> Result<String> {
+    html::edit_inline_code(page, |kind, code| match kind {
+        InlineCode::Script => minify::script(&code),
+        InlineCode::Style => minify::style_sheet(&code),
+        InlineCode::Module => Ok(code),
+    })
 }
 
 /// Returns the URL by which the page requests a file.
 fn asset_url(page: &str, name: &str, content: &[u8]) -> String {
     let versioned = versioned_url(name, content);
     match name {
-        "index.html" => "./".to_owned(),
+        HOME_PAGE => "./".to_owned(),
         _ if page.contains(&versioned) => versioned,
         _ => format!("./{name}"),
     }
@@ -161,7 +161,7 @@ fn asset_url(page: &str, name: &str, content: &[u8]) -> String {
 /// separate files, and later lessons need no further request. Each lab's narrator is a file of its own, since *Play*
 /// needs no lesson.
 fn write_lessons(root: &Path, site: &Path) -> Result<()> {
-    let labs = root.join("crates").join("labs").join("src");
+    let labs = root.join("labs");
     let mut bundles: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
     let folder = site.join("lessons");
     fs::create_dir_all(&folder)?;
@@ -240,19 +240,19 @@ mod tests {
 
     #[test]
     fn bundles_lessons_per_lab() {
-        let root = env::temp_dir().join(format!("faultscope-lessons-{}", std::process::id()));
-        let folder = root.join("crates").join("labs").join("src").join("a").join("lessons");
+        let temporary = tempfile::tempdir().unwrap();
+        let root = temporary.path();
+        let folder = root.join("labs").join("a").join("lessons");
         fs::create_dir_all(&folder).unwrap();
         fs::write(folder.join("one.lesson"), "say \"one\"\n").unwrap();
         fs::write(folder.join("two.lesson"), "二").unwrap();
-        fs::write(folder.with_file_name("a.narrator"), "lab a").unwrap();
-        write_lessons(&root, &root).unwrap();
+        fs::write(folder.join("a.narrator"), "lab a").unwrap();
+        write_lessons(root, root).unwrap();
         assert_eq!(fs::read_to_string(root.join("lessons").join("a-narrator.txt")).unwrap(), "lab a");
         let bundle = fs::read_to_string(root.join("lessons").join("a.json")).unwrap();
         let bundle: serde_json::Value = bundle.parse().unwrap();
         assert_eq!(bundle["one"].as_str(), Some("say \"one\"\n"));
         assert_eq!(bundle["two"].as_str(), Some("二"));
-        fs::remove_dir_all(&root).unwrap();
     }
 
     #[test]

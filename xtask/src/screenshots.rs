@@ -5,12 +5,12 @@
 use anyhow::Result;
 
 use crate::console;
-use crate::labs::CliProfile;
+use crate::programs::Profile;
 use crate::{dist, test, workspace};
 
 /// Builds the site and takes the screenshots.
 pub(crate) fn run(only: Option<&str>) -> Result<()> {
-    dist::build(CliProfile::Test, None)?;
+    dist::build(Profile::Test, None)?;
     let folder = workspace::root().join("shots");
     let mut command = test::browser_test_command()?;
     command.env("FAULTSCOPE_SHOTS", &folder);

@@ -16,9 +16,8 @@ use notify::{RecommendedWatcher, RecursiveMode, Watcher};
 use status_page::StatusPage;
 
 use crate::console::with_progress;
-use crate::content::GeneratedContent;
+use crate::content::{self, GeneratedContent};
 use crate::postprocess::BuildMode;
-use crate::postprocess::metadata::Metadata;
 use crate::site::{self, CompiledApp};
 use crate::{staging, workspace};
 
@@ -38,10 +37,10 @@ pub(crate) struct Options {
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
     port: Option<u16>,
     /// Serve the release build, which takes longer to compile
-    #[arg(long, conflicts_with = "labs")]
+    #[arg(long)]
     release: bool,
     #[command(flatten)]
-    site: site::Options,
+    content: content::Options,
 }
 
 /// Builds and serves the site, rebuilding on changes until interrupted.
@@ -62,9 +61,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         open_in_browser(&server.url());
     }
     let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
-        staging::build_and_replace(&workspace::development_site(), |site| {
-            app.write_site(site, generated, &Metadata::default())
-        })
+        staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, generated))
     };
     // The build will fail for the same reason, and must be able to show that on the page.
     let total = site::count_packages().inspect_err(|error| eprintln!("warning: {error:#}")).unwrap_or(0);
@@ -74,7 +71,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         let app = with_progress("building the page", "3 min at first, seconds after a change", || {
             // The last unit of progress is running wasm-bindgen.
             let on_built = |built: usize| status.set_progress(built.min(total), total + 1);
-            let (app, content) = site::build(mode, &options.site, &on_built);
+            let (app, content) = site::build(mode, &options.content, &on_built);
             let sender = sender.clone();
             // Sending fails only during shutdown.
             thread::spawn(move || sender.send(Event::Generated { build, content: content.wait() }).is_ok());
@@ -125,7 +122,7 @@ fn watch_sources(sender: Sender<Event>) -> Result<RecommendedWatcher> {
             let _ = sender.send(Event::SourceChanged);
         }
     })?;
-    for source in ["index.html", "locales", "src", "static", "crates", "Cargo.toml"] {
+    for source in ["index.html", "locales", "src", "static", "crates", "labs", "Cargo.toml"] {
         watcher.watch(&workspace::root().join(source), RecursiveMode::Recursive)?;
     }
     Ok(watcher)

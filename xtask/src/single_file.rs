@@ -7,93 +7,81 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::{Result, bail};
+use askama::Template;
 use data_encoding::BASE64;
 use faultscope_npm::minify;
+use faultscope_site_shared::paths::{HOME_PAGE, INTERPRETER_FILE, SEARCH_INDEX_FILE, SINGLE_FILE_PAGE};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use fs_err as fs;
 
-use crate::content::SEARCH_INDEX_FILE;
-use crate::postprocess::metadata::{Metadata, Page};
-use crate::postprocess::text::Labels;
-use crate::postprocess::{csp, css, html, playground, video};
+use crate::html::{self, Position};
+use crate::postprocess::{csp, css, metadata, playground, video};
 use crate::{licenses, workspace};
 
-/// The output file, written next to `index.html`.
-pub(crate) const FILE_NAME: &str = "faultscope.html";
+/// What points to other files: links, meta tags, the start-up module and the shell's link to the course.
+const EXTERNAL_REFERENCES: &str = "link, meta[name^='faultscope-']:not([name='faultscope-digest']), \
+    script[type=module], .site-links noscript";
 
-/// Writes the single-file build into `site`, using the unsplit module in `unsplit_dir`.
-pub(crate) fn write(site: &Path, unsplit_dir: &Path, metadata: &Metadata) -> Result<()> {
-    let page = render(site, unsplit_dir, metadata)?;
-    let path = site.join(FILE_NAME);
-    Ok(fs::write(&path, page)?)
+/// The end of the page's head.
+#[derive(Template)]
+#[template(path = "single-file.html", block = "head")]
+struct Head {
+    icon_base64: String,
+    style: String,
 }
 
-fn render(site: &Path, unsplit_dir: &Path, metadata: &Metadata) -> Result<String> {
+/// The end of the page's body. Each text is safe inside a `script` element.
+#[derive(Template)]
+#[template(path = "single-file.html", block = "body")]
+struct Scripts {
+    notices: String,
+    worker: String,
+    /// The lessons and the search index.
+    files_json: String,
+    /// The app's WebAssembly module, gzipped.
+    program_base64: String,
+    /// The playground's interpreter, gzipped.
+    interpreter_base64: String,
+    editor: String,
+    video_encoder: String,
+    /// The script that wasm-bindgen wrote for the module.
+    glue: String,
+    bootstrap: String,
+}
+
+/// Writes the single-file build next to `index.html`, using the unsplit module in `unsplit_dir`.
+pub(crate) fn write(site: &Path, unsplit_dir: &Path, head_tags: &str) -> Result<()> {
     let read = |name: &str| fs::read_to_string(site.join(name));
-    let page = strip_external_references(&read("index.html")?);
-    let page =
-        metadata.with_head_tags(&page, &Page::bilingual(FILE_NAME, "single-file", &Labels::load()?)?)?;
-    let head = format!(
-        "<link rel=\"icon\" href=\"data:image/svg+xml;base64,{}\">\n<style>{}</style>\n</head>",
-        BASE64.encode(&fs::read(site.join("icon.svg"))?),
-        check_inlinable("style", &(read(css::FILE_NAME)? + &read(playground::EDITOR_STYLE_FILE)?))?,
-    );
-    let page = page.replacen("</head>", &head, 1).replacen(
-        "</body>",
-        &format!("{}</body>", inline_assets(site, unsplit_dir)?),
-        1,
-    );
-    Ok(csp::with_policy(&page, csp::Deployment::SingleFile))
-}
-
-/// Removes link tags, the start-up module, and the meta tags and `noscript` elements that point to files.
-fn strip_external_references(page: &str) -> String {
-    let mut ranges = html::tags(page, "link");
-    let is_file_meta = |tag: &str| {
-        html::attribute(tag, "name")
-            .is_some_and(|name| name.starts_with("faultscope-") && name != "faultscope-digest")
+    let head = Head {
+        icon_base64: BASE64.encode(&fs::read(site.join("icon.svg"))?),
+        style: check_inlinable("style", &(read(css::FILE_NAME)? + &read(playground::EDITOR_STYLE_FILE)?))?,
     };
-    ranges.extend(html::tags(page, "meta").into_iter().filter(|range| is_file_meta(&page[range.clone()])));
-    let modules = html::inline_scripts(page)
-        .into_iter()
-        .filter(|(tag, _)| html::attribute(&page[tag.clone()], "type") == Some("module"));
-    ranges.extend(modules.map(|(tag, content)| tag.start..content.end + "</script>".len()));
-    let notes = html::elements(page, "noscript").into_iter();
-    let links = notes.filter(|(_, content)| page[content.clone()].contains("href="));
-    ranges.extend(links.map(|(tag, content)| tag.start..content.end + "</noscript>".len()));
-    html::remove_ranges(page, &ranges)
+    let page = metadata::with_head_tags(&html::remove(&read(HOME_PAGE)?, EXTERNAL_REFERENCES)?, head_tags)?;
+    let page = html::insert(&page, Position::End, "head", &head.render()?)?;
+    let page = html::insert(&page, Position::End, "body", &read_scripts(site, unsplit_dir)?.render()?)?;
+    Ok(fs::write(site.join(SINGLE_FILE_PAGE), csp::with_policy(&page, csp::Deployment::SingleFile)?)?)
 }
 
-/// Returns script elements that hold the licence notices, the WebAssembly module, its glue code, the worker, the
-/// data files, the video encoder and the playground's interpreter and editor.
-fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
+fn read_scripts(site: &Path, unsplit_dir: &Path) -> Result<Scripts> {
+    let read_script = |name: &str| check_inlinable("script", &fs::read_to_string(site.join(name))?);
     let glue = to_classic_script(&fs::read_to_string(unsplit_dir.join("faultscope-page.js"))?)?;
-    let worker = fs::read_to_string(site.join("worker.js"))?;
-    let wasm = fs::read(unsplit_dir.join("faultscope-page_bg.wasm"))?;
     let bootstrap = fs::read_to_string(workspace::root().join("static/js/single-file-bootstrap.js"))?;
     // This file is distributed on its own, so it carries every notice.
     let notices =
         fs::read_to_string(workspace::root().join("LICENSE-MIT"))? + "\n" + &licenses::site_notices()?;
-    Ok(format!(
-        "<script type=\"text/plain\" id=\"licenses\">{}</script>\n\
-         <script type=\"text/plain\" id=\"worker\">{}</script>\n\
-         <script type=\"application/json\" id=\"files\">{}</script>\n\
-         <script type=\"application/octet-stream\" id=\"program\">{}</script>\n\
-         <script type=\"application/octet-stream\" id=\"interpreter\">{}</script>\n\
-         <script id=\"editor\">{}</script>\n\
-         <script>{}</script>\n\
-         <script id=\"glue\">{}</script>\n<script>{}</script>\n",
-        check_inlinable("script", &notices)?,
-        check_inlinable("script", &worker)?,
-        data_files_json(site)?,
-        BASE64.encode(&gzip_compress(&wasm)?),
-        BASE64.encode(&gzip_compress(&fs::read(site.join(playground::INTERPRETER_FILE))?)?),
-        check_inlinable("script", &fs::read_to_string(site.join(playground::EDITOR_SCRIPT_FILE))?)?,
-        check_inlinable("script", &fs::read_to_string(site.join(video::FILE_NAME))?)?,
-        check_inlinable("script", &minify::script(&glue)?)?,
-        check_inlinable("script", &minify::script(&bootstrap)?)?,
-    ))
+    Ok(Scripts {
+        notices: check_inlinable("script", &notices)?,
+        worker: read_script("worker.js")?,
+        files_json: data_files_json(site)?,
+        program_base64: BASE64
+            .encode(&gzip_compress(&fs::read(unsplit_dir.join("faultscope-page_bg.wasm"))?)?),
+        interpreter_base64: BASE64.encode(&gzip_compress(&fs::read(site.join(INTERPRETER_FILE))?)?),
+        editor: read_script(playground::EDITOR_SCRIPT_FILE)?,
+        video_encoder: read_script(video::FILE_NAME)?,
+        glue: check_inlinable("script", &minify::script(&glue)?)?,
+        bootstrap: check_inlinable("script", &minify::script(&bootstrap)?)?,
+    })
 }
 
 /// Returns the lessons and the search index as a JSON object keyed by path. `<` is escaped so that the contents
@@ -184,19 +172,20 @@ mod tests {
 
     #[test]
     fn inlines_all_assets() {
-        let site = std::env::temp_dir().join(format!("faultscope-single-{}", std::process::id()));
+        let folder = tempfile::tempdir().unwrap();
+        let site = folder.path();
         fs::create_dir_all(site.join("lessons")).unwrap();
         for (name, text) in [
             (
                 "index.html",
-                "<meta charset=\"utf-8\">\n<meta name=\"faultscope-offline\" content=\"./offline.js\">\n<title>Home</title><link rel=\"stylesheet\" href=\"./faultscope.css\"><script>first()</script><script type=\"module\">import './faultscope-page.js';</script></head><body><noscript><a href=\"./course.html\"></a></noscript></body>",
+                "<head><meta charset=\"utf-8\">\n<meta name=\"faultscope-offline\" content=\"./offline.js\">\n<title>Home</title><link rel=\"stylesheet\" href=\"./faultscope.css\"><script>first()</script><script type=\"module\">import './faultscope-page.js';</script></head><body><div class=\"site-links\"><noscript><a href=\"./course.html\"></a></noscript></div></body>",
             ),
             ("icon.svg", "<svg/>"),
             (css::FILE_NAME, "a{b: c}"),
             (playground::EDITOR_STYLE_FILE, "d{e: f}"),
             (playground::EDITOR_SCRIPT_FILE, "edit()"),
             (video::FILE_NAME, "encode()"),
-            (playground::INTERPRETER_FILE, "\0asm"),
+            (INTERPRETER_FILE, "\0asm"),
             ("faultscope-page.js", "export { init as default };\n"),
             ("worker.js", "answer();\n"),
             ("faultscope-page_bg.wasm", "\0asm"),
@@ -205,8 +194,8 @@ mod tests {
         ] {
             fs::write(site.join(name), text).unwrap();
         }
-        write(&site, &site, &Metadata::default()).unwrap();
-        let page = fs::read_to_string(site.join(FILE_NAME)).unwrap();
+        write(site, site, "<title>Faultscope in one file</title>").unwrap();
+        let page = fs::read_to_string(site.join(SINGLE_FILE_PAGE)).unwrap();
         for snippet in [
             "default-src 'none'",
             "<style>a{b: c}d{e: f}</style>",
@@ -223,6 +212,5 @@ mod tests {
         for snippet in ["href=\"./", "import ", "'self'", "offline", "Home"] {
             assert!(!page.contains(snippet), "{snippet} is in {page}");
         }
-        fs::remove_dir_all(&site).unwrap();
     }
 }

@@ -10,49 +10,29 @@ use std::sync::mpsc::channel;
 use std::thread::{self, JoinHandle};
 
 use anyhow::{Context, Result, anyhow};
+use askama::Template;
 use faultscope_devserver::RELOAD_PATH;
 use fs_err as fs;
+use lol_html::html_content::{ContentType, Element};
 
-use crate::content::GeneratedContent;
-use crate::lab_selection::LabSelection;
-use crate::labs::CliProfile;
-use crate::postprocess::metadata::Metadata;
-use crate::postprocess::{self, BuildMode, html};
+use crate::content::{GeneratedContent, Options};
+use crate::html::{self, Position, Tag};
+use crate::postprocess::{self, BuildMode};
 use crate::workspace::APP_NAME;
 use crate::{chunks, tools, workspace};
 use crate::{console, single_file, staging};
-
-/// HTML that preloads the app's script and WebAssembly module, then starts it.
-const BOOTSTRAP_HTML: &str = "<link rel=\"modulepreload\" href=\"./PROGRAM.js\" crossorigin>\
-    <link rel=\"preload\" href=\"./PROGRAM_bg.wasm\" as=\"fetch\" type=\"application/wasm\" crossorigin>\n\
-    <script type=\"module\">import start from './PROGRAM.js';\nawait start({ module_or_path: './PROGRAM_bg.wasm' });</script>";
-
-/// What a site contains, and how its content is generated.
-#[derive(clap::Args, Clone, Debug, Default)]
-pub(crate) struct Options {
-    #[command(flatten)]
-    pub(crate) labs: LabSelection,
-    /// The build of the CLI that generates the content
-    #[arg(long, value_enum, default_value_t, hide = true)]
-    pub(crate) cli: CliProfile,
-    /// Whether to render the social cards, which only a published site needs.
-    #[arg(skip)]
-    pub(crate) has_cards: bool,
-}
 
 /// Builds the site that `cargo xtask serve` shows, without serving it.
 pub(crate) fn build_development(options: &Options) -> Result<()> {
     let (app, content) = build(BuildMode::Development, options, &|_| ());
     let generated = content.wait();
     let (app, generated) = (app?, generated?);
-    staging::build_and_replace(&workspace::development_site(), |site| {
-        app.write_site(site, Some(&generated), &Metadata::default())
-    })
+    staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, Some(&generated)))
 }
 
 /// Compiles the app, and returns it with the content that is still being generated.
 ///
-/// The app's build has long single-threaded phases, so the helper programs and then the CLI are built meanwhile.
+/// The app's build has long single-threaded phases, so the helper programs and then the site generator are built meanwhile.
 /// `on_built` receives the number of the app's packages that are up to date.
 pub(crate) fn build(
     mode: BuildMode,
@@ -60,18 +40,18 @@ pub(crate) fn build(
     on_built: &dyn Fn(usize),
 ) -> (Result<CompiledApp>, PendingContent) {
     let (sender, bindgen) = channel();
-    let Options { labs, cli, has_cards } = options.clone();
+    let options = options.clone();
     let content = thread::spawn(move || {
         // Sending fails only if the app did not compile, and then wasm-bindgen is not needed.
         let _ = sender.send(tools::build("faultscope-bindgen"));
         if mode == BuildMode::Release {
             tools::build("faultscope-split")?;
         }
-        GeneratedContent::generate(cli, &labs, has_cards)
+        GeneratedContent::generate(&options)
     });
-    let app = CompiledApp::compile(mode, &options.labs, on_built).and_then(|wasm| {
+    let app = CompiledApp::compile(mode, on_built).and_then(|wasm| {
         let bindgen = bindgen.recv().context("building xtask/bindgen panicked")??;
-        let app = CompiledApp { mode, labs: options.labs.clone(), wasm, bindgen };
+        let app = CompiledApp { mode, wasm, bindgen };
         app.generate_bindings()?;
         if mode == BuildMode::Release {
             app.split()?;
@@ -101,14 +81,13 @@ pub(crate) fn count_packages() -> Result<usize> {
 /// The app's linked WebAssembly module, and the tools that post-process it.
 pub(crate) struct CompiledApp {
     mode: BuildMode,
-    labs: LabSelection,
     wasm: PathBuf,
     bindgen: PathBuf,
 }
 
 impl CompiledApp {
     /// Compiles the app, and returns the path of its module.
-    fn compile(mode: BuildMode, labs: &LabSelection, on_built: &dyn Fn(usize)) -> Result<PathBuf> {
+    fn compile(mode: BuildMode, on_built: &dyn Fn(usize)) -> Result<PathBuf> {
         tools::ensure_target(tools::WASM_TARGET)?;
         let mut cargo = workspace::cargo();
         cargo.args(["rustc", "--package", workspace::PAGE_PACKAGE, "--bin", APP_NAME]);
@@ -122,17 +101,12 @@ impl CompiledApp {
             // Names are half of the module, and the site omits them anyway.
             BuildMode::Development => &["--profile", "serve", "--", "-Cstrip=symbols"],
         };
-        workspace::build_observed(labs.apply(&mut cargo), APP_NAME, profile_args, on_built)
+        workspace::build_observed(&mut cargo, APP_NAME, profile_args, on_built)
     }
 
-    /// Writes the site into a directory. Without generated content it has no static pages, search index, posters or
-    /// playground.
-    pub(crate) fn write_site(
-        &self,
-        site: &Path,
-        generated: Option<&GeneratedContent>,
-        metadata: &Metadata,
-    ) -> Result<()> {
+    /// Writes the site into a directory. Without generated content it has no static pages, metadata, search index,
+    /// pictures or playground.
+    pub(crate) fn write_site(&self, site: &Path, generated: Option<&GeneratedContent>) -> Result<()> {
         fs::create_dir_all(site)?;
         let root = workspace::root();
         let mut page = expand_trunk_links(&root, site, &fs::read_to_string(root.join("index.html"))?)?;
@@ -142,15 +116,17 @@ impl CompiledApp {
                 self.write_unsplit(site)?;
                 let reload =
                     format!("new EventSource('./{RELOAD_PATH}').onmessage = () => location.reload();");
-                page = page.replacen("</body>", &format!("<script>{reload}</script>\n</body>"), 1);
+                page = html::insert(&page, Position::End, "body", &Tag::Script { code: &reload }.render()?)?;
             }
         }
-        postprocess::finish_site(site, &page, self.mode, &self.labs, generated, metadata)?;
+        postprocess::finish_site(site, &page, self.mode, generated)?;
         // The remaining files are written last so that the service worker does not cache them.
-        if self.mode == BuildMode::Release && generated.is_some() {
+        if self.mode == BuildMode::Release
+            && let Some(generated) = generated
+        {
             let unsplit_dir = site.with_extension("unsplit");
             self.write_unsplit(&unsplit_dir)?;
-            single_file::write(site, &unsplit_dir, metadata)?;
+            single_file::write(site, &unsplit_dir, &generated.fragments.single_file_tags)?;
             fs::remove_dir_all(unsplit_dir)?;
         }
         generated.map_or(Ok(()), |generated| generated.write_pictures(site))
@@ -203,9 +179,8 @@ fn path_remapping() -> Result<String> {
     let dependencies = metadata.packages.iter().filter(|package| package.source.is_some());
     let registries = dependencies.filter_map(|package| package.manifest_path.ancestors().nth(2));
     let generated = metadata.target_directory.join(tools::WASM_TARGET);
-    let prefixes: BTreeSet<&Path> = registries.chain([generated.as_path()]).collect();
-    let flags: Vec<String> =
-        prefixes.iter().map(|prefix| format!("--remap-path-prefix={}=", prefix.display())).collect();
+    let prefixes: BTreeSet<_> = registries.chain([generated.as_path()]).collect();
+    let flags: Vec<String> = prefixes.iter().map(|prefix| format!("--remap-path-prefix={prefix}=")).collect();
     // A JSON array of strings is also valid TOML.
     Ok(format!("build.rustflags={}", serde_json::to_string(&flags)?))
 }
@@ -227,41 +202,32 @@ fn is_newer(output: &Path, input: &Path) -> Result<bool> {
 
 /// Replaces Trunk links with plain HTML and copies the linked files into the site.
 fn expand_trunk_links(root: &Path, site: &Path, page: &str) -> Result<String> {
-    let mut out = String::with_capacity(page.len());
-    let mut from = 0;
-    for link in html::tags(page, "link") {
-        let tag = &page[link.clone()];
-        if !tag.contains(" data-trunk ") {
-            continue;
-        }
-        out.push_str(&page[from..link.start]);
-        let expansion = expand_trunk_link(root, site, tag)?;
-        out.push_str(&expansion);
-        let line_end = if expansion.is_empty() && page[link.end..].starts_with('\n') { 1 } else { 0 };
-        from = link.end + line_end;
-    }
-    out.push_str(&page[from..]);
-    Ok(out)
+    html::edit(page, "link[data-trunk]", |link| {
+        let markup = expand_trunk_link(root, site, link).context("index.html")?;
+        link.replace(&markup, ContentType::Html);
+        Ok(())
+    })
 }
 
 /// Returns the HTML for one Trunk link, copying its file if needed.
-fn expand_trunk_link(root: &Path, site: &Path, tag: &str) -> Result<String> {
-    let kind = html::attribute(tag, "rel").unwrap_or_default();
+fn expand_trunk_link(root: &Path, site: &Path, link: &Element<'_, '_>) -> Result<String> {
+    let kind = link.get_attribute("rel").unwrap_or_default();
     if kind == "rust" {
-        return Ok(BOOTSTRAP_HTML.replace("PROGRAM", APP_NAME));
+        return Ok(Tag::Start { name: APP_NAME }.render()?);
     }
-    let source =
-        root.join(html::attribute(tag, "href").with_context(|| format!("index.html: `{tag}` has no href"))?);
+    let href =
+        link.get_attribute("href").with_context(|| format!("a link with rel=\"{kind}\" has no href"))?;
+    let source = root.join(&href);
     if kind == "inline" {
-        return Ok(format!("<script>{}</script>", fs::read_to_string(&source)?));
+        return Ok(Tag::Script { code: &fs::read_to_string(&source)? }.render()?);
     }
-    let name = source.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    fs::copy(&source, site.join(&name))?;
-    match kind {
-        "css" => Ok(format!("<link rel=\"stylesheet\" href=\"./{name}\">")),
-        "icon" => Ok(format!("<link rel=\"icon\" href=\"./{name}\" type=\"image/svg+xml\">")),
+    let file: &str = &source.file_name().unwrap_or_default().to_string_lossy();
+    fs::copy(&source, site.join(file))?;
+    match kind.as_str() {
+        "css" => Ok(Tag::Link { relation: "stylesheet", file }.render()?),
+        "icon" => Ok(Tag::Icon { file }.render()?),
         "copy-file" => Ok(String::new()),
-        _ => Err(anyhow!("index.html: `{tag}` has an unsupported rel attribute")),
+        _ => Err(anyhow!("the link to {href} has the unsupported attribute rel=\"{kind}\"")),
     }
 }
 
@@ -271,14 +237,15 @@ mod tests {
 
     #[test]
     fn expands_trunk_links() {
-        let folder = std::env::temp_dir().join(format!("faultscope-site-{}", std::process::id()));
+        let temporary = tempfile::tempdir().unwrap();
+        let folder = temporary.path();
         fs::create_dir_all(folder.join("site")).unwrap();
         for (name, content) in [("a.js", "let a;"), ("b.css", "b{}"), ("c.svg", "<svg/>"), ("d.js", "d")] {
             fs::write(folder.join(name), content).unwrap();
         }
         let site = folder.join("site");
         let page = expand_trunk_links(
-            &folder,
+            folder,
             &site,
             "<link data-trunk rel=\"inline\" type=\"js\" href=\"a.js\">\n<link data-trunk rel=\"css\" href=\"b.css\">\n\
              <link data-trunk rel=\"copy-file\" href=\"d.js\">\n<link rel=\"manifest\" href=\"./m\">\n\
@@ -286,14 +253,13 @@ mod tests {
         );
         assert_eq!(
             page.unwrap(),
-            "<script>let a;</script>\n<link rel=\"stylesheet\" href=\"./b.css\">\n<link rel=\"manifest\" href=\"./m\">\n\
+            "<script>let a;</script>\n<link rel=\"stylesheet\" href=\"./b.css\">\n\n<link rel=\"manifest\" href=\"./m\">\n\
              <link rel=\"icon\" href=\"./c.svg\" type=\"image/svg+xml\">\n<p>"
         );
         assert_eq!(workspace::list_files(&site).unwrap().len(), 3);
         for invalid in ["<link data-trunk rel=\"css\">", "<link data-trunk rel=\"css\" href=\"no.css\">"] {
-            assert!(expand_trunk_links(&folder, &site, invalid).is_err(), "{invalid}");
+            assert!(expand_trunk_links(folder, &site, invalid).is_err(), "{invalid}");
         }
-        assert!(expand_trunk_links(&folder, &site, "<link data-trunk rel=\"sass\" href=\"b.css\">").is_err());
-        fs::remove_dir_all(&folder).unwrap();
+        assert!(expand_trunk_links(folder, &site, "<link data-trunk rel=\"sass\" href=\"b.css\">").is_err());
     }
 }

@@ -9,14 +9,15 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
+use faultscope_site_shared::paths::{
+    BOOK_FOLDER, CARDS_FOLDER, EMBED_FRAMES_FOLDER, FRAMES_FOLDER, SINGLE_FILE_PAGE,
+};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use fs_err as fs;
 
-use crate::content::{EMBED_FRAMES_FOLDER, FRAMES_FOLDER, cards, chapters};
-use crate::postprocess::html;
 use crate::workspace::APP_NAME;
-use crate::{brotli, chunks, single_file, workspace};
+use crate::{brotli, chunks, html, workspace};
 
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk together with that of any one of its variants.
@@ -51,7 +52,7 @@ impl FileKind {
     fn from_name(name: &str) -> Self {
         match name {
             "fault-scope.js" => Self::EmbedScript,
-            single_file::FILE_NAME => Self::SingleFile,
+            SINGLE_FILE_PAGE => Self::SingleFile,
             poster if poster.starts_with("posters/") => Self::Poster,
             _ => Self::Site,
         }
@@ -75,8 +76,7 @@ pub(crate) fn run() -> Result<()> {
     let mut rows = Vec::new();
     for file in workspace::list_files(&dist)? {
         let name = file.to_string_lossy().replace('\\', "/");
-        let is_listed =
-            ![FRAMES_FOLDER, cards::FOLDER, chapters::FOLDER].iter().any(|it| file.starts_with(it));
+        let is_listed = ![FRAMES_FOLDER, CARDS_FOLDER, BOOK_FOLDER].iter().any(|it| file.starts_with(it));
         if FileKind::from_name(&name) != FileKind::SingleFile && is_listed {
             rows.push((name, measure(&dist.join(file))?));
         }
@@ -91,19 +91,19 @@ pub(crate) fn run() -> Result<()> {
         rows.iter().filter(|(name, _)| FileKind::from_name(name) != FileKind::Poster).cloned().collect();
     print!("{}", format_table(&shown, total));
     let file_sizes = rows.iter().map(|(name, sizes)| (name.as_str(), sizes.brotli)).collect();
-    let page = fs::read_to_string(dist.join("index.html"))?;
+    let initial = initial_files(&fs::read_to_string(dist.join("index.html"))?)?;
     let manifest = chunks::parse_manifest(&fs::read_to_string(dist.join(format!("{APP_NAME}.js")))?)?;
     let mut is_within_budget = script + picture <= EMBED_BUDGET_BYTES;
     for (name, needed, budget) in TRANSFER_BUDGETS {
         for chunk in needed {
             ensure!(*chunk == "LAB" || manifest.contains_key(*chunk), "the site has no chunk `{chunk}`");
         }
-        let brotli = transfer_bytes(&initial_files(&page), &manifest, needed, &file_sizes);
+        let brotli = transfer_bytes(&initial, &manifest, needed, &file_sizes);
         println!("{name}: {brotli}, {}", format_budget(brotli, budget));
         is_within_budget &= brotli <= budget;
     }
     println!("{}", format_embed_budget(script, picture));
-    let (chapter, name) = largest_chapter(&dist.join(chapters::FOLDER))?;
+    let (chapter, name) = largest_chapter(&dist.join(BOOK_FOLDER))?;
     println!("the largest chapter, {name}: {chapter} of {CHAPTER_BUDGET_BYTES} bytes of gzip");
     is_within_budget &= chapter <= CHAPTER_BUDGET_BYTES;
     ensure!(is_within_budget, "a transfer budget is exceeded");
@@ -111,17 +111,12 @@ pub(crate) fn run() -> Result<()> {
 }
 
 /// Returns `index.html` and the scripts, style sheets and main module that it loads directly.
-fn initial_files(page: &str) -> BTreeSet<String> {
-    let links = html::tags(page, "link").into_iter().map(|tag| &page[tag]);
-    let links = links.filter(|tag| {
-        matches!(html::attribute(tag, "rel"), Some("stylesheet" | "modulepreload" | "preload"))
-    });
-    let scripts = html::tags(page, "script").into_iter().map(|tag| &page[tag]);
-    let urls = links
-        .filter_map(|tag| html::attribute(tag, "href"))
-        .chain(scripts.filter_map(|tag| html::attribute(tag, "src")));
-    let file = |url: &str| url.split('?').next().unwrap_or(url).trim_start_matches("./").to_owned();
-    urls.map(file).chain(["index.html".to_owned()]).collect()
+fn initial_files(page: &str) -> Result<BTreeSet<String>> {
+    let links = "link[rel=stylesheet], link[rel=modulepreload], link[rel=preload]";
+    let urls = [html::attribute_values(page, links, "href")?, html::attribute_values(page, "script", "src")?]
+        .concat();
+    let file = |url: &String| url.split('?').next().unwrap_or(url).trim_start_matches("./").to_owned();
+    Ok(urls.iter().map(file).chain(["index.html".to_owned()]).collect())
 }
 
 /// Returns the bytes needed to load the given chunks, substituting the largest lab and variant for "LAB".
@@ -222,10 +217,9 @@ mod tests {
 
     #[test]
     fn compression_is_measured() {
-        let file = std::env::temp_dir().join(format!("faultscope-sizes-{}.txt", std::process::id()));
-        fs::write(&file, "the same words ".repeat(1000)).unwrap();
-        let sizes = measure(&file).unwrap();
-        fs::remove_file(file).unwrap();
+        let file = tempfile::NamedTempFile::new().unwrap();
+        fs::write(file.path(), "the same words ".repeat(1000)).unwrap();
+        let sizes = measure(file.path()).unwrap();
         assert_eq!(sizes.raw, 15_000);
         assert!((20..200).contains(&sizes.gzip), "{sizes:?}");
         assert!((10..sizes.gzip).contains(&sizes.brotli), "{sizes:?}");
@@ -249,7 +243,7 @@ mod tests {
     #[test]
     fn shared_files_are_counted_once() {
         let page = r#"<link rel="stylesheet" href="./a.css?v=1"><link rel="icon" href="i"><script src="b.js"></script>"#;
-        let initial = initial_files(page);
+        let initial = initial_files(page).unwrap();
         assert_eq!(initial.iter().collect::<Vec<_>>(), ["a.css", "b.js", "index.html"]);
         let files =
             |names: &[&str]| names.iter().map(|name| [(*name).to_owned(), String::new()]).collect::<Vec<_>>();

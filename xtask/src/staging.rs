@@ -10,11 +10,19 @@ use crate::workspace;
 
 /// Runs `build` in a temporary directory and moves the result to `destination` on success.
 pub(crate) fn build_and_replace(destination: &Path, build: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    let name = destination.file_stem().unwrap_or_default().display();
-    let temp_dir = workspace::root().join("target").join(format!("{name}-{}", std::process::id()));
-    let result = build(&temp_dir).and_then(|()| Ok(replace_dir(destination, &temp_dir)?));
-    if result.is_err() && temp_dir.exists() {
-        fs::remove_dir_all(&temp_dir)?;
+    let name = destination.file_stem().unwrap_or_default().to_string_lossy();
+    with_scratch_dir(&name, |folder| {
+        build(folder)?;
+        Ok(replace_dir(destination, folder)?)
+    })
+}
+
+/// Calls `function` with a path in `target` that only this process uses, and then removes any directory there.
+pub(crate) fn with_scratch_dir<T>(name: &str, function: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
+    let folder = workspace::root().join("target").join(format!("{name}-{}", std::process::id()));
+    let result = function(&folder);
+    if folder.exists() {
+        fs::remove_dir_all(&folder)?;
     }
     result
 }
@@ -38,16 +46,15 @@ mod tests {
 
     #[test]
     fn new_site_replaces_old_site() {
-        let folder = std::env::temp_dir().join(format!("faultscope-dist-{}", std::process::id()));
-        let (destination, new) = (folder.join("dist"), folder.join("new"));
+        let folder = tempfile::tempdir().unwrap();
+        let (destination, new) = (folder.path().join("dist"), folder.path().join("new"));
         for (round, name) in ["first.html", "second.html"].into_iter().enumerate() {
             fs::create_dir_all(&new).unwrap();
             fs::write(new.join(name), "").unwrap();
             replace_dir(&destination, &new).unwrap();
             assert!(destination.join(name).is_file(), "{name}");
             assert_eq!(fs::read_dir(&destination).unwrap().count(), 1, "the old site should be removed");
-            assert_eq!(fs::read_dir(&folder).unwrap().count(), 1, "round {round}");
+            assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1, "round {round}");
         }
-        fs::remove_dir_all(&folder).unwrap();
     }
 }

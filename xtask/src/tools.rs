@@ -7,9 +7,7 @@ use std::sync::{Mutex, PoisonError};
 
 use anyhow::Result;
 use faultscope_devserver::find_program;
-use faultscope_i18n::lab_selection::VARIABLE;
 
-use crate::lab_selection::LabSelection;
 use crate::{console, workspace};
 
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
@@ -19,15 +17,15 @@ pub(crate) const PACKAGES: [&str; 5] =
     ["xtask", "faultscope-bindgen", "faultscope-compress", "faultscope-devserver", "faultscope-split"];
 
 /// Returns the arguments that select the `tools` profile. They always name the same packages, so that common
-/// dependencies get the same features and are compiled once. The CLI is built without Wasmtime.
+/// dependencies get the same features and are compiled once.
 fn profile_args() -> impl Iterator<Item = &'static str> {
-    let packages = PACKAGES.into_iter().chain(["faultscope-cli"]).flat_map(|package| ["--package", package]);
+    let packages = PACKAGES.into_iter().chain(["faultscope-site"]).flat_map(|package| ["--package", package]);
     ["--profile", "tools"].into_iter().chain(packages)
 }
 
 /// Builds the binary `name` of one of [`PACKAGES`], and returns its path.
 ///
-/// Each is built once per process. Cargo would otherwise make the caller wait for a build of the CLI to finish.
+/// Each is built once per process. Cargo would otherwise make the caller wait for a build of the site generator to finish.
 pub(crate) fn build(name: &'static str) -> Result<PathBuf> {
     static BUILT: Mutex<BTreeMap<&str, PathBuf>> = Mutex::new(BTreeMap::new());
     let mut built = BUILT.lock().unwrap_or_else(PoisonError::into_inner);
@@ -39,16 +37,16 @@ pub(crate) fn build(name: &'static str) -> Result<PathBuf> {
     Ok(built[name].clone())
 }
 
-/// Builds an unoptimised CLI and returns its path. On systems that have `nice`, it yields to the build of the page.
-pub(crate) fn build_cli(labs: &LabSelection) -> Result<PathBuf> {
+/// Like [`build`], but on every call. On systems that have `nice`, it yields to the build of the page.
+pub(crate) fn build_in_background(name: &str) -> Result<PathBuf> {
     let mut cargo = workspace::cargo();
     if let Some(nice) = find_program("nice") {
         let program = cargo.get_program().to_owned();
         cargo = Command::new(nice);
-        cargo.args(["-n", "10"]).arg(program).current_dir(workspace::root()).env_remove(VARIABLE);
+        cargo.args(["-n", "10"]).arg(program).current_dir(workspace::root());
     }
-    labs.apply(&mut cargo).args(["build", "--quiet", "--bin", "faultscope"]).args(profile_args());
-    workspace::build_executable(&mut cargo, "faultscope", &[])
+    cargo.args(["build", "--quiet", "--bin", name]).args(profile_args());
+    workspace::build_executable(&mut cargo, name, &[])
 }
 
 /// Installs the WebAssembly target with rustup if it is missing.

@@ -7,8 +7,8 @@ use std::process::{Command, Stdio};
 use std::{fmt, thread};
 
 use anyhow::{Context, Result, anyhow, ensure};
+use cargo_metadata::{Message, Metadata, MetadataCommand};
 use fs_err as fs;
-use serde::Deserialize;
 
 use crate::console;
 
@@ -52,30 +52,10 @@ pub(crate) fn cargo_test() -> Command {
     command
 }
 
-/// A package in the output of `cargo metadata`.
-#[derive(Deserialize)]
-pub(crate) struct Package {
-    pub(crate) name: String,
-    pub(crate) version: String,
-    pub(crate) license: Option<String>,
-    pub(crate) authors: Vec<String>,
-    pub(crate) repository: Option<String>,
-    /// The registry or repository. Workspace members have none.
-    pub(crate) source: Option<String>,
-    pub(crate) manifest_path: PathBuf,
-}
-
-/// The output of `cargo metadata`.
-#[derive(Deserialize)]
-pub(crate) struct Metadata {
-    pub(crate) packages: Vec<Package>,
-    pub(crate) target_directory: PathBuf,
-}
-
 /// Runs `cargo metadata` with the given arguments.
 pub(crate) fn metadata(args: &[&str]) -> Result<Metadata> {
     let json = console::read_stdout(cargo().args(["metadata", "--format-version", "1"]).args(args))?;
-    Ok(serde_json::from_str(&json)?)
+    Ok(MetadataCommand::parse(json)?)
 }
 
 /// Runs a Cargo build command, with `trailing_args` last, and returns the path of the binary `name`.
@@ -103,30 +83,16 @@ pub(crate) fn build_observed(
         lines.inspect(|line| eprintln!("{line}")).collect::<Vec<_>>().join("\n")
     });
     let (mut packages, mut executable) = (BTreeSet::new(), None);
-    for line in BufReader::new(stdout).lines() {
-        let Ok(artifact) = serde_json::from_str::<Artifact>(&line?) else { continue };
-        packages.extend((artifact.target.kind != ["custom-build"]).then_some(artifact.package_id));
+    for message in Message::parse_stream(BufReader::new(stdout)) {
+        let Message::CompilerArtifact(artifact) = message? else { continue };
+        packages.extend((!artifact.target.is_custom_build()).then_some(artifact.package_id));
         on_built(packages.len());
         executable = artifact.executable.filter(|_| artifact.target.name == name).or(executable);
     }
     let status = child.wait()?;
     let output = echo.join().map_err(|_| anyhow!("printing Cargo's output panicked"))?;
     ensure!(status.success(), Diagnostics { binary: name.to_owned(), output });
-    executable.with_context(|| format!("Cargo did not build `{name}`"))
-}
-
-/// A message of Cargo about a compiled target.
-#[derive(Deserialize)]
-struct Artifact {
-    package_id: String,
-    target: Target,
-    executable: Option<PathBuf>,
-}
-
-#[derive(Deserialize)]
-struct Target {
-    name: String,
-    kind: Vec<String>,
+    executable.map(PathBuf::from).with_context(|| format!("Cargo did not build `{name}`"))
 }
 
 /// The error of a failed Cargo build.
@@ -141,6 +107,12 @@ impl fmt::Display for Diagnostics {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "cannot build `{}`; see Cargo's messages above", self.binary)
     }
+}
+
+/// Writes a file, and creates its directory if necessary.
+pub(crate) fn write_file(path: &Path, content: &[u8]) -> Result<()> {
+    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    Ok(fs::write(path, content)?)
 }
 
 /// Lists all files under `folder` recursively, as sorted relative paths.

@@ -25,6 +25,8 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_lab::{Lab, LabFamily, Variant};
 use faultscope_practice::Skill;
 use faultscope_sim::RunSpec;
+#[cfg(not(target_family = "wasm"))]
+pub use lab_playground::raft_builder_source;
 
 /// Metadata that is available without loading the lab.
 #[derive(Debug)]

@@ -1,7 +1,6 @@
 //! Command-line argument definitions and value parsers.
 
 use std::ops::Range;
-use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueEnum};
@@ -59,38 +58,6 @@ pub(crate) enum Command {
     Bench(BenchArgs),
     /// Compare many runs with a published figure, a formula or a measured product.
     Experiment(ExperimentArgs),
-    /// Write the JavaScript interpreter that the web app loads.
-    #[command(hide = true)]
-    Interpreter {
-        /// File to write the WebAssembly module to.
-        file: String,
-    },
-    /// Write the pictures that previews of links to a lab's chapter show.
-    #[command(hide = true)]
-    Card {
-        /// The lab's id.
-        lab: String,
-        /// The directory in which to write en.png and zh.png.
-        folder: PathBuf,
-        /// Show the site's title instead of the lab's.
-        #[arg(long)]
-        site: bool,
-    },
-    /// Print the frames that the web app shows while it loads.
-    #[command(hide = true)]
-    FirstFrames {
-        /// The lab's id.
-        lab: String,
-        /// A run that the home page features, and the virtual time of its frame.
-        #[arg(value_name = "TIME=RUN", value_parser = parse_featured_run)]
-        featured: Vec<(u64, String)>,
-    },
-    /// Print a lab's chapter of the book as JSON, from which the site's pages are made.
-    #[command(hide = true)]
-    Chapter {
-        /// The lab's id.
-        lab: String,
-    },
     /// Run one of the labs' tools on your own input.
     #[command(subcommand, subcommand_value_name = "TOOL", arg_required_else_help = false)]
     Tool(ToolCall),
@@ -755,12 +722,6 @@ fn parse_u64(text: &str) -> Result<u64, String> {
 
 fn parse_u32(text: &str) -> Result<u32, String> {
     text.parse().map_err(|_| "expected a non-negative integer, such as 7".to_owned())
-}
-
-/// Parses `TIME=RUN` into microseconds and a run spec.
-fn parse_featured_run(text: &str) -> Result<(u64, String), String> {
-    let run = text.split_once('=').and_then(|(time, run)| Some((parse_duration_us(time)?, run.to_owned())));
-    run.ok_or_else(|| "expected a time and a run spec, such as 200ms=LAB:VARIANT".to_owned())
 }
 
 /// Parses faults per second into faults per 1,000 seconds.

@@ -3,8 +3,10 @@
 use std::io;
 use std::process::ExitCode;
 
+use faultscope_glossary::GlossaryError;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::open_error::OpenError;
+use faultscope_raster::RasterError;
 
 use crate::script::ScriptError;
 
@@ -32,6 +34,18 @@ pub(crate) enum CliError {
 
 impl From<ScriptError> for CliError {
     fn from(error: ScriptError) -> Self {
+        Self::Input(error.to_string())
+    }
+}
+
+impl From<RasterError> for CliError {
+    fn from(error: RasterError) -> Self {
+        Self::Input(error.to_string())
+    }
+}
+
+impl From<GlossaryError> for CliError {
+    fn from(error: GlossaryError) -> Self {
         Self::Input(error.to_string())
     }
 }

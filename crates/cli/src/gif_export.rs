@@ -1,12 +1,12 @@
 //! Draws an animation's pictures, several at a time, and writes them as a GIF.
 
 use faultscope_framework::render::export::{AnimationError, GifEncoder, Picture, Timeline};
+use faultscope_raster::Rasterizer;
 use faultscope_scene::{SvgOptions, Theme, svg};
 use rayon::prelude::*;
 
 use crate::error::CliError;
 use crate::progress;
-use crate::raster::Rasterizer;
 
 /// The number of pictures that are drawn in parallel. At the largest size, each takes 64 MB.
 const BATCH_PICTURES: usize = 8;

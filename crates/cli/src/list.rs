@@ -3,12 +3,12 @@
 mod details;
 
 use faultscope_framework::render::export::property_kind_name;
+use faultscope_glossary::{ParsedLesson, Term};
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};
 use faultscope_lab::{Correctness, Variant, i18n, properties};
 
 use crate::arguments::LabsArgs;
-use crate::glossary::{self, ParsedLesson, Term};
 use crate::prelude::*;
 use crate::run::unknown_lab_error;
 
@@ -89,7 +89,7 @@ fn term_json(term: &Term) -> Value {
 fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     let (family, question) = lab.family.title_and_question();
     let variants: Vec<Value> = lab.variants.iter().map(|variant| variant_json(*variant)).collect();
-    let lessons = glossary::lessons(lab)?;
+    let lessons = faultscope_glossary::lessons(lab)?;
     let redirects: Vec<Value> = [(lab.lesson_redirects, false), (lab.renamed_lessons, true)]
         .iter()
         .flat_map(|(ids, renamed)| {
@@ -120,7 +120,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         .iter()
         .map(|strings| json!({"id": strings.id, "title": localized_json(strings.title), "sentence": localized_json(strings.sentence)}))
         .collect();
-    let terms: Vec<Value> = glossary::terms(lab, &lessons)?.iter().map(term_json).collect();
+    let terms: Vec<Value> = faultscope_glossary::terms(lab, &lessons)?.iter().map(term_json).collect();
     Ok(json!({
         "id": lab.id,
         "family": localized_json(family),

@@ -7,16 +7,12 @@
 
 mod arguments;
 mod bench;
-mod card;
-mod chapter;
 mod check;
 mod error;
 mod exercise;
 mod experiment;
 mod explore;
-mod first_frames;
 mod gif_export;
-mod glossary;
 mod grade;
 mod history;
 mod input;
@@ -32,7 +28,6 @@ mod prelude;
 mod program;
 mod progress;
 mod quiz;
-mod raster;
 mod rules;
 mod run;
 mod script;
@@ -108,10 +103,6 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Grade(args) => grade::execute(args, out),
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),
-        Command::Card { lab, folder, site } => card::execute(lab, folder, *site, out),
-        Command::Interpreter { file } => program::write_interpreter(file),
-        Command::FirstFrames { lab, featured } => first_frames::execute(lab, featured, out),
-        Command::Chapter { lab } => chapter::execute(lab, out),
         Command::Tool(ToolCall::Words(words)) => tools::execute(words, out),
         Command::Other(words) => tools::execute_alias(words, out),
     }

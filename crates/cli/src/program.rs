@@ -3,7 +3,6 @@
 pub(crate) mod engine_advice;
 pub(crate) mod file;
 
-use std::fs;
 use std::ops::Range;
 
 use faultscope_assignment::program::{LevelTotals, describe_result};
@@ -325,11 +324,4 @@ pub(crate) fn grade(
         }
     }
     Ok(("reached", describe_result(plan.title(hardest, lang).to_text(), None).localize(lang)))
-}
-
-/// Writes the WebAssembly module of the JavaScript interpreter, for the site's build.
-pub(crate) fn write_interpreter(file: &str) -> Result<CliOutcome, CliError> {
-    fs::write(file, faultscope_quickjs::MODULE)
-        .map_err(|error| CliError::Input(format!("{file}: {error}")))?;
-    Ok(CliOutcome::Passed)
 }

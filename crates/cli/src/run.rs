@@ -8,23 +8,19 @@ use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::step_range::StepRange;
-use faultscope_framework::run::{import, link};
+use faultscope_framework::run::{end_time, import, link};
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::i18n::excerpt;
 use faultscope_lab::units::format_seconds;
 use faultscope_lab::{Variant, config_builder};
+use faultscope_raster::Rasterizer;
 use faultscope_sim::MAX_SPEC_BYTES;
 
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
 use crate::input::{read_bytes, read_file};
 use crate::prelude::*;
-use crate::raster::Rasterizer;
 use crate::{gif_export, program, progress, script, suggestions};
 
-/// The default end time of a run, in microseconds.
-const DEFAULT_UNTIL_US: u64 = 10_000_000;
-/// The default time to keep running after the last action, in microseconds.
-const AFTER_ACTIONS_US: u64 = 1_000_000;
 /// The latest end time allowed without `--until`: one hour.
 const MAX_IMPLICIT_UNTIL_US: u64 = 3_600_000_000;
 /// The number of steps sampled to predict when the step limit will be reached.
@@ -90,9 +86,7 @@ pub(crate) fn end_time_us(spec: &RunSpec, requested_us: Option<u64>) -> Result<u
         }
         return Ok(until_us);
     }
-    let session = open_without_actions(spec)?;
-    let after_us = session.variant().final_reads_us(session.settings()).unwrap_or(AFTER_ACTIONS_US);
-    let default_us = DEFAULT_UNTIL_US.max(last_us.saturating_add(after_us));
+    let default_us = end_time::default_us(&open_without_actions(spec)?, spec);
     if default_us <= MAX_IMPLICIT_UNTIL_US {
         return Ok(default_us);
     }
@@ -209,7 +203,7 @@ fn build_spec(args: &RunArgs) -> Result<RunSpec, CliError> {
             settings: session.settings().clone(),
             seed: spec.seed,
             faults: args.nemesis.faults(args.nemesis_seed.unwrap_or(spec.seed)),
-            until_us: args.until.unwrap_or(DEFAULT_UNTIL_US),
+            until_us: args.until.unwrap_or(end_time::MIN_DEFAULT_US),
         };
         spec.actions.extend(trial.actions());
     }

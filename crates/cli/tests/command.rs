@@ -1147,15 +1147,3 @@ fn programs_are_checked_explained_and_graded() {
     let results: Vec<&str> = grades.lines().filter_map(|line| line.split('\t').nth(1)).collect();
     assert_eq!(results, ["reached", "missed", "refused"], "{grades}");
 }
-
-#[test]
-fn cards_have_the_size_that_pages_declare() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("cards");
-    std::fs::create_dir_all(&folder).unwrap();
-    // The output has notices if this computer lacks a font.
-    stdout_of(&["card", as_str(&labs()[0]["id"]), folder.to_str().unwrap()]);
-    for name in ["en.png", "zh.png"] {
-        let png = std::fs::read(folder.join(name)).unwrap();
-        assert_eq!(png[12..24], [*b"IHDR", 1200_u32.to_be_bytes(), 630_u32.to_be_bytes()].concat());
-    }
-}

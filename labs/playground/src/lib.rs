@@ -36,6 +36,8 @@ use self::model::{ChallengeModel, handler_call, parse};
 use self::properties::gossip_glomers;
 use self::protocol::{Challenge, PlaygroundNode};
 use self::strings::{command, property, setting, variant};
+#[cfg(not(target_family = "wasm"))]
+pub use self::tool::source as raft_builder_source;
 
 type Code = ChallengeCode<view::Drawing>;
 type World<'a> = TypedWorld<'a, PlaygroundNode>;

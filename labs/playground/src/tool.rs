@@ -29,8 +29,8 @@ const ADAPTER: [(&str, &str); 10] = files![
     "tester1/persister.go"
 ];
 
-/// Returns the builder and the adapter as one Go file.
-fn source() -> String {
+/// Returns the Raft builder and its adapter as one Go file, which the site offers for download.
+pub fn source() -> String {
     let entry = |(path, text): (&str, &str)| {
         format!("\tadapter[{path:?}] = `{}`\n", text.replace('`', "` + \"`\" + `"))
     };

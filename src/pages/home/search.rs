@@ -11,7 +11,7 @@ use faultscope_search::{Index, Kind, Target};
 use crate::components::lab_link::lab_link;
 use crate::prelude::*;
 
-/// The output of `faultscope search --index`, which the site build adds.
+/// The search index, which the site generator writes.
 const INDEX_FILE: &str = "search-index.txt";
 
 /// Fetches the full index.

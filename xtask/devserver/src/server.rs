@@ -215,19 +215,18 @@ mod tests {
 
     /// A server for `site/` inside a temporary folder.
     struct Fixture {
-        folder: PathBuf,
         server: Server,
+        folder: tempfile::TempDir,
     }
 
     impl Fixture {
-        fn new(name: &str, config: Config) -> Self {
-            let folder =
-                std::env::temp_dir().join(format!("faultscope-server-{name}-{}", std::process::id()));
-            fs::create_dir_all(folder.join("site")).unwrap();
+        fn new(config: Config) -> Self {
+            let folder = tempfile::tempdir().unwrap();
+            fs::create_dir_all(folder.path().join("site")).unwrap();
             for file in ["outside.txt", "site/index.html", "site/a b.css"] {
-                fs::write(folder.join(file), file).unwrap();
+                fs::write(folder.path().join(file), file).unwrap();
             }
-            Self { server: Server::start(folder.join("site"), config).unwrap(), folder }
+            Self { server: Server::start(folder.path().join("site"), config).unwrap(), folder }
         }
 
         fn get(&self, path: &str) -> String {
@@ -239,16 +238,10 @@ mod tests {
         }
     }
 
-    impl Drop for Fixture {
-        fn drop(&mut self) {
-            fs::remove_dir_all(&self.folder).unwrap();
-        }
-    }
-
     #[test]
     fn paths_cannot_escape_the_root() {
-        let site = Fixture::new("escape", Config::default());
-        let absolute = site.folder.join("outside.txt").display().to_string().replace(' ', "%20");
+        let site = Fixture::new(Config::default());
+        let absolute = site.folder.path().join("outside.txt").display().to_string().replace(' ', "%20");
         let encoded = absolute.replace('/', "%2f");
         for path in [&absolute, &encoded, "../outside.txt", "%2e%2e/outside.txt", "..%5coutside.txt"] {
             assert!(site.get(&format!("/{path}")).starts_with("HTTP/1.1 404"), "{path}");
@@ -257,9 +250,9 @@ mod tests {
 
     #[test]
     fn serves_current_files_under_the_base_path() {
-        let site = Fixture::new("base", Config { base_path: "/course/", ..Config::default() });
+        let site = Fixture::new(Config { base_path: "/course/", ..Config::default() });
         assert!(site.get("/course/").ends_with("\r\n\r\nsite/index.html"));
-        fs::write(site.folder.join("site/index.html"), "changed").unwrap();
+        fs::write(site.folder.path().join("site/index.html"), "changed").unwrap();
         assert!(site.get("/course/").ends_with("\r\n\r\nchanged"));
         let response = site.get("/course/a%20b.css?v=1");
         assert!(response.contains("text/css") && response.contains("no-cache"), "{response}");
@@ -273,7 +266,7 @@ mod tests {
     fn encodes_and_caches_versioned_assets() {
         let encoding =
             Some(Encoding { name: "upper", read: |file| Ok(fs::read(file)?.to_ascii_uppercase()) });
-        let site = Fixture::new("cache", Config { cache_versioned: true, encoding, ..Config::default() });
+        let site = Fixture::new(Config { cache_versioned: true, encoding, ..Config::default() });
         let response = site.get("/a%20b.css?v=1");
         for expected in ["200 OK", "Content-Encoding: upper", "immutable", "SITE/A B.CSS"] {
             assert!(response.contains(expected), "{response}");
@@ -283,7 +276,7 @@ mod tests {
 
     #[test]
     fn announces_rebuilds() {
-        let site = Fixture::new("reload", Config::default());
+        let site = Fixture::new(Config::default());
         thread::scope(|scope| {
             let page = scope.spawn(|| site.get("/live-reload"));
             while !page.is_finished() {

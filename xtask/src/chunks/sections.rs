@@ -3,33 +3,44 @@
 use std::ops::Range;
 
 use anyhow::{Context, Result, ensure};
+use wasm_encoder::{Encode, ExportKind, Module, RawSection, SectionId};
 
-const HEADER_BYTES: usize = 8;
+const HEADER_BYTES: usize = Module::HEADER.len();
 /// ID of custom sections, such as names, relocations and producers.
-const CUSTOM_SECTION: u8 = 0;
-const EXPORT_SECTION: u8 = 7;
-const CODE_SECTION: u8 = 10;
+const CUSTOM_SECTION: u8 = SectionId::Custom as u8;
+const EXPORT_SECTION: u8 = SectionId::Export as u8;
+const CODE_SECTION: u8 = SectionId::Code as u8;
 
 /// The export name under which chunks and their loader expect the function table.
 const TABLE_EXPORT: &[u8] = b"__indirect_function_table";
 
 /// Returns the module without custom sections and with its function table exported.
 pub(super) fn strip_and_export_table(wasm: &[u8]) -> Result<Vec<u8>> {
-    rewrite_sections(wasm, |section, content| {
-        if section != EXPORT_SECTION
-            || content.windows(TABLE_EXPORT.len()).any(|window| window == TABLE_EXPORT)
-        {
-            return Ok(content.to_vec());
-        }
-        let (count, start) = decode_leb128(content, 0)?;
-        let mut out = encode_leb128(count + 1);
-        out.extend(&content[start..]);
-        out.extend(encode_leb128(TABLE_EXPORT.len()));
-        out.extend(TABLE_EXPORT);
-        // Export kind 1 (table), index 0.
-        out.extend([1, 0]);
-        Ok(out)
-    })
+    ensure!(wasm.starts_with(&Module::HEADER), MALFORMED);
+    let mut module = Module::new();
+    for (id, range) in list_sections(wasm)? {
+        let data = &wasm[range];
+        match id {
+            CUSTOM_SECTION => continue,
+            EXPORT_SECTION => module.section(&RawSection { id, data: &with_table_export(data)? }),
+            _ => module.section(&RawSection { id, data }),
+        };
+    }
+    Ok(module.finish())
+}
+
+/// Returns the content of an export section with the first table among its entries.
+fn with_table_export(exports: &[u8]) -> Result<Vec<u8>> {
+    if exports.windows(TABLE_EXPORT.len()).any(|window| window == TABLE_EXPORT) {
+        return Ok(exports.to_vec());
+    }
+    let (count, start) = decode_leb128(exports, 0)?;
+    let mut out = encode_leb128(count + 1);
+    out.extend(&exports[start..]);
+    TABLE_EXPORT.encode(&mut out);
+    ExportKind::Table.encode(&mut out);
+    0_u32.encode(&mut out);
+    Ok(out)
 }
 
 /// Returns the position of the code section's entries, and the function body in each. Fails if a body's size is
@@ -45,19 +56,6 @@ pub(super) fn function_bodies(wasm: &[u8]) -> Result<(Range<usize>, Vec<&[u8]>)>
         bodies.push(wasm.get(start..offset).context(MALFORMED)?);
     }
     Ok((first..offset, bodies))
-}
-
-fn rewrite_sections(wasm: &[u8], transform: impl Fn(u8, &[u8]) -> Result<Vec<u8>>) -> Result<Vec<u8>> {
-    let mut out = wasm.get(..HEADER_BYTES).context(MALFORMED)?.to_vec();
-    for (section, range) in list_sections(wasm)? {
-        if section != CUSTOM_SECTION {
-            let content = transform(section, &wasm[range])?;
-            out.push(section);
-            out.extend(encode_leb128(content.len()));
-            out.extend(content);
-        }
-    }
-    Ok(out)
 }
 
 /// Returns the ID of each section and the position of its content.
@@ -87,13 +85,9 @@ fn decode_leb128(bytes: &[u8], mut offset: usize) -> Result<(usize, usize)> {
     }
 }
 
-fn encode_leb128(mut number: usize) -> Vec<u8> {
+fn encode_leb128(number: usize) -> Vec<u8> {
     let mut out = Vec::new();
-    while number > 0x7f {
-        out.push((number & 0x7f) as u8 | 0x80);
-        number >>= 7;
-    }
-    out.push(number as u8);
+    number.encode(&mut out);
     out
 }
 

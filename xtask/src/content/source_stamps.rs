@@ -5,23 +5,19 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
+use faultscope_site_shared::featured;
 use fs_err as fs;
 
-use crate::lab_selection::{self, LABS_DIR};
 use crate::workspace;
 
-/// The folders that have a subfolder for each lab.
-const PER_LAB_FOLDERS: [&str; 3] = [LABS_DIR, "crates/protocol/src", "crates/skills/src"];
-/// The inputs outside `crates`.
-const OTHER_INPUTS: [&str; 7] = [
-    "Cargo.lock",
-    "Cargo.toml",
-    "static/content/featured.i18n",
-    "xtask/src/content.rs",
-    "xtask/src/content/cards.rs",
-    "xtask/src/featured.rs",
-    "xtask/src/labs.rs",
-];
+/// The folder with a subfolder for each lab.
+const LABS_FOLDER: &str = "labs";
+/// The folders of the sources.
+const INPUT_FOLDERS: [&str; 3] = ["crates", LABS_FOLDER, "static/templates"];
+/// The folders in which a subfolder may belong to one lab.
+const PER_LAB_FOLDERS: [&str; 2] = [LABS_FOLDER, "crates/protocol/src"];
+/// The inputs outside [`INPUT_FOLDERS`].
+const OTHER_INPUTS: [&str; 3] = ["Cargo.lock", "Cargo.toml", featured::SOURCE];
 
 /// The state of the sources at one moment.
 #[derive(Default)]
@@ -42,19 +38,20 @@ struct Sources {
 impl SourceStamps {
     /// Reads the sources of the workspace in `root`.
     pub(super) fn read(root: &Path) -> Result<Self> {
-        let files = workspace::list_files(&root.join("crates"))?;
-        let files = files.into_iter().filter(|file| file.iter().nth(1).is_none_or(|name| name != "tests"));
-        // Editors keep locks and swap files in hidden files, some of which are dangling links.
-        let files =
-            files.filter(|file| !file.file_name().unwrap_or_default().to_string_lossy().starts_with('.'));
-        let ids = lab_selection::all_ids(root)?;
+        let mut files = Vec::from(OTHER_INPUTS.map(PathBuf::from));
+        for folder in INPUT_FOLDERS {
+            let sources =
+                workspace::list_files(&root.join(folder))?.into_iter().filter(|file| is_source(file));
+            files.extend(sources.map(|file| Path::new(folder).join(file)));
+        }
+        let ids: BTreeSet<&str> = files.iter().filter_map(|file| subfolder(file, LABS_FOLDER)).collect();
         let mut stamps = Self::default();
-        for file in files.map(|file| Path::new("crates").join(file)).chain(OTHER_INPUTS.map(PathBuf::from)) {
-            let path = root.join(&file);
-            let module = PER_LAB_FOLDERS.iter().find_map(|it| file.strip_prefix(it).ok()?.iter().next());
-            let lab = module.and_then(|name| ids.iter().find(|id| name == id.as_str()));
+        for file in &files {
+            let path = root.join(file);
+            let module = PER_LAB_FOLDERS.iter().find_map(|folder| subfolder(file, folder));
+            let lab = module.filter(|name| ids.contains(name));
             let sources = lab.map_or(&mut stamps.shared, |id| stamps.labs.entry(id.to_owned()).or_default());
-            (&file, fs::metadata(&path)?.modified()?).hash(&mut sources.hasher);
+            (file, fs::metadata(&path)?.modified()?).hash(&mut sources.hasher);
             if lab.is_some() && file.extension().is_some_and(|extension| extension == "rs") {
                 let code = fs::read_to_string(&path)?;
                 let is_separator = |character: char| !character.is_alphanumeric() && character != '_';
@@ -63,6 +60,11 @@ impl SourceStamps {
             }
         }
         Ok(stamps)
+    }
+
+    /// Returns the ids of the labs.
+    pub(super) fn lab_ids(&self) -> impl Iterator<Item = &str> {
+        self.labs.keys().map(String::as_str)
     }
 
     /// Returns a line that changes with the shared sources, those of the lab, and those of the labs that it uses.
@@ -75,8 +77,22 @@ impl SourceStamps {
                 pending.extend(sources.qualifiers.iter().map(String::as_str));
             }
         }
-        format!("{} {used:?}", self.shared.hasher.finish())
+        let mut hasher = self.shared.hasher.clone();
+        used.hash(&mut hasher);
+        hasher.finish().to_string()
     }
+}
+
+/// Returns whether a file can affect the pictures, given its path within one of [`INPUT_FOLDERS`].
+fn is_source(file: &Path) -> bool {
+    // Editors keep locks and swap files in hidden files, some of which are dangling links.
+    let is_hidden = file.file_name().unwrap_or_default().to_string_lossy().starts_with('.');
+    !is_hidden && file.iter().nth(1).is_none_or(|name| name != "tests")
+}
+
+/// Returns the name of the subfolder of `folder` that contains `file`.
+fn subfolder<'a>(file: &'a Path, folder: &str) -> Option<&'a str> {
+    file.parent()?.strip_prefix(folder).ok()?.iter().next()?.to_str()
 }
 
 #[cfg(test)]
@@ -87,7 +103,8 @@ mod tests {
 
     #[test]
     fn a_change_affects_only_the_labs_that_use_the_file() {
-        let root = std::env::temp_dir().join(format!("faultscope-stamps-{}", std::process::id()));
+        let folder = tempfile::tempdir().unwrap();
+        let root = folder.path();
         let write = |file: &str, text: &str, time_s| {
             let path = root.join(file);
             fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -97,24 +114,26 @@ mod tests {
         };
         let labs = ["a", "b", "c"];
         OTHER_INPUTS.iter().for_each(|file| write(file, "", 0));
-        labs.iter().for_each(|id| write(&format!("crates/labs/src/{id}/lessons/x.lesson"), "", 0));
-        write("crates/labs/src/coordination.rs", "", 0);
-        write("crates/labs/src/a/mod.rs", "use faultscope_protocol::{a, b}; b::f(); abc::f();", 0);
-        let read = || labs.map(|id| SourceStamps::read(&root).unwrap().of_lab(id));
+        labs.iter().for_each(|id| write(&format!("labs/{id}/lessons/x.lesson"), "", 0));
+        write("crates/lab/src/lib.rs", "", 0);
+        write("static/templates/chapter-figure.html", "", 0);
+        write("labs/a/src/lib.rs", "use faultscope_protocol::{a, b}; b::f(); abc::f();", 0);
+        let read = || labs.map(|id| SourceStamps::read(root).unwrap().of_lab(id));
         for (file, expected) in [
-            ("crates/labs/src/c/lessons/x.lesson", [false, false, true]),
-            ("crates/labs/src/a/view.rs", [true, false, false]),
+            ("labs/c/lessons/x.lesson", [false, false, true]),
+            ("labs/a/src/view.rs", [true, false, false]),
             ("crates/protocol/src/b/mod.rs", [true, true, false]),
-            ("crates/labs/src/coordination/view.rs", [true; 3]),
+            ("crates/lab-shared/src/coordination/view.rs", [true; 3]),
             ("crates/scene/src/lib.rs", [true; 3]),
             ("static/content/featured.i18n", [true; 3]),
-            ("crates/labs/tests/a.rs", [false; 3]),
+            ("static/templates/chapter-figure.html", [true; 3]),
+            ("labs/a/tests/lab/main.rs", [false; 3]),
+            ("crates/catalogue/tests/a.rs", [false; 3]),
         ] {
             let before = read();
             write(file, "", 1);
             let after = read();
             assert_eq!([0, 1, 2].map(|lab| before[lab] != after[lab]), expected, "{file}");
         }
-        fs::remove_dir_all(root).unwrap();
     }
 }

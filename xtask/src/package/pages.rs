@@ -8,11 +8,13 @@ use std::io::Read;
 use std::path::{Component, Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use askama::Template;
 use flate2::read::GzDecoder;
 use fs_err as fs;
 use semver::Version;
 
 use super::{Files, archive, nest, read_site, take_text, without_shell_frames};
+use crate::html::{self, Position, Tag};
 use crate::staging::build_and_replace;
 use crate::workspace;
 
@@ -46,11 +48,11 @@ pub(crate) fn assemble(archives: &Path) -> Result<()> {
 fn release_archive(mut site: Files, version: &Version) -> Result<Vec<u8>> {
     let page = take_text(&mut site, "index.html")?;
     // The links name the root in every copy, so that search engines list each page once.
-    let has_canonical_link = page.contains("rel=\"canonical\"");
+    let has_canonical_link = !html::start_tags(&page, "link[rel=canonical]")?.is_empty();
     ensure!(has_canonical_link, "dist/ has no canonical links: run `cargo xtask dist --base-url URL`");
     // The assignment pages read this tag. The service worker accepts additions to a page.
-    let tag = format!("<meta name=\"faultscope-version\" content=\"v{version}\">\n</head>");
-    site.insert("index.html".to_owned(), page.replacen("</head>", &tag, 1).into_bytes());
+    let tag = Tag::Meta { name: "faultscope-version", content: &format!("v{version}") }.render()?;
+    site.insert("index.html".to_owned(), html::insert(&page, Position::End, "head", &tag)?.into_bytes());
     let mut files = nest(ROOT_FOLDER, &site);
     // The frames only shorten the wait for a lab, and would take up much of the size limit.
     files.extend(nest(&format!("v{version}"), &without_shell_frames(site)?));
@@ -117,23 +119,20 @@ mod tests {
     use super::super::read_files;
     use super::*;
 
-    const PAGE: &str = "<link rel=\"canonical\" href=\"https://example.org/\"></head>";
+    const PAGE: &str = "<head><link rel=\"canonical\" href=\"https://example.org/\"></head>";
 
     /// Assembles releases that each have a page, a frame and a file named after their version.
     fn publish(versions: &[&str], max_bytes: usize) -> Result<Files> {
-        let name = format!("faultscope-pages-{}-{}-{max_bytes}", std::process::id(), versions.join("_"));
-        let folder = std::env::temp_dir().join(name);
-        let (archives, site) = (folder.join("archives"), folder.join("site"));
+        let folder = tempfile::tempdir()?;
+        let (archives, site) = (folder.path().join("archives"), folder.path().join("site"));
         fs::create_dir_all(&archives)?;
         for &version in versions {
             let files = ["index.html", "frames/raft/a.svg", version].map(|path| (path.into(), PAGE.into()));
             let path = archives.join(format!("faultscope-pages-{version}.tar.gz"));
             fs::write(path, release_archive(files.into(), &version.parse()?)?)?;
         }
-        let files = unpack_all(&archives, &site, max_bytes)
-            .and_then(|()| read_files(&site, workspace::list_files(&site)?));
-        fs::remove_dir_all(folder)?;
-        files
+        unpack_all(&archives, &site, max_bytes)?;
+        read_files(&site, workspace::list_files(&site)?)
     }
 
     #[test]
@@ -167,7 +166,7 @@ mod tests {
 
     #[test]
     fn rejects_a_site_without_canonical_links() {
-        let site = Files::from([("index.html".to_owned(), "</head>".into())]);
+        let site = Files::from([("index.html".to_owned(), "<head></head>".into())]);
         let error = release_archive(site, &Version::new(1, 0, 0)).unwrap_err();
         assert!(error.to_string().contains("--base-url"), "{error}");
     }

@@ -6,10 +6,12 @@
 //!
 //! The policy also forbids style attributes, so code must set styles through CSSOM.
 
+use anyhow::Result;
+use askama::Template;
 use data_encoding::BASE64;
 use sha2::{Digest, Sha256};
 
-use super::html;
+use crate::html::{self, InlineCode, Position, Tag};
 
 /// The way in which a page is delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,31 +37,18 @@ impl Deployment {
 }
 
 /// Inserts the policy after the charset declaration, replacing any existing policy.
-pub(crate) fn with_policy(page: &str, deployment: Deployment) -> String {
-    const CHARSET_TAG: &str = "<meta charset=\"utf-8\">\n";
-    let existing: Vec<_> = html::tags(page, "meta")
-        .into_iter()
-        .filter(|range| html::attribute(&page[range.clone()], "http-equiv").is_some())
-        .collect();
-    let page = html::remove_ranges(page, &existing);
-    let tag = format!(
-        "{CHARSET_TAG}<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n",
-        build_policy(&page, deployment)
-    );
-    page.replacen(CHARSET_TAG, &tag, 1)
+pub(crate) fn with_policy(page: &str, deployment: Deployment) -> Result<String> {
+    let tag = Tag::SecurityPolicy { policy: &build_policy(page, deployment)? }.render()?;
+    html::insert(&html::remove(page, "meta[http-equiv]")?, Position::After, "meta[charset]", &tag)
 }
 
-fn build_policy(page: &str, deployment: Deployment) -> String {
+fn build_policy(page: &str, deployment: Deployment) -> Result<String> {
     let self_source = deployment.self_source();
-    let is_executable = |tag: &str| matches!(html::attribute(tag, "type"), None | Some("module"));
-    let scripts = html::inline_scripts(page);
-    let scripts =
-        scripts.into_iter().filter(|(tag, _)| is_executable(&page[tag.clone()])).map(|(_, content)| content);
-    let styles = html::elements(page, "style").into_iter().map(|(_, content)| content);
-    let digests = |ranges: &mut dyn Iterator<Item = std::ops::Range<usize>>| -> String {
-        ranges.map(|range| format!(" '{}'", digest(&page[range]))).collect()
-    };
-    let (scripts, styles) = (digests(&mut { scripts }), digests(&mut { styles }));
+    let (mut scripts, mut styles) = (String::new(), String::new());
+    for (kind, code) in html::inline_code(page)? {
+        let sources = if kind == InlineCode::Style { &mut styles } else { &mut scripts };
+        *sources += &format!(" '{}'", digest(&code));
+    }
     // Trunk's server modifies its script after this step, so the hash is unknown.
     let scripts = if deployment == Deployment::Development { " 'unsafe-inline'".to_owned() } else { scripts };
     let mut directives = vec![
@@ -82,7 +71,7 @@ fn build_policy(page: &str, deployment: Deployment) -> String {
         }
     }
     directives.extend(["base-uri 'none'".to_owned(), "form-action 'none'".to_owned()]);
-    directives.join("; ")
+    Ok(directives.join("; "))
 }
 
 fn digest(text: &str) -> String {
@@ -98,7 +87,7 @@ mod tests {
 
     #[test]
     fn inline_scripts_are_allowed_by_hash() {
-        let page = with_policy(PAGE, Deployment::StaticHost);
+        let page = with_policy(PAGE, Deployment::StaticHost).unwrap();
         // This hash is the example in the CSP specification.
         assert!(page.contains(
             "script-src 'self' 'wasm-unsafe-eval' 'sha256-qznLcsROx4GACP2dm0UCKCzCG+HiZ1guq6ZZDob/Tng=';"
@@ -106,7 +95,7 @@ mod tests {
         assert_eq!(page.matches("sha256-").count(), 1, "JSON data should not be hashed: {page}");
         assert!(page.contains("style-src 'self';") && page.contains("connect-src 'self';"));
         assert_eq!(
-            with_policy(&page, Deployment::StaticHost),
+            with_policy(&page, Deployment::StaticHost).unwrap(),
             page,
             "adding the policy should be idempotent"
         );
@@ -114,14 +103,14 @@ mod tests {
 
     #[test]
     fn development_policy_allows_live_reload() {
-        let page = with_policy(PAGE, Deployment::Development);
+        let page = with_policy(PAGE, Deployment::Development).unwrap();
         assert!(page.contains("script-src 'self' 'wasm-unsafe-eval' 'unsafe-inline';"), "{page}");
         assert!(page.contains("connect-src 'self' ws:;"), "{page}");
     }
 
     #[test]
     fn single_file_policy_allows_no_requests() {
-        let page = with_policy(&format!("{PAGE}<style>a{{}}</style>"), Deployment::SingleFile);
+        let page = with_policy(&format!("{PAGE}<style>a{{}}</style>"), Deployment::SingleFile).unwrap();
         assert!(!page.contains("'self'"), "{page}");
         assert!(page.contains("style-src 'sha256-"), "{page}");
         assert!(!page.contains("connect-src"), "{page}");

@@ -5,47 +5,46 @@
 
 use std::path::Path;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
+use askama::Template;
 use fs_err as fs;
 
-use super::html;
-use super::metadata::NO_INDEX_TAG;
-use crate::labs::Lab;
-
-pub(super) const FILE_NAME: &str = "embed.html";
+use crate::html::{self, InlineCode, Position};
 
 /// The line of `static/js/fault-scope.js` that receives the labs' titles.
 const TITLES_PLACEHOLDER: &str = "const LAB_TITLES = {};";
 
-const BODY: &str = "<body>\n<div id=\"app\"><div class=\"app shell\"><p id=\"loading\" role=\"status\">\
-    …</p></div></div>\n</body>\n</html>\n";
+/// The end of the page's head.
+#[derive(Template)]
+#[template(path = "embed.html", block = "head")]
+struct Head<'a> {
+    /// The tags that were in the home page's body.
+    links: &'a [&'a str],
+}
+
+#[derive(Template)]
+#[template(path = "embed.html", block = "body")]
+struct Body;
 
 /// Moves the inline scripts of the home page into files, and returns the embed page that loads them.
 pub(super) fn write_scripts(site: &Path, home: &str) -> Result<String> {
-    let (mut classic, mut module, mut elements) = (String::new(), String::new(), Vec::new());
-    for (tag, content) in html::inline_scripts(home) {
-        let is_module = html::attribute(&home[tag.clone()], "type") == Some("module");
-        let script = if is_module { &mut module } else { &mut classic };
-        *script += &format!("{}\n", &home[content.clone()]);
-        elements.push(tag.start..content.end + "</script>".len());
+    let code = html::inline_code(home)?;
+    for (name, wanted) in [("embed.js", InlineCode::Script), ("embed-start.js", InlineCode::Module)] {
+        let scripts = code.iter().filter(|(kind, _)| *kind == wanted);
+        fs::write(site.join(name), scripts.flat_map(|(_, script)| [script, "\n"]).collect::<String>())?;
     }
-    fs::write(site.join("embed.js"), classic)?;
-    fs::write(site.join("embed-start.js"), module)?;
-    let page = html::remove_ranges(home, &elements).replacen("<html ", "<html data-embed ", 1);
-    let (head, body) = page.split_once("</head>").context("index.html has no </head>")?;
-    let links: String = html::tags(body, "link").into_iter().map(|tag| &body[tag]).collect();
-    let scripts =
-        "<script src=\"./embed.js\"></script><script type=\"module\" src=\"./embed-start.js\"></script>";
-    Ok(format!("{head}{links}\n{scripts}\n{NO_INDEX_TAG}</head>\n{BODY}"))
+    let page = html::remove(home, "script:not([src])")?;
+    let page = html::edit(&page, "html", |root| Ok(root.set_attribute("data-embed", "")?))?;
+    let head = Head { links: &html::start_tags(home, "body link")? }.render()?;
+    let page = html::insert(&page, Position::End, "head", &head)?;
+    html::insert(&page, Position::Content, "body", &Body.render()?)
 }
 
 /// Inserts the titles that `<fault-scope>` shows on its title card. It requests first frames only for these labs.
-pub(super) fn add_lab_titles<'a>(site: &Path, labs: impl Iterator<Item = &'a Lab>) -> Result<()> {
+pub(super) fn add_lab_titles(site: &Path, titles: &str) -> Result<()> {
     let path = site.join("fault-scope.js");
     let script = fs::read_to_string(&path)?;
     ensure!(script.contains(TITLES_PLACEHOLDER), "fault-scope.js lacks `{TITLES_PLACEHOLDER}`");
-    let titles = labs.map(|lab| (lab.id.clone(), serde_json::json!([lab.title.en, lab.title.zh])));
-    let titles = serde_json::Value::Object(titles.collect()).to_string();
     let script = script.replace(TITLES_PLACEHOLDER, &format!("const LAB_TITLES = {titles};"));
     // A host page may have another encoding, so the script must be ASCII.
     let escape = |unit: u16| match u8::try_from(unit) {

@@ -7,14 +7,16 @@
 use std::path::Path;
 
 use anyhow::Result;
+use askama::Template;
 use data_encoding::BASE64;
 use faultscope_npm::minify;
+use faultscope_site_shared::paths::{BOOK_FOLDER, BUILDER_FILE};
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
 use super::{playground, video};
 use crate::chunks::{BINARY_CHUNK, CHUNK_DIR};
-use crate::content::chapters;
+use crate::html::{self, Position, Tag};
 use crate::workspace;
 
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
@@ -41,8 +43,8 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
             if name.ends_with(".html") {
                 // Some hosts inject markup into every page, so the service worker looks for this tag instead of
                 // hashing.
-                let tag = format!("<meta name=\"faultscope-digest\" content=\"{digest}\">\n</head>");
-                fs::write(&path, String::from_utf8(content)?.replacen("</head>", &tag, 1))?;
+                let tag = Tag::Meta { name: "faultscope-digest", content: &digest }.render()?;
+                fs::write(&path, html::insert(str::from_utf8(&content)?, Position::End, "head", &tag)?)?;
             }
         }
     }
@@ -56,14 +58,14 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
 /// Returns whether to cache a file. Icons for the browser's own UI, the embed script and the service worker
 /// itself are excluded, and a chapter asks for its own files to be cached.
 fn should_cache(name: &str) -> bool {
-    let is_in_book = Path::new(name).starts_with(chapters::FOLDER);
+    let is_in_book = Path::new(name).starts_with(BOOK_FOLDER);
     !(is_in_book || name == FILE_NAME || name.ends_with(".png") || name.starts_with("fault-scope"))
 }
 
 /// Returns whether a file is cached only on first use.
 fn is_optional(name: &str) -> bool {
     playground::FILES.contains(&name)
-        || name == playground::BUILDER_FILE
+        || name == BUILDER_FILE
         || name == video::FILE_NAME
         || name.starts_with(&format!("{CHUNK_DIR}/{BINARY_CHUNK}-"))
 }
@@ -83,20 +85,19 @@ mod tests {
 
     #[test]
     fn manifest_depends_on_file_contents() {
-        let site = std::env::temp_dir().join(format!("faultscope-offline-{}", std::process::id()));
-        fs::create_dir_all(&site).unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        let site = folder.path();
         let manifest = |page: &str| {
             fs::write(site.join(FILE_NAME), "// says why\nstart();\n").unwrap();
             fs::write(site.join("index.html"), page).unwrap();
-            write_manifest(&site, |name, _| format!("./{name}")).unwrap();
+            write_manifest(site, |name, _| format!("./{name}")).unwrap();
             fs::read_to_string(site.join(FILE_NAME)).unwrap()
         };
-        let first = manifest("hello");
-        // echo -n hello | sha256sum | xxd -r -p | head -c 12 | base64
-        assert!(first.contains(r#"["./index.html","LPJNul+wow4m6Dsq"]"#), "{first}");
+        let first = manifest("<head></head>");
+        // echo -n '<head></head>' | sha256sum | xxd -r -p | head -c 12 | base64
+        assert!(first.contains(r#"["./index.html","I/KFdZ5umByWxir6"]"#), "{first}");
         assert!(first.ends_with(";\nstart();\n"), "{first}");
-        assert_ne!(first, manifest("hello, again"));
-        assert_eq!(first, manifest("hello"));
-        fs::remove_dir_all(&site).unwrap();
+        assert_ne!(first, manifest("<head> </head>"));
+        assert_eq!(first, manifest("<head></head>"));
     }
 }

@@ -1,23 +1,21 @@
-//! Writes the files that only the playground loads: the JavaScript interpreter and the code editor.
+//! Writes the code editor, which only the playground loads.
 
 use std::path::Path;
 
 use anyhow::Result;
 use faultscope_npm::CODEMIRROR;
+use faultscope_site_shared::paths::INTERPRETER_FILE;
 use fs_err as fs;
 
 use crate::workspace;
 
-pub(crate) const INTERPRETER_FILE: &str = "quickjs.wasm";
 pub(crate) const EDITOR_SCRIPT_FILE: &str = "code-editor.js";
 pub(crate) const EDITOR_STYLE_FILE: &str = "code-editor.css";
-/// The download of `faultscope build-raft --print-source`.
-pub(crate) const BUILDER_FILE: &str = "build-raft.go";
 /// The playground's files, which `index.html` names in meta tags.
 pub(crate) const FILES: [&str; 3] = [INTERPRETER_FILE, EDITOR_SCRIPT_FILE, EDITOR_STYLE_FILE];
 
-/// Writes the interpreter's module and the editor's bundled script and style sheet into `site`.
-pub(super) fn write(site: &Path, interpreter: &[u8]) -> Result<()> {
+/// Writes the editor's bundled script and style sheet into `site`.
+pub(super) fn write(site: &Path) -> Result<()> {
     let library = CODEMIRROR.ensure_installed()?;
     let concatenate = |names: &[&str], own: &[&str]| -> Result<String> {
         let own = own.iter().map(|name| workspace::root().join("static").join(name));
@@ -30,5 +28,5 @@ pub(super) fn write(site: &Path, interpreter: &[u8]) -> Result<()> {
         concatenate(&scripts, &["js/code-editor.js", "js/binary-store.js"])?,
     )?;
     fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], &["css/code-editor.css"])?)?;
-    Ok(fs::write(site.join(INTERPRETER_FILE), interpreter)?)
+    Ok(())
 }

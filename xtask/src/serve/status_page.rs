@@ -3,16 +3,24 @@
 use std::path::PathBuf;
 
 use anyhow::{Error, Result};
+use askama::Template;
 use faultscope_devserver::Server;
+use faultscope_site_shared::featured::{self, FeaturedRun};
 use fs_err as fs;
 use serde_json::{Value, json};
 
-use crate::postprocess::text::{Labels, render_bilingual};
+use crate::featured::FOLDER;
+use crate::workspace;
 use crate::workspace::Diagnostics;
-use crate::{featured, workspace};
 
 /// The file that `static/js/build-status.js` polls. It is not found once the site is shown.
 const STATUS_FILE: &str = "build-status.json";
+
+#[derive(Template)]
+#[template(path = "build-status.html")]
+struct Page {
+    runs: Vec<FeaturedRun>,
+}
 
 /// Switches a server between the status page and the site.
 pub(super) struct StatusPage<'a> {
@@ -26,20 +34,11 @@ impl<'a> StatusPage<'a> {
         // Each server has its own folder, because several may run in one checkout.
         let folder = workspace::root().join("target").join(format!("build-status-{}", server.port()));
         fs::create_dir_all(&folder)?;
-        let mut figures = String::new();
-        for run in featured::load()? {
-            // The animations exist only in the light theme, so their cards keep it too.
-            figures += "<figure data-theme=\"light\">";
-            for (language, extension, lead) in
-                [("en", "svg", &run.lead.en), ("zh-CN", "zh.svg", &run.lead.zh)]
-            {
-                let name = format!("{}.{extension}", run.lab);
-                fs::copy(workspace::root().join(featured::FOLDER).join(&name), folder.join(&name))?;
-                figures +=
-                    &format!("<img lang=\"{language}\" src=\"/{name}\" alt=\"{lead}\" loading=\"lazy\">");
-            }
-            let (title, lead) = (render_bilingual(&run.title), render_bilingual(&run.lead));
-            figures += &format!("<figcaption><h2>{title}</h2>{lead}</figcaption></figure>");
+        let runs = featured::load(&workspace::root())?;
+        for name in
+            runs.iter().flat_map(|run| ["svg", "zh.svg"].map(|extension| format!("{}.{extension}", run.lab)))
+        {
+            fs::copy(workspace::root().join(FOLDER).join(&name), folder.join(&name))?;
         }
         let source = workspace::root().join("static");
         for file in [
@@ -52,13 +51,7 @@ impl<'a> StatusPage<'a> {
             let file = source.join(file);
             fs::copy(&file, folder.join(file.file_name().unwrap_or_default()))?;
         }
-        let mut page =
-            fs::read_to_string(source.join("templates/build-status.html"))?.replace("{figures}", &figures);
-        let labels = Labels::load()?;
-        for id in ["building", "building-hint", "build-failed", "build-failed-hint", "server-stopped"] {
-            page = page.replace(&format!("{{{id}}}"), labels.get(id)?);
-        }
-        fs::write(folder.join("index.html"), page)?;
+        fs::write(folder.join("index.html"), Page { runs }.render()?)?;
         let status = Self { server, folder };
         status.write(&json!({}))?;
         server.set_placeholder(Some(status.folder.clone()));

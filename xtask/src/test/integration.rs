@@ -8,9 +8,7 @@ use faultscope_devserver::{Config, Server};
 use fs_err as fs;
 
 use super::runner::Runner;
-use crate::lab_selection::LabSelection;
-use crate::labs::{Cli, CliProfile};
-use crate::{chromium, package, workspace};
+use crate::{chromium, package, programs, workspace};
 
 /// The sub-path that the projects in `examples/` are configured for.
 const BASE_PATH: &str = "/handbook/";
@@ -36,7 +34,7 @@ pub(super) fn test_hosts(runner: &Runner) -> Result<()> {
 
 /// Opens `dist/` in Firefox and WebKit, and compares its fingerprints with those of the CLI.
 pub(super) fn test_engines(runner: &Runner) -> Result<()> {
-    let cli = Cli::build(CliProfile::Test, &LabSelection::default())?;
+    let cli = programs::build_cli()?;
     let folder = install(runner)?;
     let server = Server::start(workspace::dist(), Config { base_path: BASE_PATH, ..Config::default() })?;
     runner.run(
@@ -44,7 +42,7 @@ pub(super) fn test_engines(runner: &Runner) -> Result<()> {
         Command::new("xvfb-run")
             .args(["--auto-servernum", "--server-args=-screen 0 1400x1000x24", "node"])
             .arg(folder.join("engines.test.mjs"))
-            .env("FAULTSCOPE_CLI", cli.path())
+            .env("FAULTSCOPE_CLI", cli)
             .env("FAULTSCOPE_URL", server.url()),
     )
 }

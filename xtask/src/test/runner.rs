@@ -127,14 +127,13 @@ mod tests {
 
     #[test]
     fn logs_output_and_reports_failures() {
-        let log = std::env::temp_dir().join(format!("faultscope-runner-{}.log", std::process::id()));
-        let runner = Runner::new(log.clone(), Tier::Full).unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        let runner = Runner::new(folder.path().join("runner.log"), Tier::Full).unwrap();
         runner.run(Command::new("rustc").arg("--version")).unwrap();
         assert!(runner.run(Command::new("rustc").arg("--no-such-flag")).is_err());
         let error = runner.run_tests(Command::new("rustc").arg("--version")).unwrap_err();
         assert_eq!(error.to_string(), "`rustc --version` ran no tests");
         let output = runner.output().unwrap();
         assert!(output.starts_with("$ rustc --version\nrustc 1.") && output.contains("\nerror"), "{output}");
-        fs::remove_file(log).unwrap();
     }
 }

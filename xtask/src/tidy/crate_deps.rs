@@ -65,6 +65,26 @@ const RULES: &[CrateRule] = &[
         folder: "crates/assignment/",
         allowed: &["catalogue", "framework", "i18n", "lab", "practice", "scene", "sim"],
     },
+    CrateRule { folder: "crates/glossary/", allowed: &["catalogue", "framework", "i18n", "lab", "search"] },
+    CrateRule { folder: "crates/raster/", allowed: &[] },
+    CrateRule { folder: "crates/site-shared/", allowed: &["i18n"] },
+    CrateRule {
+        folder: "crates/site/",
+        allowed: &[
+            "catalogue",
+            "core",
+            "framework",
+            "glossary",
+            "i18n",
+            "lab",
+            "practice",
+            "quickjs",
+            "raster",
+            "scene",
+            "sim",
+            "site-shared",
+        ],
+    },
     CrateRule {
         folder: "crates/cli/",
         allowed: &[
@@ -72,12 +92,13 @@ const RULES: &[CrateRule] = &[
             "catalogue",
             "core",
             "framework",
+            "glossary",
             "history",
             "history-view",
             "i18n",
             "lab",
             "practice",
-            "quickjs",
+            "raster",
             "scene",
             "search",
             "sim",
@@ -124,7 +145,7 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "xtask/compress/", allowed: &[] },
     CrateRule { folder: "xtask/devserver/", allowed: &[] },
     CrateRule { folder: "xtask/split/", allowed: &[] },
-    CrateRule { folder: "xtask/", allowed: &["devserver", "i18n", "npm"] },
+    CrateRule { folder: "xtask/", allowed: &["devserver", "npm", "site-shared"] },
 ];
 
 /// The crate that holds the page's logic, and must build and run without a browser.

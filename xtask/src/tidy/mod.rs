@@ -105,7 +105,8 @@ mod tests {
     /// Runs end to end on a temporary directory with violations.
     #[test]
     fn detects_violations_on_disk() {
-        let root = std::env::temp_dir().join(format!("faultscope-tidy-{}", std::process::id()));
+        let folder = tempfile::tempdir().unwrap();
+        let root = folder.path();
         let fixtures = [
             ("dist/generated.rs", ""),
             ("xtask/src/dist/a.rs", "//! A.\nstruct Door;"),
@@ -126,8 +127,7 @@ mod tests {
             std::fs::create_dir_all(file.parent().unwrap()).unwrap();
             std::fs::write(file, text).unwrap();
         }
-        let found = check_all(&SourceTree::read(&root).unwrap());
-        std::fs::remove_dir_all(&root).unwrap();
+        let found = check_all(&SourceTree::read(root).unwrap());
 
         let locations: Vec<(&str, usize)> =
             found.iter().map(|finding| (finding.path.as_str(), finding.line)).collect();

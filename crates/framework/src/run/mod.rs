@@ -5,6 +5,7 @@
 pub mod attempt;
 pub mod buttons;
 pub mod comparison;
+pub mod end_time;
 pub mod focus;
 pub mod import;
 pub mod lesson;

@@ -1,0 +1,106 @@
+//! Builds the index in which the CLI and the home page search for labs, lessons and glossary terms.
+
+use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::{Correctness, Lab};
+use faultscope_search::{Document, Index, Kind, Target};
+
+use crate::error::GlossaryError;
+use crate::terms::{self, ParsedLesson, Term, mentions};
+
+const VOCABULARY: &str = include_str!("vocabulary.txt");
+
+/// Indexes all labs.
+///
+/// # Errors
+/// Returns [`GlossaryError`] if a lesson or a related term is invalid.
+pub fn search_index() -> Result<Index, GlossaryError> {
+    let mut index = Index::default();
+    for lab in faultscope_catalogue::all_labs() {
+        let lessons = terms::lessons(lab)?;
+        let terms = terms::terms(lab, &lessons)?;
+        index.add(&lab_document(lab));
+        for (position, lesson) in lessons.iter().enumerate() {
+            index.add(&lesson_document(lab, lesson, &terms, position == 0));
+        }
+        for term in &terms {
+            let target = Target {
+                kind: Kind::Term,
+                lab: lab.id,
+                lesson: term.lesson.unwrap_or_default(),
+                is_core: false,
+                title: term.name.each_ref().map(String::as_str),
+                definition: term.definition.each_ref().map(String::as_str),
+            };
+            index.add(&Document { target, names: term.forms.clone(), ..Document::default() });
+        }
+    }
+    index.add_vocabulary(VOCABULARY);
+    Ok(index)
+}
+
+fn translations(text: LocalizedText) -> [&'static str; 2] {
+    [text.get(Lang::En), text.get(Lang::Zh)]
+}
+
+fn lab_document(lab: &Lab) -> Document<'static> {
+    let mut texts = vec![lab.sentence, lab.problem, lab.broken_by, lab.family.title_and_question().0];
+    let mut keywords = Vec::new();
+    for variant in lab.variants {
+        let info = variant.info();
+        keywords.push(info.id);
+        texts.extend([info.title, info.sentence]);
+        if let Correctness::Naive { flaw, .. } = info.correctness {
+            texts.push(flaw);
+        }
+    }
+    texts.extend(lab.properties.iter().map(|property| property.title));
+    Document {
+        target: Target { kind: Kind::Lab, lab: lab.id, title: translations(lab.title), ..Target::default() },
+        names: [lab.id].into_iter().chain(translations(lab.title)).collect(),
+        topics: lab.keywords.split(',').collect(),
+        keywords,
+        text: texts.into_iter().flat_map(translations).collect(),
+    }
+}
+
+/// Builds a lesson's search document, including the synonyms of the terms that it uses. A lab's first lesson is
+/// also indexed under the lab's names and keywords, so that every keyword and term matches some lesson.
+fn lesson_document<'a>(lab: &Lab, lesson: &'a ParsedLesson, terms: &[Term], is_first: bool) -> Document<'a> {
+    let source = lesson.source;
+    let target = Target {
+        kind: Kind::Lesson,
+        lab: lab.id,
+        lesson: source.id,
+        is_core: source.is_core,
+        title: translations(source.title),
+        ..Target::default()
+    };
+    let mut document = Document {
+        target,
+        names: lesson.names().to_vec(),
+        topics: Vec::new(),
+        keywords: vec![lab.id],
+        text: vec![&lesson.prose],
+    };
+    if is_first {
+        document.topics.extend([lab.id].into_iter().chain(translations(lab.title)));
+        document.names.extend_from_slice(&document.topics);
+        document.keywords.extend(lab.keywords.split(','));
+    }
+    for term in terms {
+        // A lesson that mentions a related term must rank above the one that is only nearest to it.
+        if term.is_related {
+            document.keywords.extend(term.forms.iter().filter(|_| term.lesson == Some(source.id)));
+            continue;
+        }
+        if lesson.names().iter().any(|name| mentions(name, &term.forms)) {
+            document.names.extend(&term.forms);
+        }
+        if term.lesson == Some(source.id) {
+            document.topics.extend(&term.forms);
+        } else if is_first && term.lesson.is_none() {
+            document.keywords.extend(&term.forms);
+        }
+    }
+    document
+}

@@ -1,0 +1,43 @@
+//! Paths within the site, with `/` as the separator.
+
+/// The home page, which runs the app.
+pub const HOME_PAGE: &str = "index.html";
+/// The page that `<fault-scope>` loads into its frame.
+pub const EMBED_PAGE: &str = "embed.html";
+/// The single-file build.
+pub const SINGLE_FILE_PAGE: &str = "faultscope.html";
+/// The course outline, which is also the book's table of contents.
+pub const COURSE_PAGE: &str = "course.html";
+
+/// The directory of the chapters and their figures.
+pub const BOOK_FOLDER: &str = "book";
+/// The directory of the social cards.
+pub const CARDS_FOLDER: &str = "cards";
+/// The directory of the labs' previews.
+pub const POSTERS_FOLDER: &str = "posters";
+/// The directory of the first frames.
+pub const FRAMES_FOLDER: &str = "frames";
+/// The directory of those first frames that embeds show.
+pub const EMBED_FRAMES_FOLDER: &str = "frames/embeds";
+
+/// The index that the home page searches.
+pub const SEARCH_INDEX_FILE: &str = "search-index.txt";
+/// The WebAssembly module of the playground's JavaScript interpreter.
+pub const INTERPRETER_FILE: &str = "quickjs.wasm";
+/// The Go program that compiles a solution to a course's Raft lab.
+pub const BUILDER_FILE: &str = "build-raft.go";
+/// The generator's [`Fragments`](crate::Fragments) as JSON. This file is not published.
+pub const FRAGMENTS_FILE: &str = "fragments.json";
+
+/// Returns the page of a lab's chapter in the language with this two-letter code.
+pub fn chapter(lab: &str, language: &str) -> String {
+    match language {
+        "en" => format!("{BOOK_FOLDER}/{lab}.html"),
+        _ => format!("{BOOK_FOLDER}/{language}/{lab}.html"),
+    }
+}
+
+/// Returns the URL of the site's directory, relative to the file at `path`.
+pub fn root_from(path: &str) -> String {
+    "../".repeat(path.matches('/').count())
+}

@@ -1,0 +1,5 @@
+//! Compiles the string catalogues in `locales/`.
+
+fn main() {
+    faultscope_i18n::locales::build();
+}

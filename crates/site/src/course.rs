@@ -1,0 +1,339 @@
+//! Generates the course page, which is the book's contents: the units with their chapters, then textbooks and how to
+//! hand in and grade work. It is built from [`SOURCE`], and does not load the app.
+//!
+//! Everything but the chapters is in `details` elements of the class `foldout`. They are open in print, and in the section
+//! that a link points to.
+
+use anyhow::{Context, Result, bail, ensure};
+use askama::Template;
+use faultscope_i18n::{Entry, parse};
+use faultscope_lab::i18n::Lang;
+use faultscope_site_shared::fields::{bilingual, field, fields};
+use faultscope_site_shared::{Bilingual, paths};
+use fs_err as fs;
+
+use crate::labs::{self, SiteLab, SiteLesson};
+use crate::text::{Heading, Link, Localized};
+use crate::{posters, strings, textbooks};
+
+/// The course outline, relative to the workspace root.
+const SOURCE: &str = "static/content/course.i18n";
+
+#[derive(Template)]
+#[template(path = "course.html")]
+struct Course<'a> {
+    heading: Heading,
+    /// The lab whose poster is on the cover.
+    pictured: &'a SiteLab,
+    /// The lab that the cover's button opens.
+    first: &'a SiteLab,
+    units: Vec<Unit<'a>>,
+    appendices: Vec<Appendix>,
+}
+
+/// A unit of the course, with its labs and lessons resolved.
+struct Unit<'a> {
+    id: &'a str,
+    heading: Heading,
+    objectives: Vec<Bilingual>,
+    reading: Vec<String>,
+    labs: Vec<UnitLab<'a>>,
+}
+
+/// A lab within its unit.
+struct UnitLab<'a> {
+    lab: &'a SiteLab,
+    /// The core lessons, and then those that the unit adds for practice.
+    assigned: Vec<&'a SiteLesson>,
+    skills: Vec<Link>,
+}
+
+/// An unnumbered section after the units, of which only the title is shown at first.
+struct Appendix {
+    id: String,
+    heading: Heading,
+    html: String,
+}
+
+/// Numbered instructions.
+#[derive(Template)]
+#[template(path = "guide.html")]
+struct Guide<'a> {
+    /// The URL and the text of each link.
+    links: Vec<(&'a str, Bilingual)>,
+    /// The text and the commands of each step.
+    steps: Vec<(Bilingual, Vec<String>)>,
+}
+
+/// A lab's place in the course.
+pub(crate) struct Chapter<'a> {
+    pub(crate) lab: &'a SiteLab,
+    /// The number of the lab's unit, from 1.
+    pub(crate) unit_number: usize,
+    /// The anchor of that unit in the course page, without `#`.
+    pub(crate) unit_id: String,
+    /// The citations in that unit's reading that concern the lab.
+    pub(crate) reading: Vec<String>,
+}
+
+/// Returns the body of the page.
+pub(crate) fn render(labs: &[&SiteLab]) -> Result<String> {
+    let books = read_books(labs).context(textbooks::SOURCE)?;
+    render_body(&fs::read_to_string(SOURCE)?, labs, books).context(SOURCE)
+}
+
+/// Returns the labs in course order. Fails unless `labs` has every lab of the course.
+pub(crate) fn chapters<'a>(labs: &[&'a SiteLab]) -> Result<Vec<Chapter<'a>>> {
+    let source = fs::read_to_string(SOURCE)?;
+    let entries = parse(&source).context(SOURCE)?;
+    let mut chapters = Vec::new();
+    for (unit_number, unit) in (1..).zip(entries.iter().filter(|entry| entry.keyword == "unit")) {
+        for lab in resolve_labs(unit, labs).context(SOURCE)? {
+            let own = read_citations(unit).filter(|(owner, _)| owner.as_ref().is_none_or(|id| id == lab.id));
+            let reading = own.map(|(_, citation)| citation).collect();
+            chapters.push(Chapter { lab, unit_number, unit_id: unit.rest.to_owned(), reading });
+        }
+    }
+    Ok(chapters)
+}
+
+/// Returns a unit's citations, each with the id of the lab to which it is limited, if any.
+fn read_citations<'a>(unit: &'a Entry<'a>) -> impl Iterator<Item = (Option<String>, String)> {
+    fields(unit, "reading").map(Entry::text).map(|text| {
+        match text.strip_prefix('[').and_then(|it| it.split_once("] ")) {
+            Some((lab, citation)) => (Some(lab.to_owned()), citation.to_owned()),
+            None => (None, text.clone()),
+        }
+    })
+}
+
+/// Returns the labs that a unit lists.
+fn resolve_labs<'a>(unit: &Entry<'_>, labs: &[&'a SiteLab]) -> Result<Vec<&'a SiteLab>> {
+    let listed = field(unit, "labs")?;
+    listed.text().split_ascii_whitespace().map(|id| resolve_lab(id, listed.line, labs)).collect()
+}
+
+fn resolve_lab<'a>(id: &str, line: usize, labs: &[&'a SiteLab]) -> Result<&'a SiteLab> {
+    labs::find(labs, id).with_context(|| format!("line {line}: unknown lab “{id}”"))
+}
+
+fn read_books(labs: &[&SiteLab]) -> Result<Vec<Appendix>> {
+    let source = fs::read_to_string(textbooks::SOURCE)?;
+    parse(&source)?.iter().map(|book| Appendix::new(book, textbooks::render_book(book, labs)?)).collect()
+}
+
+/// Renders the page. `appendices` are those that precede the guides.
+fn render_body(source: &str, labs: &[&SiteLab], mut appendices: Vec<Appendix>) -> Result<String> {
+    let entries = parse(source)?;
+    let (mut course, mut units, mut guides) = (None, Vec::new(), Vec::new());
+    for entry in &entries {
+        match entry.keyword {
+            "course" => course = Some(entry),
+            "unit" => units.push(Unit::read(entry, labs)?),
+            "guide" => guides.push(entry),
+            other => bail!("line {}: unknown keyword “{other}”; expected course, unit or guide", entry.line),
+        }
+    }
+    let listed: Vec<&UnitLab<'_>> = units.iter().flat_map(|unit| &unit.labs).collect();
+    for lab in labs {
+        let count = listed.iter().filter(|it| it.lab.id == lab.id).count();
+        ensure!(count == 1, "the lab “{}” must be in one unit, but is in {count}", lab.id);
+    }
+    let exercise = listed.iter().find_map(|it| {
+        let lesson = it.assigned.iter().find(|lesson| lesson.has_exercise)?;
+        Some(format!("{}/{}", it.lab.id, lesson.id))
+    });
+    for guide in guides {
+        let exercise = exercise.as_deref().context("no assigned lesson has an exercise")?;
+        appendices.push(Appendix::new(guide, Guide::read(guide, exercise)?.render()?)?);
+    }
+    let course = course.context("there is no `course` entry")?;
+    let picture = field(course, "picture")?;
+    let pictured = resolve_lab(picture.rest, picture.line, labs)?;
+    let first = listed.first().context("the course has no lab")?.lab;
+    Ok(Course { heading: Heading::read(course)?, pictured, first, units, appendices }.render()?)
+}
+
+impl<'a> Unit<'a> {
+    fn read(entry: &Entry<'a>, all_labs: &[&'a SiteLab]) -> Result<Self> {
+        let mut labs =
+            resolve_labs(entry, all_labs)?.into_iter().map(UnitLab::new).collect::<Result<Vec<_>>>()?;
+        for practice in fields(entry, "practice") {
+            for name in practice.text().split_ascii_whitespace() {
+                let is_assigned = labs.iter_mut().any(|lab| lab.assign(name));
+                ensure!(is_assigned, "line {}: the unit's labs have no lesson “{name}”", practice.line);
+            }
+        }
+        let objectives = fields(entry, "objective").map(bilingual).collect::<Result<Vec<_>>>()?;
+        let reading: Vec<String> = read_citations(entry).map(|(_, citation)| citation).collect();
+        ensure!(
+            !objectives.is_empty() && !reading.is_empty(),
+            "line {}: a unit needs an `objective` and `reading`",
+            entry.line
+        );
+        Ok(Self { id: entry.rest, heading: Heading::read(entry)?, objectives, reading, labs })
+    }
+
+    /// Describes the number of assigned lessons and their duration, rounded up to five minutes.
+    fn length(&self) -> Bilingual {
+        let lessons = self.labs.iter().flat_map(|lab| &lab.assigned);
+        let minutes: usize = lessons.clone().map(|lesson| lesson.minutes).sum();
+        strings::UNIT_LENGTH
+            .bilingual()
+            .with("count", lessons.count())
+            .with("minutes", minutes.next_multiple_of(5))
+    }
+}
+
+impl<'a> UnitLab<'a> {
+    /// Assigns the core lessons. Fails if a skill's lesson is unknown, because no textbook could list that skill.
+    fn new(lab: &'a SiteLab) -> Result<Self> {
+        if let Some(skill) = lab.skills.iter().find(|skill| lab.lesson(skill.lesson).is_none()) {
+            bail!("the skill “{}/{}” names the unknown lesson “{}”", lab.id, skill.id, skill.lesson);
+        }
+        Ok(Self {
+            lab,
+            assigned: lab.lessons.iter().filter(|lesson| lesson.is_core).collect(),
+            skills: lab.skills.iter().map(|skill| lab.skill_link(skill)).collect(),
+        })
+    }
+
+    /// Assigns the lesson named `LAB/ID`, and returns whether this lab has it.
+    fn assign(&mut self, name: &str) -> bool {
+        let id = name.split_once('/').filter(|(lab, _)| *lab == self.lab.id);
+        let Some(lesson) = id.and_then(|(_, id)| self.lab.lesson(id)) else { return false };
+        if !self.assigned.contains(&lesson) {
+            self.assigned.push(lesson);
+        }
+        true
+    }
+
+    /// Returns the lessons that are not assigned.
+    fn further(&self) -> Vec<&'a SiteLesson> {
+        self.lab.lessons.iter().filter(|lesson| !self.assigned.contains(lesson)).collect()
+    }
+
+    /// Returns the names, as `LAB/ID`, under which progress may have been saved before a lesson was renamed.
+    fn former_names(&self, lesson: &SiteLesson) -> Vec<String> {
+        let renamed = self.lab.definition.renamed_lessons.iter().filter(|(_, current)| *current == lesson.id);
+        renamed.map(|(former, _)| format!("{}/{former}", self.lab.id)).collect()
+    }
+}
+
+impl Appendix {
+    fn new(entry: &Entry<'_>, html: String) -> Result<Self> {
+        Ok(Self { id: entry.rest.to_owned(), heading: Heading::read(entry)?, html })
+    }
+}
+
+impl<'a> Guide<'a> {
+    /// Reads a `guide` entry. `{exercise}` in a command stands for a lesson that can be graded.
+    fn read(entry: &'a Entry<'a>, exercise: &str) -> Result<Self> {
+        let links = fields(entry, "link").map(|link| Ok((link.rest, bilingual(link)?)));
+        let steps = fields(entry, "step").map(|step| {
+            let commands =
+                fields(step, "command").map(|command| command.text().replace("{exercise}", exercise));
+            Ok((bilingual(step)?, commands.collect()))
+        });
+        Ok(Self { links: links.collect::<Result<_>>()?, steps: steps.collect::<Result<_>>()? })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use faultscope_practice::Skill;
+
+    use super::*;
+    use crate::labs::test_lab;
+
+    const HEADING: &str = "  title\n    en: T\n    zh: 题\n  lead\n    en: L\n    zh: 导\n";
+
+    fn render_course(lines: &str) -> Result<String> {
+        let unit = format!("unit x\n{lines}{HEADING}  objective\n    en: O\n    zh: 标\n  reading A & B\n");
+        let guide =
+            format!("guide g\n{HEADING}  step\n    en: S\n    zh: 步\n    command grade {{exercise}}\n");
+        render_body(&format!("{unit}{guide}course\n{HEADING}  picture a\n"), &[&test_lab()], Vec::new())
+    }
+
+    #[test]
+    fn unit_assigns_core_path_and_collapses_other_lessons() {
+        let page = render_course("  labs a\n").unwrap();
+        let position = |part: &str| page.find(part).unwrap_or_else(|| panic!("{part} is not in {page}"));
+        let order = [
+            "id=\"x\"",
+            "about 5 min",
+            "A &#38; B",
+            "?lesson=one#a",
+            "\"further\"",
+            "?lesson=two#a",
+            "id=\"g\"",
+        ];
+        assert!(order.map(position).is_sorted(), "{page}");
+        assert!(position("./posters/a.zh.dark.svg") < position("<code>grade a/one</code>"));
+    }
+
+    #[test]
+    fn cover_and_lab_link_to_the_chapter_in_each_language() {
+        let page = render_course("  labs a\n").unwrap();
+        let (cover, unit) = page.split_once("<section").unwrap();
+        let before_lessons = unit.split_once("?lesson=").unwrap().0;
+        for part in ["\"./book/a.html\"", "\"./book/zh/a.html\"", "./posters/a.svg"] {
+            assert!(cover.contains(part) && before_lessons.contains(part), "{part} is not in {page}");
+        }
+    }
+
+    #[test]
+    fn practice_follows_redirects_and_skips_core_lessons() {
+        let page = render_course("  labs a\n  practice a/one a/old\n").unwrap();
+        assert!(page.contains("2 lessons · about 10 min") && !page.contains("\"further\""), "{page}");
+        assert_eq!(page.matches("data-lesson").count(), 2);
+        assert!(
+            page.contains("\"a/one\" data-former-ids=\"a/first\">") && page.contains("\"a/two\">"),
+            "{page}"
+        );
+    }
+
+    #[test]
+    fn unit_links_skills_whose_lessons_must_exist() {
+        assert!(render_course("  labs a\n").unwrap().contains("\"./#practice:a/s\""));
+        let mut lab = test_lab();
+        lab.skills = vec![Skill { lesson: "three", ..lab.skills[0] }].leak();
+        let error = UnitLab::new(&lab).err().unwrap();
+        assert_eq!(error.to_string(), "the skill “a/s” names the unknown lesson “three”");
+    }
+
+    #[test]
+    fn citation_may_be_limited_to_one_lab() {
+        let entries = parse("unit x\n  reading [a] One\n  reading Two [2]\n").unwrap();
+        let expected = [(Some("a".to_owned()), "One".to_owned()), (None, "Two [2]".to_owned())];
+        assert_eq!(Vec::from_iter(read_citations(&entries[0])), expected);
+    }
+
+    #[test]
+    fn invalid_outline_is_rejected() {
+        for (lines, error) in [
+            ("  labs b\n", "line 2: unknown lab “b”"),
+            ("  labs a a\n", "the lab “a” must be in one unit, but is in 2"),
+            ("  labs\n", "the lab “a” must be in one unit, but is in 0"),
+            ("  labs a\n  practice a/three\n", "line 3: the unit's labs have no lesson “a/three”"),
+        ] {
+            assert_eq!(render_course(lines).unwrap_err().to_string(), error);
+        }
+    }
+
+    #[test]
+    fn course_covers_every_protocol_lab() {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let source = fs::read_to_string(root.join(SOURCE)).unwrap();
+        let entries = parse(&source).unwrap();
+        let lines: Vec<String> = entries.iter().flat_map(|it| fields(it, "labs")).map(Entry::text).collect();
+        let mut listed: Vec<&str> = lines.iter().flat_map(|line| line.split_ascii_whitespace()).collect();
+        // The course teaches the built-in protocols, and the playground has none.
+        let mut ids: Vec<&str> = faultscope_catalogue::LABS.iter().map(|lab| lab.id).collect();
+        ids.sort_unstable();
+        listed.sort_unstable();
+        assert_eq!(listed, ids);
+    }
+}

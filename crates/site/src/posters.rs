@@ -1,0 +1,55 @@
+//! Draws each lab's preview as a still, which the course page and embeds show.
+
+use anyhow::Result;
+use faultscope_framework::render::export;
+use faultscope_framework::run::{comparison, end_time};
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::Lang;
+use faultscope_scene::Theme;
+use faultscope_site_shared::paths::POSTERS_FOLDER;
+
+use crate::pictures::paused_options;
+
+/// The width and height of a poster in pixels.
+const SIZE_PX: (f64, f64) = (688.0, 430.0);
+
+/// One of a lab's posters.
+pub(crate) struct Poster {
+    lang: Lang,
+    theme: Theme,
+    /// The classes by which the style sheet shows the poster that suits the page.
+    pub(crate) class: &'static str,
+    extension: &'static str,
+}
+
+pub(crate) const ALL: [Poster; 4] = [
+    Poster { lang: Lang::En, theme: Theme::Light, class: "en light", extension: "svg" },
+    Poster { lang: Lang::En, theme: Theme::Dark, class: "en dark", extension: "dark.svg" },
+    Poster { lang: Lang::Zh, theme: Theme::Light, class: "zh light", extension: "zh.svg" },
+    Poster { lang: Lang::Zh, theme: Theme::Dark, class: "zh dark", extension: "zh.dark.svg" },
+];
+
+impl Poster {
+    /// Returns the path in the site of this poster of a lab.
+    pub(crate) fn path(&self, lab: &str) -> String {
+        format!("{POSTERS_FOLDER}/{lab}.{}", self.extension)
+    }
+}
+
+/// Returns a line for each poster, with its path, a space and its SVG. They show the preview's cursor, or else its end.
+pub(crate) fn render(lab: &Lab) -> Result<String> {
+    let (spec, _) = comparison::parse_link(lab.preview_spec)?;
+    let mut session = faultscope_catalogue::open_spec(&spec)?;
+    let end_us = end_time::default_us(&session, &spec).max(session.now_us());
+    session.play_ahead(end_us, u64::MAX);
+    match spec.cursor {
+        Some(step) => session.seek_step(step),
+        None => session.seek_time(end_us),
+    }
+    let line = |poster: Poster| {
+        let svg =
+            export::diagram_svg(&session, &paused_options(&session, SIZE_PX, poster.lang), poster.theme);
+        format!("{} {}\n", poster.path(lab.id), svg.trim_end().replace('\n', " "))
+    };
+    Ok(ALL.map(line).concat())
+}
