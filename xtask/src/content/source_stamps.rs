@@ -14,8 +14,8 @@ use crate::workspace;
 const LABS_FOLDER: &str = "labs";
 /// The folders of the sources.
 const INPUT_FOLDERS: [&str; 3] = ["crates", LABS_FOLDER, "static/templates"];
-/// The folders in which a subfolder may belong to one lab.
-const PER_LAB_FOLDERS: [&str; 2] = [LABS_FOLDER, "crates/protocol/src"];
+/// The folder in which each lab's protocol has a subfolder of the same name.
+const PROTOCOLS_FOLDER: &str = "crates/protocol/src";
 /// The inputs outside [`INPUT_FOLDERS`].
 const OTHER_INPUTS: [&str; 3] = ["Cargo.lock", "Cargo.toml", featured::SOURCE];
 
@@ -25,13 +25,14 @@ pub(super) struct SourceStamps {
     /// The files that belong to no lab.
     shared: Sources,
     labs: BTreeMap<String, Sources>,
+    protocols: BTreeMap<String, Sources>,
 }
 
 #[derive(Default)]
 struct Sources {
     /// Hashes the files' paths and modification times.
     hasher: DefaultHasher,
-    /// Every name that the code writes before `::`, which includes each other lab whose protocol it uses.
+    /// Every name that the code writes before `::`, which includes each protocol that it uses.
     qualifiers: BTreeSet<String>,
 }
 
@@ -48,11 +49,15 @@ impl SourceStamps {
         let mut stamps = Self::default();
         for file in &files {
             let path = root.join(file);
-            let module = PER_LAB_FOLDERS.iter().find_map(|folder| subfolder(file, folder));
-            let lab = module.filter(|name| ids.contains(name));
-            let sources = lab.map_or(&mut stamps.shared, |id| stamps.labs.entry(id.to_owned()).or_default());
+            let lab = subfolder(file, LABS_FOLDER);
+            let protocol = subfolder(file, PROTOCOLS_FOLDER).filter(|name| ids.contains(name));
+            let sources = match (lab, protocol) {
+                (Some(id), _) => stamps.labs.entry(id.to_owned()).or_default(),
+                (_, Some(id)) => stamps.protocols.entry(id.to_owned()).or_default(),
+                (None, None) => &mut stamps.shared,
+            };
             (file, fs::metadata(&path)?.modified()?).hash(&mut sources.hasher);
-            if lab.is_some() && file.extension().is_some_and(|extension| extension == "rs") {
+            if lab.or(protocol).is_some() && file.extension().is_some_and(|extension| extension == "rs") {
                 let code = fs::read_to_string(&path)?;
                 let is_separator = |character: char| !character.is_alphanumeric() && character != '_';
                 let names = code.split("::").filter_map(|before| before.rsplit(is_separator).next());
@@ -67,18 +72,20 @@ impl SourceStamps {
         self.labs.keys().map(String::as_str)
     }
 
-    /// Returns a line that changes with the shared sources, those of the lab, and those of the labs that it uses.
+    /// Returns a line that changes with the shared sources, those of the lab, and those of the protocols that it uses.
     pub(super) fn of_lab(&self, id: &str) -> String {
         let (mut used, mut pending) = (BTreeMap::new(), vec![id]);
+        let lab = self.labs.get(id);
+        pending.extend(lab.iter().flat_map(|lab| &lab.qualifiers).map(String::as_str));
         while let Some(name) = pending.pop() {
-            if let Some(sources) = self.labs.get(name)
+            if let Some(sources) = self.protocols.get(name)
                 && used.insert(name, sources.hasher.finish()).is_none()
             {
                 pending.extend(sources.qualifiers.iter().map(String::as_str));
             }
         }
         let mut hasher = self.shared.hasher.clone();
-        used.hash(&mut hasher);
+        (lab.map(|lab| lab.hasher.finish()), used).hash(&mut hasher);
         hasher.finish().to_string()
     }
 }
@@ -121,6 +128,7 @@ mod tests {
         let read = || labs.map(|id| SourceStamps::read(root).unwrap().of_lab(id));
         for (file, expected) in [
             ("labs/c/lessons/x.lesson", [false, false, true]),
+            ("labs/b/src/view.rs", [false, true, false]),
             ("labs/a/src/view.rs", [true, false, false]),
             ("crates/protocol/src/b/mod.rs", [true, true, false]),
             ("crates/lab-shared/src/coordination/view.rs", [true; 3]),
