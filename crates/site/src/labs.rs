@@ -106,6 +106,7 @@ pub(crate) fn test_lab() -> SiteLab {
         lessons: Vec::from_iter(lessons.iter().map(source)).leak(),
         lesson_redirects: &[("old", "two")],
         renamed_lessons: &[("first", "one")],
+        retired_experiments: &[(1, "retired")],
         ..*base
     }));
     let correct = VariantInfo { id: "y", code: &[], ..*base.variants[0].info() };
