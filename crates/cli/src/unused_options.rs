@@ -42,11 +42,7 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
                 "without --format text; --format key has a worksheet's answers".to_owned(),
             ),
         ],
-        Command::Card { .. }
-        | Command::Chapter { .. }
-        | Command::Explore(_)
-        | Command::FirstFrames { .. }
-        | Command::Interpreter { .. }
+        Command::Explore(_)
         | Command::Labs(_)
         | Command::Other(_)
         | Command::Search(_)
