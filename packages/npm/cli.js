@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 const USAGE = 'usage: faultscope copy DIR\n\nCopies the Faultscope site into DIR, such as public/faultscope.';
 
+/** @param {string} folder */
 function copy(folder) {
   // The site has an index.html, which must not replace the author's.
   if (existsSync(folder) && readdirSync(folder).length > 0 && !existsSync(join(folder, 'faultscope.html'))) {

@@ -3,9 +3,11 @@
 // A variable keeps bundlers from resolving `new URL('site/', import.meta.url)` as a file.
 const moduleUrl = import.meta.url;
 
+/** @type {typeof import('./index.d.ts').defineFaultScope} */
 export async function defineFaultScope({ baseUrl } = {}) {
   if (typeof customElements === 'undefined') return;
   const url = baseUrl === undefined ? new URL('site/', moduleUrl) : new URL(baseUrl, document.baseURI);
+  // @ts-expect-error: `site` exists only in the built package.
   await import('./site/fault-scope.js');
-  customElements.get('fault-scope').baseUrl = url.href;
+  Object.assign(customElements.get('fault-scope'), { baseUrl: url.href });
 }

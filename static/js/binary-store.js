@@ -6,14 +6,17 @@
   const MAX_STORED_FILES = 16;
   const MAX_STORED_BYTES = 128 * 2 ** 20;
   const STORE = 'binaries';
+  /** @type {Map<string, File>} */
   const files = new Map();
 
+  /** @type {<T>(request: IDBRequest<T>) => Promise<T>} */
   const resultOf = (request) => new Promise((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
     request.onerror = () => reject(request.error);
   });
 
   // Calls `use` with the object store, and returns its result once committed, or `undefined` if storage fails.
+  /** @type {<T>(mode: IDBTransactionMode, use: (store: IDBObjectStore) => Promise<T>) => Promise<T | undefined>} */
   const transact = async (mode, use) => {
     let database;
     try {
@@ -31,6 +34,7 @@
     }
   };
 
+  /** @param {string} digest @param {File} file */
   const persist = (digest, file) => transact('readwrite', async (store) => {
     const others = (await resultOf(store.getAll())).filter((other) => other.digest !== digest);
     others.sort((a, b) => b.lastUse - a.lastUse);
@@ -42,7 +46,8 @@
     store.put({ digest, file, lastUse: (others[0]?.lastUse ?? 0) + 1 });
   });
 
-  Object.assign(faultscopeHost, {
+  /** @type {Partial<FaultscopeHost>} */
+  const services = {
     // Takes the bytes, because the user's `File` becomes unreadable when the program is rebuilt.
     async keepBinary(digest, name, buffer) {
       files.set(digest, new File([buffer], name));
@@ -53,5 +58,6 @@
       return files.get(digest) ?? (await transact('readonly', (store) => resultOf(store.get(digest))))?.file;
     },
     readBinary: async (digest) => files.get(digest)?.arrayBuffer(),
-  });
+  };
+  Object.assign(faultscopeHost, services);
 }

@@ -2,13 +2,15 @@
 
 const POLL_INTERVAL_MS = 500;
 
-/** Returns the compiler's output from its first error on, without terminal colours. */
+// Returns the compiler's output from its first error on, without terminal colours.
+/** @param {string} output */
 function errorText(output) {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: a terminal's colours start with this character
   const text = output.replace(/\x1b\[[0-9;]*m/g, '');
   return text.slice(Math.max(0, text.search(/^error/m)));
 }
 
-/** Shows the current status, and returns whether the site is ready. */
+// Shows the current status, and returns whether the site is ready.
 async function update() {
   const response = await fetch('/build-status.json');
   if (response.status === 404) return true;
@@ -26,6 +28,7 @@ async function update() {
 
 function showStopped() {
   document.body.dataset.state = 'stopped';
+  return false;
 }
 
 while (!(await update().catch(showStopped))) await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));

@@ -12,6 +12,7 @@
   const isWide = matchMedia('(min-width: 1100px) and (min-height: 540px)');
   const reducesMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
+  /** @type {<T>(use: (storage: Storage) => T) => T | null} */
   const withStorage = (use) => {
     try {
       return use(localStorage);
@@ -23,22 +24,30 @@
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
   root.classList.add('scripted');
 
+  /** @param {HTMLElement} step */
   const figureOf = (step) => step.querySelector(':scope > .passage > figure');
 
   // The frame, which runs commands in order. `onState` receives each report of its state.
   class Simulator {
     frame = document.createElement('iframe');
+    /** @type {EmbedState | null} */
     state = null;
+    /** @type {Set<() => void>} */
     #checks = new Set();
+    /** @type {Map<number, { error?: string }>} */
     #replies = new Map();
     #nextId = 0;
 
+    /** @param {string} lesson @param {(state: EmbedState) => void} onState */
     constructor(lesson, onState) {
       const options = new URLSearchParams({ managed: '', figure: '', lesson, lang: root.lang, theme: root.dataset.theme ?? '' });
       Object.assign(this.frame, { name: `faultscope?${options}`, title: 'Faultscope', inert: true, src: `${siteUrl}embed.html#${lab}` });
       addEventListener('message', ({ source, data }) => {
         if (!source || source !== this.frame.contentWindow) return;
-        if (data?.faultscope === 'state') onState(this.state = data.state);
+        if (data?.faultscope === 'state') {
+          this.state = data.state;
+          onState(this.state);
+        }
         if (data?.faultscope === 'done') this.#replies.set(data.id, data);
         if (data?.faultscope === 'error') this.error = data.message;
         for (const check of this.#checks) check();
@@ -47,9 +56,10 @@
     }
 
     // Waits for a condition on the frame's messages.
+    /** @param {() => unknown} isMet @returns {Promise<void>} */
     until(isMet) {
       return new Promise((resolve, reject) => {
-        const check = (isLate) => {
+        const check = (isLate = false) => {
           if (!isMet() && !this.error && !isLate) return;
           this.#checks.delete(check);
           clearTimeout(timer);
@@ -62,6 +72,7 @@
       });
     }
 
+    /** @param {string} command */
     async run(command) {
       await this.until(() => this.state);
       const id = this.#nextId++;
@@ -77,16 +88,24 @@
     const steps = [...document.querySelectorAll('.lesson > .step')].filter(figureOf);
     const template = document.querySelector('template');
     // The step being read, the one that should be live, and the one that is.
-    let current, wanted, live;
-    let simulator, nextJob, isBusy, restTimer, sliderFrame;
-    let stateAtMs = 0;
+    let /** @type {HTMLElement} */ current, /** @type {HTMLElement} */ wanted, /** @type {HTMLElement} */ live;
+    /** @type {Simulator | undefined} */
+    let simulator;
+    /** @type {(() => Promise<void>) | undefined} */
+    let nextJob;
+    let isBusy = false;
+    let restTimer = 0, sliderFrame = 0, stateAtMs = 0;
 
+    /** @param {HTMLElement} step @param {string} state */
     const setButton = (step, state) => {
       const button = step.querySelector('.play');
-      if (button.dataset.state !== state) button.textContent = template.dataset[button.dataset.state = state];
+      if (button.dataset.state === state) return;
+      button.dataset.state = state;
+      button.textContent = template.dataset[state];
     };
 
     // Lays the frame over the step's first row of pictures.
+    /** @param {HTMLElement | undefined} step */
     const place = (step) => {
       if (!step || !simulator) return;
       const frames = [...figureOf(step).querySelectorAll('.frame')].filter((frame) => frame.offsetWidth);
@@ -103,8 +122,8 @@
         zoom = Math.min(first.width / width, first.height / height);
         [left, top] = [(first.left + first.width / 2) / zoom - width / 2, (first.top + first.height / 2) / zoom - height / 2];
       }
-      simulator.frame.style.zoom = zoom;
-      for (const [name, px] of Object.entries({ left, top, width, height })) simulator.frame.style[name] = `${px}px`;
+      simulator.frame.style.zoom = String(zoom);
+      for (const [name, px] of Object.entries({ left, top, width, height })) simulator.frame.style.setProperty(name, `${px}px`);
     };
 
     const moveSlider = () => {
@@ -113,10 +132,11 @@
       const { paused, lesson: { isAnimating, elapsedUs, durationUs } } = simulator.state;
       // The state is reported only when it changes visibly.
       const nowUs = elapsedUs + (paused ? 0 : 1000 * (performance.now() - stateAtMs));
-      if (!isBusy) live.querySelector('input').value = isAnimating && durationUs ? 100 * nowUs / durationUs : 100;
+      if (!isBusy) live.querySelector('input').value = String(isAnimating && durationUs ? 100 * nowUs / durationUs : 100);
       if (!paused) sliderFrame = requestAnimationFrame(moveSlider);
     };
 
+    /** @param {EmbedState} state */
     const showState = ({ paused, lesson, run, step }) => {
       stateAtMs = performance.now();
       if (!live) return;
@@ -132,6 +152,7 @@
     };
 
     // Runs a job after the one in progress. A later job replaces one that still waits, so animations never queue.
+    /** @param {() => Promise<void>} job */
     const request = async (job) => {
       nextJob = job;
       if (isBusy) return;
@@ -161,11 +182,13 @@
       wanted = live = undefined;
     };
 
+    /** @param {HTMLElement} step */
     const load = (step) => {
       simulator ??= new Simulator(step.parentElement.id, showState);
       place(step);
     };
 
+    /** @param {HTMLElement} step */
     const play = (step) => {
       stop();
       wanted = step;
@@ -184,12 +207,14 @@
         if (wanted === step && reducesMotion.matches) await simulator.run('replay');
         if (wanted === step && step.querySelector('.question [open]')) await simulator.run('reveal');
         if (wanted !== step) return;
-        (live = step).classList.add('live');
+        live = step;
+        live.classList.add('live');
         place(step);
         showState(simulator.state);
       });
     };
 
+    /** @param {HTMLElement} step */
     const toggle = (step) => {
       if (wanted !== step) return play(step);
       const command = { play: 'play', pause: 'pause', replay: 'replay' }[step.querySelector('.play').dataset.state];
@@ -199,16 +224,23 @@
     for (const step of steps.filter((step) => step.querySelector('[data-plays]'))) {
       step.querySelector('.bar').prepend(template.content.cloneNode(true));
       setButton(step, 'play');
-      figureOf(step).addEventListener('click', ({ target }) => target.closest('.frame, .play') && toggle(step));
-      step.querySelector('input').oninput = ({ target: { value } }) => request(() => simulator.run(`step-percent ${value}`));
+      figureOf(step).addEventListener('click', ({ target }) => /** @type {Element} */ (target).closest('.frame, .play') && toggle(step));
+      const slider = step.querySelector('input');
+      slider.oninput = () => {
+        const command = `step-percent ${slider.value}`;
+        request(() => simulator.run(command));
+      };
       step.querySelector('.question')?.addEventListener('toggle', () => live === step && request(() => simulator.run('reveal')), true);
     }
 
     // A lesson's first step begins at its heading.
+    /** @param {HTMLElement} step */
     const topOf = (step) => (step.previousElementSibling.matches('h2') ? step.parentElement : step).getBoundingClientRect().top;
     let lastScrollY = scrollY;
     let hasPlayed = false;
-    let reached, layout;
+    /** @type {HTMLElement | undefined} */
+    let reached;
+    let layout = '';
     const follow = () => {
       // Stills appear or change size in another layout, which would carry the reader to another lesson.
       const newLayout = `${innerWidth} ${isWide.matches}`;
@@ -218,13 +250,14 @@
       const isForward = scrollY >= lastScrollY;
       [layout, lastScrollY] = [newLayout, scrollY];
       reached = steps.findLast((step) => topOf(step) <= innerHeight / 2);
-      document.querySelector('.language').hash = reached?.id ?? '';
+      document.querySelector('a.language').hash = reached?.id ?? '';
       if (!isWide.matches) return;
       const step = reached ?? steps[0];
       if (step !== current) {
         stop();
         current?.classList.remove('current');
-        (current = step).classList.add('current');
+        current = step;
+        current.classList.add('current');
         // Scrolling back shows last frames.
         hasPlayed = !isForward;
         for (const link of document.querySelectorAll('.top-bar nav a')) link.ariaCurrent = link.hash === `#${step.parentElement.id}` ? 'location' : null;
@@ -254,7 +287,7 @@
 
     // The other pages of the site take their language from storage.
     addEventListener('click', ({ target }) => withStorage((storage) => {
-      const link = target.closest('a');
+      const link = /** @type {Element} */ (target).closest('a');
       if (link?.hreflang || (link && !storage.getItem('faultscope.language'))) storage.setItem('faultscope.language', (link.hreflang || root.lang).slice(0, 2));
     }));
 

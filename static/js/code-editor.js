@@ -25,6 +25,7 @@ globalThis.faultscopeEditor = (parent, onInput) => {
   editor.getScrollerElement().tabIndex = 0;
   let isUpdating = false;
   let mark = '';
+  /** @type {object | false} */
   let markedLine;
   editor.on('changes', () => isUpdating || onInput(editor.getValue()));
   // Typing must not trigger the page's shortcuts.
@@ -32,6 +33,7 @@ globalThis.faultscopeEditor = (parent, onInput) => {
   new ResizeObserver(() => editor.refresh()).observe(parent);
 
   return {
+    /** @type {(text: string, label: string, isReadOnly: boolean, line: number, isError: boolean) => void} */
     update(text, label, isReadOnly, line, isError) {
       if (editor.getOption('screenReaderLabel') !== label) editor.setOption('screenReaderLabel', label);
       if (editor.getOption('readOnly') !== isReadOnly) editor.setOption('readOnly', isReadOnly);

@@ -7,23 +7,28 @@
 if (document.documentElement.dataset.embed !== undefined) {
   const root = document.documentElement;
   const options = new URLSearchParams(root.dataset.embed);
+  /** @param {string} faultscope @param {object} [fields] */
   const post = (faultscope, fields) => parent !== window && parent.postMessage({ faultscope, ...fields }, '*');
+  /** @type {EmbedState} */
   let state;
   let isReady = false;
   for (const name of ['clip', 'figure']) root.toggleAttribute(`data-${name}`, options.has(name));
 
   // The app runs commands in order, and reports each one's outcome.
+  /** @type {((error: string) => void)[]} */
   const pending = [];
+  /** @param {string} command @returns {Promise<void>} */
   const run = (command) => new Promise((resolve, reject) => {
     pending.push((error) => (error ? reject(new Error(error)) : resolve()));
     dispatchEvent(new CustomEvent('faultscope-command', { detail: command }));
   });
   faultscopeHost.finishCommand = (error) => pending.shift()?.(error);
 
+  /** @param {string} time */
   const microseconds = (time) => {
     const [, number, unit] = /^([\d.]+)(us|ms|s)$/.exec(time === '0' ? '0s' : time) ?? [];
     if (!Number.isFinite(Number(number))) throw new Error(`invalid time “${time}”; expected one like 350ms or 1.5s`);
-    return Math.round(number * { us: 1, ms: 1e3, s: 1e6 }[unit]);
+    return Math.round(Number(number) * { us: 1, ms: 1e3, s: 1e6 }[unit]);
   };
 
   const applyOptions = async () => {
@@ -46,6 +51,7 @@ if (document.documentElement.dataset.embed !== undefined) {
     if (options.has('play') && !state.lesson) await run('play');
   };
 
+  /** @param {string} message */
   const showError = (message) => {
     const card = Object.assign(document.createElement('div'), { className: 'error-card', role: 'alert' });
     card.append(Object.assign(document.createElement('p'), { textContent: message }));
@@ -64,6 +70,7 @@ if (document.documentElement.dataset.embed !== undefined) {
   };
 
   // Every error is shown in the frame, so the parent learns of them by watching the document.
+  /** @type {string | undefined} */
   let reportedError;
   const reportError = () => {
     const message = document.querySelector('.error-card p, .lesson > [role=alert], #loading[data-failed]')?.textContent;
@@ -72,6 +79,7 @@ if (document.documentElement.dataset.embed !== undefined) {
   };
   new MutationObserver(reportError).observe(root, { childList: true, subtree: true });
 
+  /** @param {boolean} isVisible */
   const setVisible = (isVisible) => {
     root.toggleAttribute('data-offscreen', !isVisible);
     document.dispatchEvent(new Event('visibilitychange'));
@@ -110,7 +118,8 @@ if (document.documentElement.dataset.embed !== undefined) {
   // After a new deployment, the browser's cached copy of this page names files that are gone. Reloading the host
   // page does not revalidate a frame that a script creates later, so the frame reloads itself, once.
   addEventListener('faultscope-stale', () => {
-    if (performance.getEntriesByType('navigation')[0]?.type !== 'reload') location.reload();
+    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+    if (navigation?.type !== 'reload') location.reload();
   });
 
   post('hello');

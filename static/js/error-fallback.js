@@ -2,7 +2,7 @@
 // WebAssembly module does not.
 
 document.addEventListener('click', async (event) => {
-  const button = event.target.closest?.('[data-recovery]');
+  const button = /** @type {Element} */ (event.target).closest?.('[data-recovery]');
   if (button?.dataset.recovery === 'reload') location.reload();
   if (button?.dataset.recovery === 'copy') {
     const textarea = document.querySelector('textarea');
@@ -24,6 +24,7 @@ document.addEventListener('click', async (event) => {
     return isSingleFile() && !globalThis.DecompressionStream && 'DecompressionStream';
   };
   const statusElement = () => document.getElementById('loading');
+  /** @param {unknown} reason */
   const reportStartupError = (reason) => {
     // The running app has its own error screen.
     if (!statusElement()) return;

@@ -6,14 +6,33 @@
 // `static/js/embed-frame.js` is the other end of the iframe's messages. An iframe that is out of view stops at once, and is
 // unloaded after a while to free its memory; it resumes where it was.
 
+/**
+ * @typedef {Record<'play' | 'run' | 'lesson' | 'practice' | 'retry' | 'start' | 'empty', string>
+ *   & Record<'steps' | 'missing' | Mistake, (...values: unknown[]) => string>} Strings
+ * @typedef {'attribute' | 'height' | 'url'} Mistake
+ * @typedef {Record<string, string> & { invalid?: [Mistake, ...unknown[]] }} Options
+ * @typedef {{ resolve?: (value?: unknown) => void, reject?: (reason: Error) => void }} Resolvers
+ * @typedef {Resolvers & {
+ *   commands: Map<number, Resolvers>, ready?: Promise<unknown>, frame?: HTMLIFrameElement, origin?: string, blobUrl?: string,
+ *   hasGreeted?: boolean, isReady?: boolean, isVisible?: boolean, preferences?: string,
+ * }} Player
+ * @typedef {{
+ *   url?: string, kind?: string, image?: HTMLImageElement, layout?: string,
+ *   lesson?: { title: string, sentence: string, stepCount: number },
+ * }} Picture
+ */
+
 (() => {
   if (customElements.get('fault-scope')) return;
 
   // A module has no `currentScript`.
-  const SCRIPT = document.currentScript?.src.includes('fault-scope') ? document.currentScript
-    : document.querySelector('script[src*="fault-scope."]') ?? document.currentScript;
+  const CURRENT_SCRIPT = /** @type {HTMLScriptElement | null} */ (document.currentScript);
+  const SCRIPT = CURRENT_SCRIPT?.src.includes('fault-scope') ? CURRENT_SCRIPT
+    : /** @type {HTMLScriptElement} */ (document.querySelector('script[src*="fault-scope."]')) ?? CURRENT_SCRIPT;
   // The build inserts each lab's title in English and Chinese.
+  /** @type {Record<string, [english: string, chinese: string]>} */
   const LAB_TITLES = {};
+  /** @type {Record<'en' | 'zh-CN', Strings>} */
   const STRINGS = {
     en: {
       play: 'Play', run: 'Interactive simulation', lesson: 'Interactive lesson', practice: 'Practice questions', retry: 'Try again',
@@ -103,6 +122,12 @@
     .caption { display: block; margin-top: 8px; font-size: .9em; text-align: center; }
     @media print { .card { color: #000; background: none; } svg { display: none; } }`;
 
+  /**
+   * @template {Tag} Name
+   * @param {Name} name
+   * @param {Partial<HTMLElementTagNameMap[Name]>} [properties]
+   * @param {...(Node | string)} children
+   */
   const create = (name, properties, ...children) => {
     const element = Object.assign(document.createElement(name), properties);
     element.append(...children);
@@ -110,12 +135,14 @@
   };
 
   // Sets an element's text if it is new, which leaves a browser's translation of it in place.
+  /** @param {HTMLElement} element @param {string} text */
   const setText = (element, text) => {
     if (element.dataset.text !== text) element.textContent = element.dataset.text = text;
   };
 
   // Resolves a URL, or returns nothing if it is malformed or has another scheme, which could run code in this page.
   // Browsers silently ignore a web page's request for a local file.
+  /** @param {string} text @param {string | URL} base */
   const allowedUrl = (text, base = document.baseURI) => {
     try {
       const url = new URL(text, base);
@@ -129,6 +156,7 @@
   // Measures a colour's lightness (0 to 1) and whether it is mostly opaque. Painting it handles every CSS colour
   // syntax.
   const context = create('canvas', { width: 1, height: 1 }).getContext('2d', { willReadFrequently: true });
+  /** @param {string} color */
   const measureColor = (color) => {
     context.clearRect(0, 0, 1, 1);
     context.fillStyle = color;
@@ -138,12 +166,14 @@
   };
 
   // Removes the indentation that all lines share, and the line break after an opening tag.
+  /** @param {string} text */
   const dedent = (text) => {
     const indent = Math.min(...[...text.matchAll(/^[ \t]*(?=\S)/gm)].map(([spaces]) => spaces.length));
     return text.replace(/^\r?\n/, '').split('\n').map((line) => line.slice(indent)).join('\n');
   };
 
   // Encodes a lesson as `crates/framework/src/run/lesson_link.rs` describes.
+  /** @param {string} text */
   const lessonLink = (text) => {
     const bytes = new TextEncoder().encode(text);
     const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
@@ -151,6 +181,7 @@
   };
 
   // Returns the commands that bring a new frame to `state`. A lesson step that was still playing starts again.
+  /** @param {EmbedState} state */
   const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson, clipUs }) => [
     speed !== null && `speed ${speed}`,
     lesson && `lesson-step ${lesson.step}`,
@@ -163,24 +194,31 @@
     ]),
   ].filter(Boolean);
 
+  /** @param {HTMLElement} element */
+  const childrenOf = (element) => /** @type {HTMLElement[]} */ ([...element.children]);
+
   // Returns the height that a slide has for its content. Lengths on a slide are those before the deck scales it.
+  /** @param {HTMLElement} slide */
   const availableHeight = (slide) => {
     const style = getComputedStyle(slide);
     // A slide of reveal.js grows with its content. The deck has the limit, which may be a percentage.
     const configured = style.getPropertyValue('--slide-height');
     const height = configured.endsWith('px') ? parseFloat(configured) : (slide.closest('.slides') ?? slide).clientHeight;
     // Quarto positions footnotes over the bottom of the slide.
-    const notes = [...slide.children].find((child) => child.matches('aside') && !isInFlow(child) && child.offsetTop > height / 2);
+    const notes = childrenOf(slide).find((child) => child.matches('aside') && !isInFlow(child) && child.offsetTop > height / 2);
     return (notes?.offsetTop ?? height - parseFloat(style.paddingBottom)) - parseFloat(style.paddingTop);
   };
 
+  /** @param {HTMLElement} element */
   const isInFlow = (element) => element.offsetHeight > 0 && !/absolute|fixed/.test(getComputedStyle(element).position);
 
   // Returns an element's children, looking through those without a box of their own, such as Quarto's columns.
-  const childBoxes = (element) => [...element.children]
+  /** @param {HTMLElement} element @returns {HTMLElement[]} */
+  const childBoxes = (element) => childrenOf(element)
     .flatMap((child) => (/^(inline|contents)$/.test(getComputedStyle(child).display) && child.querySelector('div, fault-scope') ? childBoxes(child) : child));
 
   // Measures a slide's content. Unlike `scrollHeight`, this ignores headers, footers and vertical centring.
+  /** @param {HTMLElement} slide */
   const contentHeight = (slide) => {
     const edges = childBoxes(slide).filter(isInFlow).flatMap((child) => {
       const { marginTop, marginBottom } = getComputedStyle(child);
@@ -191,7 +229,9 @@
 
   // Gives the viewports on a slide the greatest height at which the slide does not overflow, and returns it. A binary
   // search needs no knowledge of whether they are above or beside each other and the text.
+  /** @param {HTMLElement} slide @param {HTMLElement[]} viewports */
   const fitViewports = (slide, viewports) => {
+    /** @param {number} height */
     const measureAt = (height) => {
       for (const { style } of viewports) style.setProperty('--room', `${height}px`);
       return contentHeight(slide);
@@ -207,7 +247,8 @@
     }
     measureAt(low);
     for (const { style, offsetHeight } of viewports) {
-      style.setProperty('--scale', offsetHeight / Math.min(Math.max(offsetHeight, MIN_LAYOUT_HEIGHT_PX), MAX_LAYOUT_HEIGHT_PX) || 1);
+      const layoutHeight = Math.min(Math.max(offsetHeight, MIN_LAYOUT_HEIGHT_PX), MAX_LAYOUT_HEIGHT_PX);
+      style.setProperty('--scale', String(offsetHeight / layoutHeight || 1));
     }
     return low;
   };
@@ -222,18 +263,24 @@
     #connection = new AbortController();
     // The attributes, those of the source, and the source itself if it is a lesson. `invalid` holds the first mistake
     // among them, as a key of STRINGS and its arguments.
+    /** @type {Options} */
     #options = {};
     // The current attempt to run: its frame, a promise that it is ready, and the commands that await a reply.
+    /** @type {Player | null} */
     #player = null;
     // The latest state, which outlives an unloaded frame.
+    /** @type {EmbedState | null} */
     #state = null;
     // A picture of the unloaded frame, for printing.
+    /** @type {string | null} */
     #snapshotUrl = null;
     // The card's picture: its URL, its kind, its image and, once it has loaded, its layout and the texts of its lesson.
+    /** @type {Picture} */
     #picture = {};
     // Whether the element has been laid out. Until then, its width is unknown, and a module may still set `baseUrl`.
     #isLaidOut = false;
     #isIntersecting = false;
+    /** @type {number | undefined} */
     #unloadTimer;
     #nextCommandId = 0;
 
@@ -246,17 +293,19 @@
       root.append(this.#viewport, this.#caption);
       // Outside the shadow root, a slide show cannot see that these keys press a button, and would turn the page.
       this.#viewport.addEventListener('keydown', (event) => {
-        if (event.target.matches('button') && [' ', 'Enter'].includes(event.key)) event.stopPropagation();
+        if (/** @type {Element} */ (event.target).matches('button') && [' ', 'Enter'].includes(event.key)) event.stopPropagation();
       });
     }
 
     // No method may have the name of an attribute: React and Vue would overwrite it with the attribute's value.
     play() { return this.#command('play'); }
     pause() { return this.#command('pause'); }
+    /** @param {string} action */
     act(action) { return this.#command(`act ${action}`); }
     next() { return this.#command('next'); }
     previous() { return this.#command('previous'); }
     reset() { return this.#command('reset'); }
+    /** @param {{ step?: number, time?: number | string, lessonStep?: number }} target */
     async seek({ step, time, lessonStep } = {}) {
       if (step !== undefined) return this.#command(`step ${step}`);
       if (lessonStep !== undefined) return this.#command(`lesson-step ${lessonStep}`);
@@ -287,7 +336,7 @@
       // The parser may not have reached the children yet.
       const children = new MutationObserver(() => this.#configure());
       children.observe(this, { childList: true, characterData: true, subtree: true });
-      signal.addEventListener('abort', () => [intersections, children].forEach((observer) => observer.disconnect()));
+      for (const observer of [intersections, children]) signal.addEventListener('abort', () => observer.disconnect());
       addEventListener('message', (event) => this.#onMessage(event), { signal });
       addEventListener('resize', () => this.#updateCard(), { signal });
       this.#watchPage(signal);
@@ -307,9 +356,11 @@
 
     // Reads the attributes and the source, and starts over if they name something else.
     #configure() {
+      /** @param {Options} options */
       const identity = ({ caption, title, poster, loading, load, height, lang, theme, 'poster-dark': _, ...rest }) => JSON.stringify(rest);
       const before = this.#options;
-      const options = this.#options = this.#readOptions();
+      const options = this.#readOptions();
+      this.#options = options;
       const badUrl = URL_ATTRIBUTES.find((name) => options[name] && !allowedUrl(options[name]));
       // A lesson's link names it in the query.
       options.lesson ??= /^[^#]*[?&](?:lesson|story)=([\w-]+)/.exec(options.run ?? '')?.[1];
@@ -319,6 +370,7 @@
       this.#viewport.classList.toggle('sized', height > 0);
       this.#viewport.classList.toggle('lesson', this.#kind() !== 'run');
       this.#caption.textContent = options.caption ?? '';
+      /** @param {Node & Partial<Pick<Element, 'matches'>>} node */
       const hasCaption = (node) => !node.matches?.(SOURCE_CHILD) && node.nodeType !== Node.COMMENT_NODE && node.textContent.trim();
       // White space between the tags would suppress the slot's fallback content.
       this.#caption.name = [...this.childNodes].some(hasCaption) ? '' : 'unused';
@@ -337,8 +389,10 @@
 
     #readOptions() {
       const names = FaultScope.observedAttributes.filter((name) => this.hasAttribute(name));
+      /** @type {Options} */
       const options = Object.fromEntries(names.map((name) => [name, this.getAttribute(name)]));
       const source = dedent(options.source ?? this.querySelector(SOURCE_CHILD)?.textContent ?? '');
+      /** @param {string} name @param {string} value @param {number} index */
       const set = (name, value, index) => {
         if (name === 'height' && !/^[1-9]\d*(px)?$/.test(value)) options.invalid ??= ['height', index + 1, value];
         else options[name] = value;
@@ -351,7 +405,7 @@
           set(name, value, index);
           return '';
         }).join('\n');
-        return { ...options, lessonText };
+        return Object.assign(options, { lessonText });
       }
       const lines = source.split('\n').map((line) => line.trim());
       const first = lines.findIndex((line) => line && !line.startsWith('# '));
@@ -382,11 +436,13 @@
       return this.#options['lesson-src'];
     }
 
+    /** @param {string} name */
     #isSet(name) {
       return name in this.#options && this.#options[name] !== 'false';
     }
 
     // Removes any frame, failing its pending commands with `reason`, and shows `content` instead.
+    /** @param {HTMLElement} content @param {Error} [reason] */
     #replace(content, reason) {
       const player = this.#player;
       this.#player = null;
@@ -398,12 +454,14 @@
     }
 
     // Shows `content`, which takes the focus if the previous content had it.
+    /** @param {HTMLElement} content */
     #setContent(content) {
       const hadFocus = this.#viewport.firstChild?.contains(this.shadowRoot.activeElement);
       this.#viewport.replaceChildren(content);
       if (hadFocus) (this.#viewport.querySelector('button, iframe') ?? this.#viewport).focus({ preventScroll: true });
     }
 
+    /** @param {Error} [reason] */
     #showCard(reason) {
       if (this.#options.invalid) return this.#showError(this.#mistake());
       if (!this.#player && this.#viewport.querySelector('button.card')) return this.#updateCard();
@@ -454,15 +512,18 @@
       // The single-file build may be the only file that is deployed.
       if (!Object.hasOwn(LAB_TITLES, lab) || lessonText || this.#lessonUrl() || single !== undefined) return undefined;
       if (lesson ? !/^[\w-]+$/.test(lesson) : variant || start || end || this.#isSet('clip')) return undefined;
-      const isNarrow = lesson || this.#viewport.firstChild.offsetWidth <= MAX_NARROW_WIDTH_PX;
+      const isNarrow = lesson || childrenOf(this.#viewport)[0].offsetWidth <= MAX_NARROW_WIDTH_PX;
       const name = `${lesson ? `lessons/${lesson}` : 'opening'}.${isNarrow ? 'narrow' : 'wide'}.${this.#language()}`;
       return allowedUrl(`frames/embeds/${lab}/${name}.svg`, this.#siteUrl() ?? 'about:blank')?.href;
     }
 
     // Replaces the card's picture, if any. The card shows only its title until the new one has loaded, or if that fails.
+    /** @param {HTMLElement} card @param {string | undefined} url @param {string} kind */
     #loadPicture(card, url, kind) {
       card.querySelector('img')?.remove();
-      const picture = this.#picture = { url, kind, image: url && create('img', { alt: '' }) };
+      /** @type {Picture} */
+      const picture = { url, kind, image: url ? create('img', { alt: '' }) : undefined };
+      this.#picture = picture;
       if (!url) return;
       card.prepend(picture.image);
       picture.image.addEventListener('load', async () => {
@@ -477,6 +538,7 @@
       }, { once: true });
     }
 
+    /** @param {string} message */
     #showError(message) {
       const retry = create('button', { type: 'button' }, this.#strings().retry);
       retry.addEventListener('click', () => this.#load({ isClicked: true }));
@@ -485,6 +547,7 @@
       this.#reportError(message);
     }
 
+    /** @param {string} message */
     #reportError(message) {
       console.warn(`fault-scope: ${message}`);
       // Like a media element's, this event does not bubble; it would look like an uncaught exception.
@@ -494,7 +557,9 @@
     // Starts the player unless it is running, and returns a promise that it is ready.
     #load({ isClicked = false } = {}) {
       if (this.#player) return this.#player.ready;
-      const player = this.#player = { commands: new Map() };
+      /** @type {Player} */
+      const player = { commands: new Map() };
+      this.#player = player;
       player.ready = new Promise((resolve, reject) => Object.assign(player, { resolve, reject }));
       // The error is also shown in place, so callers need not handle it.
       player.ready.catch(() => {});
@@ -520,12 +585,14 @@
     }
 
     // Fetches a file. Development servers answer with their home page if it is missing, hence `isValid`.
+    /** @param {string | URL} path @param {(text: string) => boolean} isValid @param {string | URL} reportedUrl */
     async #fetchText(path, isValid, reportedUrl = new URL(path, document.baseURI)) {
       const text = await fetch(path).then((response) => (response.ok ? response.text() : ''), () => '');
       if (!text || !isValid(text)) throw new Error(this.#strings().missing(reportedUrl));
       return text;
     }
 
+    /** @param {Player} player @param {string} link @param {boolean} isClicked */
     #openFrame(player, link, isClicked) {
       const options = this.#options;
       const params = new URLSearchParams({ managed: '', theme: this.#theme(), lang: this.#language() });
@@ -538,7 +605,8 @@
       else if (isClicked || loopsAtOnce) params.set('play', '');
 
       const pageUrl = this.#pageUrl();
-      const frame = player.frame = create('iframe', { name: `faultscope?${params}`, title: this.#title(), allow: 'clipboard-write' });
+      const frame = create('iframe', { name: `faultscope?${params}`, title: this.#title(), allow: 'clipboard-write' });
+      player.frame = frame;
       if ('sandbox' in options) frame.setAttribute('sandbox', options.sandbox);
       frame.src = `${pageUrl}#${link}`;
       const isSilent = () => this.#player === player && !player.hasGreeted;
@@ -585,11 +653,13 @@
       return (allowedUrl(isSingleFile ? single || 'faultscope.html' : 'embed.html', baseUrl) ?? fail()).href;
     }
 
+    /** @param {string} faultscope @param {object} [fields] */
     #post(faultscope, fields) {
       const player = this.#player;
       if (player?.hasGreeted) player.frame.contentWindow?.postMessage({ faultscope, ...fields }, player.origin === 'null' ? '*' : player.origin);
     }
 
+    /** @param {string} command */
     async #command(command) {
       if (!this.isConnected) throw new Error('the element is not in a document');
       if (this.#options.invalid) throw new Error(this.#mistake());
@@ -607,6 +677,7 @@
       });
     }
 
+    /** @param {MessageEvent} event */
     #onMessage({ source, origin, data }) {
       const player = this.#player;
       if (!player?.frame || source !== player.frame.contentWindow) return;
@@ -640,6 +711,7 @@
       this.#syncVisibility();
     }
 
+    /** @param {Player} player @param {EmbedState} state */
     #onState(player, state) {
       const before = this.#state;
       this.#state = state;
@@ -647,7 +719,9 @@
       this.#syncPreferences();
       player.resolve();
       // reveal.js and its plugins would mistake `ready` for the deck's own event.
+      /** @param {string} type */
       const bubbles = (type) => type !== 'ready' || !this.closest('.reveal');
+      /** @param {string} type @param {object} [detail] */
       const emit = (type, detail) => this.dispatchEvent(new CustomEvent(type, { detail, bubbles: bubbles(type), composed: true }));
       const { lesson } = state;
       if (!before) emit('ready');
@@ -664,6 +738,7 @@
     }
 
     // Moves the focus out of the frame and repeats a paging key, which slide shows listen for on the document.
+    /** @param {string} key */
     #releaseFocus(key) {
       if (this.shadowRoot.activeElement !== this.#player.frame) return;
       this.#viewport.focus({ preventScroll: true });
@@ -682,7 +757,9 @@
       const [player, isVisible] = [this.#player, this.#isVisible()];
       const { loading = SCRIPT?.dataset.loading, load } = this.#options;
       // A slide that was left must not keep the keyboard.
-      if (!isVisible && this.shadowRoot.activeElement && this.closest(SLIDE)) this.shadowRoot.activeElement.blur();
+      if (!isVisible && this.shadowRoot.activeElement && this.closest(SLIDE)) {
+        /** @type {HTMLElement} */ (this.shadowRoot.activeElement).blur();
+      }
       if (!player) {
         const isWanted = this.#snapshotUrl || loading === 'lazy' || load === 'view';
         if (isVisible && isWanted && this.#viewport.querySelector('button.card')) this.#load();
@@ -701,9 +778,11 @@
     }
 
     // Fits the element to its slide, if any, whenever the slide is displayed or its content changes size.
+    /** @param {AbortSignal} signal */
     #watchSlide(signal) {
       const slide = this.closest(SLIDE);
       if (!this.toggleAttribute('data-on-slide', Boolean(slide))) return;
+      /** @type {number | undefined} */
       let height;
       const fit = () => {
         if (!this.offsetWidth) return;
@@ -721,6 +800,7 @@
     }
 
     // Watches for changes of theme, language and visibility. However a page switches themes, its text colour changes.
+    /** @param {AbortSignal} signal */
     #watchPage(signal) {
       // Check again on the next frame: a change reverted within one frame fires no transition event.
       const check = () => {
@@ -757,7 +837,9 @@
       const requested = this.#options.theme;
       if (requested === 'light' || requested === 'dark') return requested;
       const textLightness = measureColor(getComputedStyle(this).color).light;
-      for (let node = this; node; node = node.parentElement ?? node.getRootNode().host) {
+      /** @param {Element} node */
+      const parentOf = (node) => node.parentElement ?? /** @type {ShadowRoot} */ (node.getRootNode()).host;
+      for (let node = /** @type {Element} */ (this); node; node = parentOf(node)) {
         const background = measureColor(getComputedStyle(node).backgroundColor);
         if (background.covers) return textLightness > background.light ? 'dark' : 'light';
       }
@@ -784,6 +866,7 @@
 
     #title() {
       const [, inline, block = ''] = this.#options.lessonText?.match(/^title\b(.*)((?:\r?\n .*)*)/m) ?? [];
+      /** @param {string} key */
       const text = (key) => block.match(new RegExp(`^ +${key}: *(.*)`, 'm'))?.[1];
       const lessonTitle = text(this.#language().slice(0, 2)) || inline?.trim() || text('text') || text('(?:en|zh)');
       return this.getAttribute('aria-label') || this.#options.title || lessonTitle || this.#picture.lesson?.title || this.#labTitle() || 'Faultscope';
@@ -796,13 +879,16 @@
   const BLOCKS = '.language-faultscope, .highlight-faultscope, pre.faultscope, code.faultscope, [data-language=faultscope], pre[lang=faultscope]';
   // The boxes that Marp, Pandoc and Quarto draw around code.
   const WRAPPERS = 'pre, marp-pre, div.sourceCode, .code-copy-outer-scaffold, .code-with-filename';
+  /** @type {Map<HTMLElement, HTMLElement & { source: string }>} */
   const embeds = new Map();
 
+  /** @param {HTMLElement} block @returns {HTMLElement} */
   const withWrappers = (block) => {
     const wrapper = block.parentElement.closest(WRAPPERS);
     return wrapper ? withWrappers(wrapper) : block;
   };
 
+  /** @param {HTMLElement} block */
   const blockText = (block) => {
     const code = (block.querySelector('code') ?? block.querySelector('.code pre') ?? block.querySelector('pre') ?? block).cloneNode(true);
     for (const number of code.querySelectorAll('.linenos')) number.remove();
@@ -836,10 +922,12 @@
     }
   };
 
-  let upgradeTimer;
+  let isUpgradeScheduled = false;
   const scheduleUpgrade = () => {
-    upgradeTimer ??= setTimeout(() => {
-      upgradeTimer = undefined;
+    if (isUpgradeScheduled) return;
+    isUpgradeScheduled = true;
+    setTimeout(() => {
+      isUpgradeScheduled = false;
       upgradeBlocks();
     });
   };

@@ -29,6 +29,7 @@
   };
 
   // Keeps a frame in the element that matches `selector`, which the app replaces, until a canvas there is painted.
+  /** @param {string} markup @param {string} selector */
   const show = (markup, selector) => {
     const frame = Object.assign(document.createElement('div'), { className: 'first-frame', translate: false, innerHTML: markup });
     const remove = () => {

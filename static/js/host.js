@@ -4,18 +4,26 @@
 {
   const root = document.documentElement;
   const isEmbedded = root.dataset.embed !== undefined;
+  /** @param {string} name */
   const metaContent = (name) => document.querySelector(`meta[name="faultscope-${name}"]`)?.content;
+  /** @param {string} id */
   const inlineText = (id) => document.getElementById(id)?.textContent;
+  /** @param {string[]} parts @param {string} type */
   const blobUrl = (parts, type) => URL.createObjectURL(new Blob(parts, { type }));
+  /** @returns {null} */
+  const ignoreFailure = () => null;
   const JS_MIME_TYPE = 'text/javascript';
 
   // Starts a worker and passes it the compiled module, to avoid a second download and compilation.
+  /** @param {WebAssembly.Module} program */
   const spawnWorker = (program) => {
     const instance = startWorker();
     const script = document.querySelector('link[rel=modulepreload]')?.href;
     instance.postMessage({ script, program });
     instance.addEventListener('message', async ({ data }) => {
-      if (data.call) instance.postMessage({ result: await faultscopeHost[data.call]?.(data.argument).catch(() => null) });
+      /** @type {{ call?: 'loadInterpreter' | 'readBinary', argument?: string }} */
+      const { call, argument } = data;
+      if (call) instance.postMessage({ result: await faultscopeHost[call]?.(argument).catch(ignoreFailure) });
     });
     return instance;
   };
@@ -31,14 +39,18 @@
     }
   };
 
-  // Requests `url` now, to answer the next `fetchText(path)` if it succeeds. Returns a function that cancels this.
+  /** @type {Map<string, Promise<Response | null>>} */
   const prefetchedFiles = new Map();
+
+  // Requests `url` now, to answer the next `fetchText(path)` if it succeeds. Returns a function that cancels this.
+  /** @param {string} path @param {string} url */
   const prefetchText = (path, url) => {
-    prefetchedFiles.set(path, fetch(url).catch(() => undefined));
+    prefetchedFiles.set(path, fetch(url).catch(ignoreFailure));
     return () => prefetchedFiles.delete(path);
   };
 
   // Returns the text of a file that is inlined in the page or served alongside it.
+  /** @param {string} path */
   const fetchText = async (path) => {
     const inlineFiles = inlineText('files');
     if (inlineFiles) return JSON.parse(inlineFiles)[path] ?? Promise.reject(new Error(`${path}: not in this file`));
@@ -50,7 +62,12 @@
   };
 
   // Returns a function that calls `load` once, or again after a failure.
+  /**
+   * @template T
+   * @param {() => Promise<T>} load
+   */
   const once = (load) => {
+    /** @type {Promise<T> | undefined} */
     let result;
     return () => (result ??= load().catch((reason) => {
       result = undefined;
@@ -64,6 +81,7 @@
     return WebAssembly.compile(await (await fetch(metaContent('interpreter'))).arrayBuffer());
   });
 
+  /** @param {string} tag @param {object} properties */
   const loadElement = (tag, properties) => new Promise((onload, onerror) => {
     document.head.append(Object.assign(document.createElement(tag), properties, { onload, onerror }));
   });
@@ -74,6 +92,7 @@
   const loadVideoEncoder = once(async () => faultscopeHost.createVideoEncoder
     ?? loadElement('script', { src: metaContent('video-encoder') }));
 
+  /** @returns {Promise<void>} */
   const nextTask = () => new Promise((resolve) => {
     const { port1, port2 } = new MessageChannel();
     port1.onmessage = () => resolve(port1.close());
@@ -81,6 +100,7 @@
   });
 
   // Renders an SVG to a PNG at 2x scale.
+  /** @param {string} svg */
   const svgToPng = async (svg) => {
     const image = new Image();
     const url = blobUrl([svg], 'image/svg+xml');
@@ -101,7 +121,7 @@
   // The first paint may show only part of the shell; it is complete by the second frame after that. The timeout covers
   // off-screen iframes, which are never painted, and browsers that do not report paints.
   const shellPainted = new Promise((resolve) => {
-    if (document.hidden) resolve();
+    if (document.hidden) resolve(undefined);
     setTimeout(resolve, 500);
     const resolveAfterTwoFrames = () => requestAnimationFrame(() => requestAnimationFrame(resolve));
     new PerformanceObserver(resolveAfterTwoFrames).observe({ type: 'paint', buffered: true });
@@ -127,6 +147,7 @@
 
   // Enables offline use. A waiting update activates once this page has loaded, unless another page still uses the old
   // version.
+  /** @param {string} script */
   const registerServiceWorker = async (script) => {
     const { serviceWorker } = navigator;
     // On the first visit to a release's folder, the controller is the worker of the site's root.

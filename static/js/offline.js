@@ -20,18 +20,20 @@ addEventListener('fetch', (event) => {
   const { request } = event;
   if (request.method !== 'GET' || !request.url.startsWith(START_URL)) return;
   if (RELEASE_FOLDER.test(request.url.slice(START_URL.length))) return;
-  event.respondWith(respond(request.mode === 'navigate' && isStartUrl(request.url) ? START_URL : request));
+  event.respondWith(respond(request.mode === 'navigate' && isStartUrl(request.url) ? new Request(START_URL) : request));
 });
 
+/** @param {string} url */
 function isStartUrl(url) {
   const page = url.split(/[?#]/)[0];
   return page === START_URL || page === `${START_URL}index.html`;
 }
 
+/** @param {Request} request */
 async function respond(request) {
   const cache = await caches.open(CACHE);
   // The book has thousands of files and no digests, so the server's copy comes first.
-  if (request.url?.startsWith(BOOK_URL)) {
+  if (request.url.startsWith(BOOK_URL)) {
     return fetch(request).catch(async () => await cache.match(request, { ignoreVary: true, ignoreSearch: true }) ?? Response.error());
   }
   const cached = await cache.match(request, { ignoreVary: true });
@@ -42,6 +44,7 @@ async function respond(request) {
   return response;
 }
 
+/** @param {string} url */
 async function cacheBookFile(url) {
   const cache = await caches.open(CACHE);
   if (url.startsWith(BOOK_URL) && !await cache.match(url, { ignoreVary: true })) await cache.add(url);
@@ -58,8 +61,9 @@ async function precache() {
 }
 
 // The HTTP cache may hold another version, so retry from the server before failing.
+/** @param {string} name @param {string} digest */
 async function fetchVerified(name, digest) {
-  for (const cache of ['default', 'reload']) {
+  for (const cache of /** @type {const} */ (['default', 'reload'])) {
     const response = await fetch(name, { cache });
     const content = await response.arrayBuffer();
     // Some hosts add a script or comment to every page, so a page states the digest that it was built with.
@@ -72,6 +76,7 @@ async function fetchVerified(name, digest) {
   throw new Error(`${name}: not the file of version ${site.version}`);
 }
 
+/** @param {ArrayBuffer} content */
 async function computeDigest(content) {
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', content));
   return btoa(String.fromCharCode(...digest.slice(0, 12)));

@@ -6,6 +6,7 @@
   const hasNamedOptions = parent !== window && window.name.startsWith('faultscope?');
   const params = new URLSearchParams(hasNamedOptions ? window.name.slice('faultscope'.length) : location.search);
   const isEmbedded = hasNamedOptions || params.has('embed') || root.dataset.embed !== undefined;
+  /** @param {string} key */
   const readStorage = (key) => {
     try {
       return localStorage.getItem(`faultscope.${key}`);
@@ -15,6 +16,7 @@
     }
   };
   // When embedded, use the host page's settings instead of the user's stored preferences.
+  /** @param {string} query @param {string} key */
   const preference = (query, key) => (isEmbedded ? params.get(query) : readStorage(key));
   const language = preference('lang', 'language') || navigator.language;
   root.lang = /^zh(?![a-z])/i.test(language) ? 'zh-CN' : 'en';
@@ -22,7 +24,7 @@
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
   // See src/state/progress.rs.
   if (!isEmbedded && readStorage('whole') === 'yes') root.dataset.inspect = '';
-  if (isEmbedded) root.dataset.embed = params;
+  if (isEmbedded) root.dataset.embed = String(params);
   if (parent !== window) root.dataset.framed = '';
   // `story` is an alias.
   const lesson = params.get('lesson') || params.get('story');

@@ -19,8 +19,8 @@
     const isCompact = dataset.inspect === undefined || dataset.lesson !== undefined;
     main.className = `layout${isCompact ? ' view-learn compact' : ''}${isSmall ? ' small' : ''}`;
     main.innerHTML = '<div class="lesson-pane"></div><div class="diagram"></div><div class="time-pane"></div>';
-    main.firstChild.append(...text);
-    main.parentNode.classList.remove('home-page');
+    main.firstElementChild.append(...text);
+    main.parentElement.classList.remove('home-page');
   }
   if (dataset.start === 'run') dataset.start = 'lab';
 

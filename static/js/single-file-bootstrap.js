@@ -2,6 +2,7 @@
 // where browsers block modules and fetches.
 
 {
+  /** @param {string} id */
   const decompress = (id) => {
     const compressed = atob(document.getElementById(id).textContent);
     const bytes = Uint8Array.from(compressed, (ch) => ch.charCodeAt(0));

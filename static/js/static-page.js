@@ -2,6 +2,7 @@
 
 {
   const root = document.documentElement;
+  /** @param {string} key */
   const readStorage = (key) => {
     try {
       return localStorage.getItem(`faultscope.${key}`) ?? '';
@@ -17,12 +18,13 @@
     }
     // Only assigned lessons count, not the further ones.
     for (const counter of document.querySelectorAll('.count')) {
+      /** @param {string} selector */
       const count = (selector) => counter.closest('details, main').querySelectorAll(`${selector}:not(.further *)`).length;
       counter.textContent = `${count('.done')} / ${count('[data-lesson]')}`;
     }
   };
   const unfoldTarget = () => {
-    for (const fold of document.getElementById(location.hash.slice(1))?.querySelectorAll('.foldout') ?? []) fold.open = true;
+    for (const fold of document.getElementById(location.hash.slice(1))?.querySelectorAll('details.foldout') ?? []) fold.open = true;
   };
   const englishTitle = document.title;
   const updateTitle = () => {
@@ -48,8 +50,9 @@
 
 // The glossary's filter.
 for (const filter of document.querySelectorAll('.term-filter')) {
-  const [input, status] = filter.querySelectorAll('input, [role=status]');
+  const [input, status] = [filter.querySelector('input'), filter.querySelector('[role=status]')];
   // Ignores case, character width, spaces and dashes, so that “two phase” finds “Two-phase commit”.
+  /** @param {string} text */
   const fold = (text) => text.normalize('NFKC').toLowerCase().replace(/[\s\p{Pd}]/gu, '');
   // An element's text contains both languages.
   const terms = [...document.querySelectorAll('[data-forms]')].map((element) => ({
@@ -59,6 +62,7 @@ for (const filter of document.querySelectorAll('.term-filter')) {
   }));
   const update = () => {
     const words = input.value.split(/\s/).map(fold).filter(Boolean);
+    /** @param {'names' | 'text'} key */
     const find = (key) => terms.filter((term) => words.every((word) => term[key].includes(word)));
     // Definitions mention many other terms, so they count only if no name matches.
     const named = find('names');
@@ -69,8 +73,10 @@ for (const filter of document.querySelectorAll('.term-filter')) {
       const isEmpty = !section.querySelector('[data-forms]:not(.filtered-out)');
       for (const element of [link, section]) element.classList.toggle('filtered-out', isEmpty);
     }
-    const message = document.getElementById(found.size > 0 ? 'some-terms' : 'no-terms').content.cloneNode(true);
-    for (const text of message.children) text.textContent = text.textContent.replace('{count}', found.size);
+    /** @type {HTMLTemplateElement} */
+    const template = document.querySelector(found.size > 0 ? '#some-terms' : '#no-terms');
+    const message = template.content.cloneNode(true);
+    for (const text of message.children) text.textContent = text.textContent.replace('{count}', String(found.size));
     status.replaceChildren(words.length > 0 ? message : '');
   };
   input.oninput = update;

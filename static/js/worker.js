@@ -6,18 +6,21 @@
 
 const { promise: ready, resolve: resolveReady } = Promise.withResolvers?.() ?? deferred();
 
+/** @returns {Pick<PromiseWithResolvers<any>, 'promise' | 'resolve'>} */
 function deferred() {
-  const result = {};
-  result.promise = new Promise((resolve) => { result.resolve = resolve; });
-  return result;
+  let resolve;
+  const promise = new Promise((settle) => { resolve = settle; });
+  return { promise, resolve };
 }
 
+/** @param {{ script?: string, program: WebAssembly.Module }} message */
 async function load({ script, program }) {
   const glue = globalThis.faultscope ?? await import(script);
   await glue.default({ module_or_path: program });
   return glue;
 }
 
+/** @param {AppScript} glue @param {string} text */
 async function handleRequest(glue, text) {
   const { timed } = JSON.parse(text);
   if (!timed) return glue.faultscope_handle_request(text);
@@ -27,7 +30,9 @@ async function handleRequest(glue, text) {
 }
 
 // The page supplies the JavaScript interpreter, which it has already compiled, and the user's binaries.
+/** @type {ReturnType<typeof deferred>} */
 let pendingCall;
+/** @type {(call: string) => (argument?: string) => Promise<unknown>} */
 const callPage = (call) => async (argument) => {
   pendingCall = deferred();
   postMessage({ call, argument });
@@ -36,6 +41,7 @@ const callPage = (call) => async (argument) => {
 globalThis.faultscopeHost = { loadInterpreter: callPage('loadInterpreter'), readBinary: callPage('readBinary') };
 
 // Handle requests one at a time, even while one is waiting for a download.
+/** @type {Promise<unknown>} */
 let queue = ready;
 
 addEventListener('message', ({ data }) => {

@@ -7,7 +7,7 @@ import { after, test } from 'node:test';
 
 import { Builder, By, until } from 'selenium-webdriver';
 
-import { TIMEOUT_MS, freePort, run, withServer } from './processes.mjs';
+import { TIMEOUT_MS, freePort, portOf, run, withServer } from './processes.mjs';
 
 const { FAULTSCOPE_CLI, FAULTSCOPE_URL } = process.env;
 
@@ -62,7 +62,7 @@ async function compareFingerprints(browser) {
 }
 
 async function playFencedLesson(browser) {
-  await browser.get(`http://127.0.0.1:${host.address().port}/`);
+  await browser.get(`http://127.0.0.1:${portOf(host)}/`);
   const embed = await browser.wait(until.elementLocated(By.css('fault-scope')), TIMEOUT_MS);
   await browser.executeScript((embed) => embed.play(), embed);
   await browser.wait(() => browser.executeScript((embed) => embed.currentStep > 3, embed), TIMEOUT_MS);

@@ -135,7 +135,8 @@ async function playAll(page) {
 }
 
 /** Reaches each nested page through a link and then by reloading, which hydrates server-rendered markup. */
-async function checkSite(url, { links = ['how elections work'], isRouterReady }, expectedError) {
+async function checkSite(url, generator, expectedError) {
+  const { links = ['how elections work'], isRouterReady } = generator;
   for (const name of links) {
     await withPage(url, async (page) => {
       const link = page.getByRole('link', { name });

@@ -14,14 +14,18 @@ const START_TIMEOUT_MS = 300_000;
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
 
 /** Runs a command and returns its standard output. Throws an error with its standard error if it fails. */
-export function run([program, ...args], options) {
+export function run(command, options) {
+  const [program, ...args] = command;
   return execFileSync(program, args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: Infinity, ...options });
 }
+
+/** Returns the port of a listening server. */
+export const portOf = (server) => server.address().port;
 
 export async function freePort() {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const { port } = server.address();
+  const port = portOf(server);
   await once(server.close(), 'close');
   return port;
 }

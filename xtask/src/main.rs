@@ -13,6 +13,7 @@ mod featured;
 mod html;
 mod licenses;
 mod lighthouse;
+mod lint_scripts;
 mod package;
 mod postprocess;
 mod programs;
@@ -81,6 +82,8 @@ enum Task {
     Audit,
     /// Check project-specific source rules
     Tidy,
+    /// Type-check the JavaScript, and lint it and the CSS
+    LintScripts,
     /// Print the licence notices of the third-party code in the CLI
     Licenses {
         /// A target triple, such as x86_64-unknown-linux-gnu
@@ -103,6 +106,7 @@ fn main() -> ExitCode {
         Task::Animations => featured::write_animations(),
         Task::Audit => lighthouse::run(),
         Task::Tidy => tidy::run(&workspace::root()).map(|()| println!("tidy: no findings")),
+        Task::LintScripts => lint_scripts::run(),
         Task::Licenses { target } => licenses::cli_notices(&target).map(|text| print!("{text}")),
         Task::Postprocess => postprocess::run(),
     };

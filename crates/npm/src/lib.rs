@@ -84,6 +84,15 @@ pub const MEDIABUNNY: Package = Package {
     index_html: None,
 };
 
+/// The declarations of Node.js for TypeScript.
+pub const NODE_TYPES: Package = Package {
+    name: "@types/node",
+    version: "22.20.8",
+    integrity: "sha512-HIbu2jGjtyPQptTmB/D/rtGXwdz5ZRxQ9AkMJCT/t7jNNg/+91X+pOBGV9/PC1Qt78QXrnptUfkssoDQyWgsAA==",
+    files: &[("", "node/")],
+    index_html: None,
+};
+
 /// A pinned package and the files to extract from it.
 pub struct Package {
     /// The name in the registry.
@@ -92,7 +101,7 @@ pub struct Package {
     pub version: &'static str,
     /// The archive's SHA-512 hash, in Subresource Integrity format.
     integrity: &'static str,
-    /// Pairs of a path in the package and a destination file name.
+    /// Pairs of a path in the package and a destination. A destination that ends with `/` receives a whole folder.
     files: &'static [(&'static str, &'static str)],
     /// Contents of an `index.html` to write next to the files.
     index_html: Option<&'static str>,
@@ -118,7 +127,7 @@ impl Package {
 
     fn is_installed(&self, install_dir: &Path) -> bool {
         let page = self.index_html.map(|_| "index.html");
-        self.files.iter().map(|(_, name)| *name).chain(page).all(|name| install_dir.join(name).is_file())
+        self.files.iter().map(|(_, name)| *name).chain(page).all(|name| install_dir.join(name).exists())
     }
 
     /// Downloads, verifies and extracts into a temporary directory, then renames it into place.
@@ -155,16 +164,26 @@ impl Package {
         Err(anyhow!("{name} {version}: hash mismatch: got {actual}, expected {integrity}"))
     }
 
+    /// Returns where a file of the archive belongs, if it is required.
+    fn destination(&self, path: &str) -> Option<String> {
+        // The archive has one folder, which is usually named `package`.
+        let (_, path) = path.split_once('/')?;
+        self.files.iter().find_map(|(source, destination)| {
+            let rest = path.strip_prefix(source)?;
+            (rest.is_empty() || destination.ends_with('/')).then(|| format!("{destination}{rest}"))
+        })
+    }
+
     /// Extracts the required files into `folder`.
     fn unpack(&self, archive: &[u8], folder: &Path) -> Result<()> {
         for entry in Archive::new(GzDecoder::new(archive)).entries()? {
             let mut entry = entry?;
             let path = entry.path()?.to_string_lossy().into_owned();
-            if let Some((_, name)) =
-                self.files.iter().find(|(required, _)| path.strip_prefix("package/") == Some(required))
-            {
+            if let Some(destination) = self.destination(&path) {
+                let destination = folder.join(destination);
+                fs::create_dir_all(destination.parent().unwrap_or(folder))?;
                 // This keeps a program's permission to execute.
-                entry.unpack(folder.join(name))?;
+                entry.unpack(destination)?;
             }
         }
         if let Some(page) = self.index_html {
@@ -267,6 +286,14 @@ mod tests {
         assert_eq!(fs::read_to_string(folder.join("toy.js")).unwrap(), "toy()");
         assert_eq!(fs::read_dir(&folder).unwrap().count(), 2, "expected only toy.js and index.html");
         fs::remove_dir_all(&folder).unwrap();
+    }
+
+    #[test]
+    fn extracts_whole_folders() {
+        let package = Package { files: &[("lib/", "types/"), ("toy", "bin")], ..TEST_PACKAGE };
+        let paths = ["toy v1/lib/a/b.ts", "package/toy", "package/toy.js", "package/library.ts"];
+        let destinations = paths.map(|path| package.destination(path).unwrap_or_default());
+        assert_eq!(destinations, ["types/a/b.ts", "bin", "", ""]);
     }
 
     #[test]

@@ -40,6 +40,72 @@ pub(crate) const ESBUILD: Program = Program {
     ],
 };
 
+/// The TypeScript compiler, and the declarations of the standard libraries that it reads from its own folder.
+pub const TYPESCRIPT: Program = Program {
+    name: "tsc",
+    version: "7.1.2",
+    files: &[("lib/", "./"), if cfg!(windows) { ("lib/tsc.exe", "tsc.exe") } else { ("lib/tsc", "tsc") }],
+    builds: [
+        (
+            "@typescript/typescript-darwin-arm64",
+            "sha512-ROVgh8dtipoZEPF/9iT0KXjmSYYqEvJkE0lZ04hCOXuJM7aaZk/cqorkjTTxTg5flNNmgTkinIMKLso7xsqQAA==",
+        ),
+        (
+            "@typescript/typescript-darwin-x64",
+            "sha512-M6lYqP/RRk/R7qhC1/1w529Ta9j+xPmPC07VVqJffPRDcSeV6gapFu3z6kpjv8pt5D3ukjjonG7OZ+6laa4A9Q==",
+        ),
+        (
+            "@typescript/typescript-linux-arm64",
+            "sha512-zq0kYEeJC23DfgGqh8muxOJEAhNxbWpsHpjz1iSex7sO7mX5tGZsLPmIGQO7IkJPQYNLxSQRX4FHpvH094uT1w==",
+        ),
+        (
+            "@typescript/typescript-linux-x64",
+            "sha512-LSv/JtN5OWFCbptROBUlqgGaYF1f7oF8jDCvrZiGIUQJZZEfCWI6QPVzV3L/o8at0PavPSzrjVhfUPdpJvg0cg==",
+        ),
+        (
+            "@typescript/typescript-win32-arm64",
+            "sha512-rX04yghyJ/j+MHeTZ4tF+UEGxJd5ou3vN8/MhEP1HyiGwxDx+di6AWv7jfQppBW5L31d9eIraIgkI64SDwYiFA==",
+        ),
+        (
+            "@typescript/typescript-win32-x64",
+            "sha512-SNVdGaIOq1Ju3DwgbFp6ZgO3mLjR2Glav8VZkTVcfl3yrVVnU5XXKHLHzSNuuQzh/eB72A/+ekqeJ3vr8ofvgQ==",
+        ),
+    ],
+};
+
+/// The Biome linter. Its statically linked builds run on every Linux.
+pub const BIOME: Program = Program {
+    name: "biome",
+    version: "2.6.12",
+    files: if cfg!(windows) { &[("biome.exe", "biome.exe")] } else { &[("biome", "biome")] },
+    builds: [
+        (
+            "@biomejs/cli-darwin-arm64",
+            "sha512-vr6zQkC+ZFPbKWaoO4PKNPy/mW/zRT+OoEj4GiZhWuRQqZKECen+VY9RVeWYl6gTkiuOIQFsrjOA1M9jtimF9A==",
+        ),
+        (
+            "@biomejs/cli-darwin-x64",
+            "sha512-+BJVm/dCeYKnWnlsnM1NKt1Gaix31R3NN9BP9T9gTIxJe81nLmeqmtRoaD2EVdcUzmf24y5HltNxStKZA+KUGQ==",
+        ),
+        (
+            "@biomejs/cli-linux-arm64-musl",
+            "sha512-Bb+f8G090Id/nwU0JZ5wim/B5yvc8WneKrvKuSkHhBjohMhPPLB470HkcZFXMVUHo9+wDafyCwA7JdARsNTkqQ==",
+        ),
+        (
+            "@biomejs/cli-linux-x64-musl",
+            "sha512-VJfiN8dhl4X3OIqFPEArb4mDpZIkXZIQ87QuldjNgECPm7qJBYTpWxzGKHK+e5dTEYf7VxMgObzASAUZiQK2DA==",
+        ),
+        (
+            "@biomejs/cli-win32-arm64",
+            "sha512-1vENcqyuHk6T7BhHofv5WwEjqJe4l2GFYEsSuWdLPqeliWMuS4/DLJ7tE759KlVukKcX9W1+u22Wngfr/7w5lQ==",
+        ),
+        (
+            "@biomejs/cli-win32-x64",
+            "sha512-qhKrlRlhBo0gnkcWEgewBMBnq9Czv79vZvywR6PtVPO72KLdLF5pjsL+tOSSxXeCtHCCjObsEg+RLjF3L33sNw==",
+        ),
+    ],
+};
+
 /// A pinned program that runs without Node.js.
 pub struct Program {
     /// The name of the executable.

@@ -18,10 +18,11 @@
   const wakers = [];
 
   const endTask = (task) => {
-    if (tasks.delete(task) && tasks.size === 0) wakers.splice(0).forEach((wake) => wake());
+    if (tasks.delete(task) && tasks.size === 0) for (const wake of wakers.splice(0)) wake();
   };
 
   // Resolves in a task of its own, and so after every microtask and every message that is already posted.
+  /** @returns {Promise<void>} */
   const nextTask = () => new Promise((resolve) => {
     const { port1, port2 } = new MessageChannel();
     port1.onmessage = () => { port1.close(); resolve(); };
@@ -59,7 +60,8 @@
   const install = () => {
     window.requestAnimationFrame = (callback) => { frames.set(++lastId, callback); return lastId; };
     window.cancelAnimationFrame = (id) => { frames.delete(id); };
-    window.setTimeout = (callback, delayMs, ...args) => {
+    window.setTimeout = (handler, delayMs, ...args) => {
+      const callback = /** @type {Function} */ (handler);
       if (delayMs > 0) {
         timers.set(++lastId, { callback: () => callback(...args), dueMs: nowMs + Number(delayMs) });
         return lastId;
@@ -71,12 +73,14 @@
     window.clearTimeout = (id) => { timers.delete(id); clearTimeout(id); endTask(id); };
     window.requestIdleCallback = (callback) => window.setTimeout(callback, FRAME_MS);
 
-    for (const [owner, names] of [
+    /** @type {[object, string[]][]} */
+    const slowMethods = [
       [window, ['fetch']],
       [Response.prototype, ['arrayBuffer', 'json', 'text']],
       [Blob.prototype, ['arrayBuffer', 'text']],
       [WebAssembly, ['compile', 'compileStreaming', 'instantiate', 'instantiateStreaming']],
-    ]) {
+    ];
+    for (const [owner, names] of slowMethods) {
       for (const name of names) {
         const original = owner[name];
         owner[name] = function (...args) {
@@ -90,7 +94,7 @@
     const { postMessage, terminate } = Worker.prototype;
     const onWorkerMessage = ({ target }) => busyWorkers.delete(target);
     Worker.prototype.postMessage = function (...args) {
-      postMessage.apply(this, args);
+      Reflect.apply(postMessage, this, args);
       // The page posts to a new worker before it listens, so this runs before a listener posts the next request.
       this.addEventListener('message', onWorkerMessage);
       if (!this.isTerminated) busyWorkers.add(this);

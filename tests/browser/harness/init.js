@@ -11,7 +11,8 @@ try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame h
   // The latest pointer events, which tell a missed element from a gesture that the browser did not take for a click.
   const inputs = [];
   for (const type of ['pointerdown', 'pointerup', 'pointercancel', 'contextmenu', 'click']) {
-    addEventListener(type, ({ target, clientX, clientY, timeStamp }) => {
+    addEventListener(type, (event) => {
+      const { target, clientX, clientY, timeStamp } = /** @type {MouseEvent & { target: Element }} */ (event);
       const element = `${target.localName}.${target.getAttribute?.('class') ?? ''}`;
       inputs.push(`${type} on ${element} at ${Math.round(clientX)},${Math.round(clientY)}, ${Math.round(timeStamp)} ms`);
       if (inputs.length > 6) inputs.shift();
@@ -25,6 +26,7 @@ try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame h
 
   Object.assign(harness, {
     // Resolves once the app has seen the new fragment.
+    /** @returns {Promise<void>} */
     setHash: (hash) => new Promise((resolve) => {
       const before = location.hash;
       location.hash = hash;
@@ -36,15 +38,16 @@ try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame h
     skipCssAnimations() {
       // Blank pages are used to inspect exported animations.
       if (location.protocol === 'about:') return;
-      const finish = ({ target }) => target.getAnimations({ subtree: true })
-        .filter((it) => it.timeline === document.timeline && Number.isFinite(it.effect.getComputedTiming().endTime))
-        .forEach((it) => it.finish());
+      const hasEnd = (it) => it.timeline === document.timeline && Number.isFinite(it.effect.getComputedTiming().endTime);
+      const finish = ({ target }) => {
+        for (const animation of target.getAnimations({ subtree: true }).filter(hasEnd)) animation.finish();
+      };
       for (const type of ['animationstart', 'transitionrun']) addEventListener(type, finish, true);
     },
 
     // Returns whether an element exists, and no CSS animation is moving it.
     isAtRest: (element) => element !== null && !document.getAnimations().some((it) => it instanceof CSSAnimation
-      && it.timeline === document.timeline && it.playState === 'running' && it.effect.target.contains(element)),
+      && it.timeline === document.timeline && it.playState === 'running' && /** @type {KeyframeEffect} */ (it.effect).target.contains(element)),
 
     recordInitialState() { initialState = sharedState(); },
 
@@ -58,14 +61,14 @@ try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame h
       const app = document.querySelector('.app');
       return Object.entries({
         url: location.href.slice(0, 500),
-        clock: this.describeClock(),
+        clock: harness.describeClock(),
         app: app && JSON.stringify({ class: app.className, ...app.dataset }),
         lesson: text('.lesson h2, .step-label, .lesson-nav .primary, .goal-status').join(' | '),
         sheet: document.querySelector('.sheet')?.className,
         messages: text('.notice, [role=alert]').join(' | '),
         focus: document.activeElement?.cloneNode().outerHTML.slice(0, 200),
         inputs: inputs.join('; '),
-        'the condition threw': this.lastError,
+        'the condition threw': harness.lastError,
       }).filter(([, value]) => value).map(([name, value]) => `  ${name}: ${value}`).join('\n');
     },
   });

@@ -3,10 +3,12 @@
 
 {
   const { app, link, texts } = document.body.dataset;
-  const [frame, bar, status, retry, back, exit] = ['iframe', 'header', 'p', '#retry', '#back', '#exit']
-    .map((selector) => document.querySelector(selector));
+  const [frame, bar, status] = [document.querySelector('iframe'), document.querySelector('header'), document.querySelector('p')];
+  /** @type {HTMLButtonElement[]} */
+  const [retry, back, exit] = ['#retry', '#back', '#exit'].map((selector) => document.querySelector(selector));
 
   // Searches a window's ancestors, and then those of the window that opened them (Run-Time Environment, section 3.3.6).
+  /** @type {(view: Window | null, visited?: Window[]) => Window['API']} */
   const findApi = (view, visited = []) => {
     if (!view || visited.includes(view)) return undefined;
     try {
@@ -21,27 +23,48 @@
   const errorCode = () => Number(api.LMSGetLastError()) || 0;
   // The error code of the last call that was allowed to fail. Some platforms do not reset it.
   let ignoredCode = 0;
+  /** @param {string} method @param {...string} values */
   const call = (method, ...values) => {
     const [result, code] = [String(api[method](...values)), errorCode()];
     if (result === 'true' && [0, ignoredCode].includes(code)) return;
     throw new Error(`${code} ${api.LMSGetErrorString(String(code))}`);
   };
+  /** @param {string} method @param {...string} values */
   const callOptional = (method, ...values) => {
     const result = api[method](...values);
     ignoredCode = errorCode();
     return String(result ?? '');
   };
   // A platform may queue writes, or return nothing at all. An old or empty value therefore proves nothing.
+  /** @param {string} key */
   const get = (key) => callOptional('LMSGetValue', `cmi.${key}`);
+  /** @param {string} key @param {string | number} value */
   const set = (key, value) => call('LMSSetValue', `cmi.${key}`, String(value));
 
   // One of `unavailable`, `review`, `open` and `finished`.
   let state = 'unavailable';
-  // The student, the app's latest report, the score that the platform has, and the reason why saving failed.
-  let launch, report, score, failure;
-  // Whether the assignment was ever complete, and the timer for the next look at the stored work.
-  let isComplete, checkTimer;
+  /** @type {{ studentId: string, studentName: string, suspendData: string } | undefined} */
+  let launch;
+  // The app's latest report.
+  /**
+   * @type {{
+   *   percent: number | null, suspendData: string | null, isComplete: boolean, isUnreadable: boolean,
+   *   missing: number[], omitted: number[],
+   * } | undefined}
+   */
+  let report;
+  // The score that the platform has.
+  /** @type {number | undefined} */
+  let score;
+  // The reason why saving failed.
+  /** @type {string | undefined} */
+  let failure;
+  // Whether the assignment was ever complete.
+  let isComplete = false;
+  // The timer for the next look at the stored work.
+  let checkTimer = 0;
   // Every version of the work that this page has sent.
+  /** @type {Set<string>} */
   const sent = new Set();
   // The time that a platform gets to apply its queued writes.
   const CHECK_DELAY_MS = 3000;
@@ -102,6 +125,7 @@
   };
 
   // Runs every step even if one fails, so that a platform that refuses the work still gets the score.
+  /** @param {...() => void} steps */
   const attempt = (...steps) => {
     failure = undefined;
     for (const step of steps) {
@@ -137,12 +161,15 @@
 
   const render = () => {
     const [root, appRoot] = [document, frame.contentDocument].map((page) => page?.documentElement);
+    /** @type {Record<string, Record<string, string>>} */
     const translations = JSON.parse(texts);
     if (appRoot?.lang in translations) root.lang = appRoot.lang;
     bar.style.colorScheme = appRoot?.dataset.theme ?? '';
     const [key, text] = [messageKey(), translations[root.lang]];
-    const values = { score, reason: failure, items: report?.[key]?.join(', ') };
-    const message = text[key].replace(/\{(\w+)\}/g, (_, name) => values[name]);
+    const items = key === 'missing' || key === 'omitted' ? report[key].join(', ') : undefined;
+    /** @type {Record<string, unknown>} */
+    const values = { score, reason: failure, items };
+    const message = text[key].replace(/\{(\w+)\}/g, (_, name) => String(values[name]));
     if (status.textContent !== message) status.textContent = message;
     bar.classList.toggle('warning', !['loading', 'grading', 'ready', 'saved', 'finished'].includes(key));
     for (const button of [retry, back, exit]) button.textContent = text[button.id];

@@ -8,7 +8,7 @@
 // n1 knows, `n1>>n2` sends only its last edit, and `n2?text` reads. `n2.id.1` gives the empty n2 the id of n1, and
 // `n1.clock.3600` puts a wall clock that many seconds ahead. A result lists the reads, with `-` for no value.
 
-const fs = require("fs");
+const fs = require("node:fs");
 const Y = require("yjs");
 const A = require("@automerge/automerge");
 const { LoroDoc, LoroMap } = require("loro-crdt");
@@ -132,7 +132,7 @@ function play(library, history) {
     const [offsetsS, reads] = [{}, []];
     for (const step of history.split(" ")) {
         const [, node, operator, rest] = step.match(/^(n\d)(>>|[>?.])(.+)$/);
-        const [name, ...args] = rest.split(".").map((word) => (isNaN(word) ? word : Number(word)));
+        const [name, ...args] = rest.split(".").map((word) => (Number.isNaN(Number(word)) ? word : Number(word)));
         Date.now = () => 1e12 + 1000 * (offsetsS[node] ?? 0);
         if (operator === "?") reads.push(read(replicas[node].state(), name));
         else if (name === "id") replicas[node] = library(args[0]);
@@ -152,7 +152,10 @@ function play(library, history) {
 }
 
 let seed = 1;
-const random = (count) => (seed = (seed * 48271) % 2147483647) % count;
+const random = (count) => {
+    seed = (seed * 48271) % 2147483647;
+    return seed % count;
+};
 
 // Every value is written once, because Automerge skips a write that changes nothing.
 function randomHistory(field) {

@@ -1,0 +1,83 @@
+// The globals that the page's scripts share with each other, with the app and with the build.
+
+/** The services that `src/platform/host.rs` and other bindings call. `host.js` defines those that are not optional. */
+interface FaultscopeHost {
+  spawnWorker(program: WebAssembly.Module): Worker;
+  prefetchText(path: string, url: string): () => void;
+  fetchText(path: string): Promise<string>;
+  loadInterpreter(): Promise<WebAssembly.Module>;
+  loadEditor(): Promise<unknown>;
+  loadVideoEncoder(): Promise<unknown>;
+  svgToPng(svg: string): Promise<Blob>;
+  nextTask(): Promise<void>;
+  waitForIdle(): Promise<unknown>;
+  waitForShell(): Promise<unknown>;
+  notifyStarted(): void;
+  // embed-frame.js
+  finishCommand?(error: string): void;
+  reportState?(json: string): void;
+  // single-file-bootstrap.js
+  inlineModule?(id: string): Promise<WebAssembly.Module>;
+  // video-encoder.js
+  createVideoEncoder?(canvas: HTMLCanvasElement, frameMs: number): Promise<object | null>;
+  // binary-store.js
+  keepBinary?(digest: string, name: string, buffer: ArrayBuffer): Promise<void>;
+  keptBinary?(digest: string): File | undefined;
+  findBinary?(digest: string): Promise<File | undefined>;
+  readBinary?(digest: string): Promise<ArrayBuffer | undefined>;
+}
+
+/** What an embed reports. `state` in the controller's `script_api.rs` writes it. */
+interface EmbedState {
+  run: string;
+  step: number;
+  timeUs: number;
+  paused: boolean;
+  ended: boolean;
+  clipUs: number | null;
+  speed: number | null;
+  verdicts: import('../../packages/npm/index.d.ts').Verdict[];
+  lesson: {
+    id: string;
+    step: number;
+    beat: number;
+    elapsedUs: number;
+    durationUs: number | null;
+    count: number;
+    text: string;
+    isAnimating: boolean;
+    choice: number | null;
+    isGoalReached: boolean;
+  } | null;
+}
+
+declare var faultscopeHost: FaultscopeHost;
+declare var faultscopePrefetched: Map<string, Promise<Response>> | undefined;
+declare var faultscopeLoadFailure: 'version-mismatch' | 'network' | undefined;
+declare var faultscopeEditor: (parent: HTMLElement, onInput: (text: string | undefined) => void) => object;
+declare var faultscopeScorm: { launch(assignment: string): string | undefined; report(json: string): void };
+declare var faultscope_scene_svg: (() => string) | undefined;
+
+/** The app's script in the single-file build. */
+declare const faultscope: { default(options: { module_or_path: WebAssembly.Module }): Promise<unknown> };
+
+// The chunk loaders become part of the app's script, which defines these. See `xtask/src/chunks.rs`.
+declare const CHUNKS: Record<string, [path: string, digest: string][]>;
+declare const STREAM_COUNT: number, TERMINATOR: number, ESCAPE: number, OPERAND_STREAMS: number[][];
+declare const wasm: Record<string, (...args: unknown[]) => unknown> & { __indirect_function_table: WebAssembly.Table };
+
+// The libraries that the build prepends. Their types are not downloaded.
+// biome-ignore lint/suspicious/noExplicitAny: see above
+declare const CodeMirror: any, Mediabunny: any;
+
+// What some browsers, documentation generators and learning platforms define.
+declare var __VP_SITE_DATA__: object | undefined;
+interface HTMLElement {
+  __vue_app__?: object;
+}
+interface Navigator {
+  connection?: { saveData: boolean };
+}
+interface Window {
+  API?: Record<string, (...values: string[]) => string>;
+}
