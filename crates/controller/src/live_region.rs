@@ -6,7 +6,7 @@
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::units::{format_thousands, format_time};
-use faultscope_sim::{MonitorStatus, Property, PropertyKind, StepKind};
+use faultscope_sim::StepKind;
 
 use crate::strings;
 
@@ -125,13 +125,7 @@ fn describe_events_since(session: &Session, start_step: u64, lang: Lang) -> Stri
 
 /// Describes how invariants were violated in steps `first..=last`.
 fn format_violations(session: &Session, first: u64, last: u64, lang: Lang) -> String {
-    let is_violated = |property: &&Property| {
-        !session.hides_verdicts()
-            && property.kind == PropertyKind::Always
-            && matches!(property.status, MonitorStatus::Triggered { step, .. } if (first..=last).contains(&step))
-    };
-    let violated = session.properties().iter().filter(is_violated).take(MAX_NAMED_VIOLATIONS);
-    let sentences: Vec<String> =
-        violated.filter_map(|property| session.describe_violation(property, lang)).collect();
+    let violations = session.describe_violations(first..=last, lang).into_iter().take(MAX_NAMED_VIOLATIONS);
+    let sentences: Vec<String> = violations.map(|violation| violation.description).collect();
     sentences.join(strings::CLAUSE_SEPARATOR.get(lang))
 }

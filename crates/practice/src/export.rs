@@ -5,9 +5,9 @@ mod worksheet;
 
 use std::ops::Range;
 
+use askama::Template;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
-use faultscope_scene::push_escaped;
 
 pub use self::moodle::TooManyCorrectChoices;
 use crate::text::Localize;
@@ -92,10 +92,10 @@ impl Entry {
         }
     }
 
-    /// Returns the prompt and the assumptions as HTML.
-    fn statement_html(&self, lang: Lang) -> String {
+    /// Returns the paragraphs of the prompt and the assumptions.
+    fn statement(&self, lang: Lang) -> Vec<&str> {
         let paragraphs = [&self.question.prompt, &self.question.assumptions].map(|text| text.get(lang));
-        paragraphs.iter().filter(|text| !text.is_empty()).map(|text| element("p", text)).collect()
+        paragraphs.into_iter().filter(|text| !text.is_empty()).collect()
     }
 }
 
@@ -111,19 +111,13 @@ fn distinct_mistakes(answer: &Answer) -> Vec<&(u64, Text)> {
     distinct
 }
 
-/// Escapes text for HTML or XML.
-fn escape(text: &str) -> String {
-    let mut escaped = String::new();
-    push_escaped(&mut escaped, text);
-    escaped
-}
-
-/// Returns an HTML or XML element that contains only text.
-fn element(tag: &str, text: &str) -> String {
-    format!("<{tag}>{}</{tag}>", escape(text))
+#[derive(Template)]
+#[template(path = "list.html")]
+struct List<'a> {
+    items: Vec<&'a str>,
 }
 
 /// Returns an HTML list.
 fn list(items: &[Text], lang: Lang) -> String {
-    format!("<ul>{}</ul>", String::from_iter(items.iter().map(|item| element("li", item.get(lang)))))
+    List { items: items.iter().map(|item| item.get(lang)).collect() }.to_string()
 }

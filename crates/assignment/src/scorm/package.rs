@@ -2,8 +2,8 @@
 
 use std::io::{self, Cursor, Write};
 
-use faultscope_lab::i18n::{Lang, fill};
-use faultscope_scene::push_escaped;
+use askama::Template;
+use faultscope_lab::i18n::Lang;
 use serde_json::Value;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -13,23 +13,36 @@ use crate::{Assignment, strings};
 /// The name of the single-file build, on the site and in a package.
 pub const APP_FILE: &str = "faultscope.html";
 
+#[derive(Template)]
+#[template(path = "imsmanifest.xml")]
+struct Manifest<'a> {
+    id: &'a str,
+    title: &'a str,
+}
+
+#[derive(Template)]
+#[template(path = "launch.html")]
+struct LaunchPage<'a> {
+    title: &'a str,
+    link: &'a str,
+    /// The JSON form of [`texts`].
+    texts: &'a str,
+}
+
 /// Returns the package of an assignment. `app` is the content of [`APP_FILE`].
 ///
 /// # Errors
 /// Returns the ZIP writer's error.
 pub fn package(assignment: &Assignment, app: &str) -> io::Result<Vec<u8>> {
     let title = Some(assignment.title()).filter(|title| !title.is_empty()).unwrap_or("Faultscope");
-    let [title, link, texts] = [title, &assignment.to_string(), &texts().to_string()].map(|text| {
-        let mut escaped = String::new();
-        push_escaped(&mut escaped, text);
-        escaped
-    });
-    let id = format!("{:08x}", assignment.id());
-    let values = [("app", APP_FILE), ("id", &id), ("link", &link), ("texts", &texts), ("title", &title)];
+    // These are the only characters that XML forbids and a title may have.
+    let title = &title.replace(['\u{FFFE}', '\u{FFFF}'], "\u{FFFD}");
+    let manifest = Manifest { id: &format!("{:08x}", assignment.id()), title };
+    let page = LaunchPage { title, link: &assignment.to_string(), texts: &texts().to_string() };
     let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in [
-        ("imsmanifest.xml", fill(include_str!("imsmanifest.xml"), &values).as_str()),
-        ("index.html", &fill(include_str!("launch.html"), &values)),
+        ("imsmanifest.xml", manifest.to_string().as_str()),
+        ("index.html", &page.to_string()),
         ("launch.css", include_str!("launch.css")),
         ("launch.js", include_str!("launch.js")),
         (APP_FILE, app),

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::session::Session;
+use faultscope_framework::run::session::{DescribedViolation, Session};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::units::format_time;
 use faultscope_sim::{MonitorStatus, Property};
@@ -36,14 +36,9 @@ pub(crate) fn first_within(session: &Session, steps: RangeInclusive<u64>) -> Opt
 /// lists only those of its current step; the timeline marks the earlier ones.
 pub fn lines(session: &Session, lesson: Option<&LessonProgress>, lang: Lang) -> Vec<ViolationLine> {
     let steps = lesson.map_or(0, LessonProgress::previous_cursor) + 1..=session.step();
-    let line = |property: &Property| {
-        let MonitorStatus::Triggered { step, at_us, .. } = property.status else { return None };
-        if session.hides_verdicts() || !steps.contains(&step) {
-            return None;
-        }
-        let what = session.describe_violation(property, lang)?;
-        let text = strings::MARK_VIOLATION.fill(lang, &[("time", &format_time(at_us)), ("what", &what)]);
-        Some(ViolationLine { property: property.id, step, text })
+    let line = |DescribedViolation { property, step, at_us, description }| {
+        let text = strings::MARK_VIOLATION.fill(lang, &[("time", &format_time(at_us)), ("what", &description)]);
+        ViolationLine { property, step, text }
     };
-    session.properties().iter().filter_map(line).collect()
+    session.describe_violations(steps, lang).into_iter().map(line).collect()
 }

@@ -11,6 +11,7 @@ mod node_names;
 mod node_roles;
 mod random_faults;
 mod run_until;
+mod violations;
 
 use std::sync::Arc;
 
@@ -39,6 +40,7 @@ pub use node_roles::NodeRoles;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 use serde_json::Value;
+pub use violations::DescribedViolation;
 
 use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::focus::Focus;

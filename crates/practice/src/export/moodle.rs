@@ -1,10 +1,11 @@
 //! A question bank in Moodle XML, as Moodle's `question/format/xml/format.php` reads it.
 
+use askama::Template;
 use data_encoding::BASE64;
 use faultscope_lab::i18n::Lang;
 use faultscope_scene::{SvgOptions, Theme, svg};
 
-use super::{Entry, Quiz, distinct_mistakes, element, escape, list};
+use super::{Entry, Quiz, distinct_mistakes, list};
 use crate::{Answer, Choice, Picture, PracticeLink, strings};
 
 /// The least width of a picture, in pixels.
@@ -15,86 +16,116 @@ const PICTURE_WIDTH: f64 = 560.0;
 #[error("#{0} has more than 20 correct choices, which Moodle cannot grade; choose other seeds")]
 pub struct TooManyCorrectChoices(PracticeLink);
 
+#[derive(Template)]
+#[template(path = "moodle.xml")]
+struct Bank {
+    categories: Vec<Category>,
+}
+
+/// The questions of one skill.
+struct Category {
+    path: String,
+    questions: Vec<BankQuestion>,
+}
+
+struct BankQuestion {
+    name: String,
+    html: String,
+    svg_base64: String,
+    feedback_html: String,
+    /// Whether only one choice may be selected, or `None` if the answer is a number.
+    is_single: Option<bool>,
+    answers: Vec<BankAnswer>,
+}
+
+/// A choice or a number, and the share of the mark that it earns.
+struct BankAnswer {
+    percent: &'static str,
+    text: String,
+    feedback: String,
+}
+
+#[derive(Template)]
+#[template(path = "moodle-question.html")]
+struct QuestionText<'a> {
+    statement: Vec<&'a str>,
+    alt: &'a str,
+    summary: &'a str,
+    /// The figure in words, as an HTML list.
+    description: &'a str,
+    instruction: &'a str,
+}
+
 impl Quiz {
     /// Renders the questions with their pictures and feedback, in one category per skill.
     ///
     /// # Errors
     /// Returns [`TooManyCorrectChoices`] if Moodle would reject a question.
     pub fn moodle_xml(&self, lang: Lang) -> Result<String, TooManyCorrectChoices> {
-        let mut xml = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<quiz>\n".to_owned();
+        let mut categories = Vec::new();
         for entries in self.entries.chunk_by(|left, right| left.skill.id == right.skill.id) {
             // A single slash separates categories.
-            let [lab, skill] =
+            let titles =
                 [self.lab.title, entries[0].skill.title].map(|title| title.get(lang).replace('/', "//"));
-            let path = element("text", &format!("top/Faultscope/{lab}/{skill}"));
-            xml += &format!("<question type=\"category\"><category>{path}</category></question>\n");
-            for entry in entries {
-                xml += &question(entry, lang).ok_or_else(|| TooManyCorrectChoices(entry.link.clone()))?;
-            }
+            let questions = entries
+                .iter()
+                .map(|entry| question(entry, lang).ok_or_else(|| TooManyCorrectChoices(entry.link.clone())));
+            categories.push(Category { path: titles.join("/"), questions: questions.collect::<Result<_, _>>()? });
         }
-        Ok(xml + "</quiz>\n")
+        Ok(Bank { categories }.to_string())
     }
 }
 
-fn question(entry: &Entry, lang: Lang) -> Option<String> {
-    let (kind, answers) = match &entry.question.answer {
-        Answer::One(choices) => ("multichoice", choice_answers(choices, true, lang)?),
+fn question(entry: &Entry, lang: Lang) -> Option<BankQuestion> {
+    let (is_single, answers) = match &entry.question.answer {
+        Answer::One(choices) => (Some(true), choice_answers(choices, true, lang)?),
         Answer::Many(choices) => {
             // Moodle treats an empty selection as unanswered. The choice is always there, so that it is no hint.
             let none = Choice::new(strings::NO_CHOICE, choices.iter().all(|choice| !choice.is_correct), "");
-            ("multichoice", choice_answers(&[&choices[..], &[none]].concat(), false, lang)?)
+            (Some(false), choice_answers(&[&choices[..], &[none]].concat(), false, lang)?)
         }
         answer @ Answer::Number { value, .. } => {
             let mistakes = distinct_mistakes(answer).into_iter();
-            let wrong = mistakes.map(|(number, reason)| number_answer(*number, 0, reason.get(lang)));
-            ("numerical", number_answer(*value, 100, "") + &String::from_iter(wrong))
+            let wrong = mistakes.map(|(number, reason)| number_answer(*number, "0", reason.get(lang)));
+            (None, [number_answer(*value, "100", "")].into_iter().chain(wrong).collect())
         }
     };
-    Some(format!(
-        "<question type=\"{kind}\">\n<name>{}</name>\n{}\n{}\n<defaultgrade>1</defaultgrade>\n{answers}</question>\n",
-        element("text", entry.name().get(lang)),
-        question_text(entry, lang),
-        html_field("generalfeedback", &list(&entry.explanations(), lang)),
-    ))
-}
-
-/// Moodle serves SVG files as attachments, which browsers still display in an `<img>`. Its editors limit the length
-/// of `alt`, so the description follows the picture.
-fn question_text(entry: &Entry, lang: Lang) -> String {
     let scene = Picture::new(&entry.question.figure, lang, PICTURE_WIDTH, false).scene;
     let options = SvgOptions { language: lang.tag(), ..SvgOptions::default() };
-    let html = format!(
-        "{}<p><img src=\"@@PLUGINFILE@@/figure.svg\" alt=\"{}\" class=\"img-fluid\"></p><details>{}{}</details>{}",
-        entry.statement_html(lang),
-        escape(strings::FIGURE_ALT.get(lang)),
-        element("summary", strings::FIGURE_AS_TEXT.get(lang)),
-        list(&entry.question.figure.describe(), lang),
-        element("p", entry.question.answer.instruction().get(lang)),
-    );
-    format!(
-        "<questiontext format=\"html\">{}<file name=\"figure.svg\" path=\"/\" encoding=\"base64\">{}</file></questiontext>",
-        element("text", &html),
-        BASE64.encode(svg(&scene, Theme::Light, &options).as_bytes()),
-    )
+    Some(BankQuestion {
+        name: entry.name().get(lang).to_owned(),
+        html: question_html(entry, lang),
+        svg_base64: BASE64.encode(svg(&scene, Theme::Light, &options).as_bytes()),
+        feedback_html: list(&entry.explanations(), lang),
+        is_single,
+        answers,
+    })
 }
 
-fn choice_answers(choices: &[Choice], is_single: bool, lang: Lang) -> Option<String> {
+fn question_html(entry: &Entry, lang: Lang) -> String {
+    let instruction = entry.question.answer.instruction();
+    let text = QuestionText {
+        statement: entry.statement(lang),
+        alt: strings::FIGURE_ALT.get(lang),
+        summary: strings::FIGURE_AS_TEXT.get(lang),
+        description: &list(&entry.question.figure.describe(), lang),
+        instruction: instruction.get(lang),
+    };
+    text.to_string()
+}
+
+fn choice_answers(choices: &[Choice], is_single: bool, lang: Lang) -> Option<Vec<BankAnswer>> {
     let mut shares = shares_percent(choices.iter().filter(|choice| choice.is_correct).count())?;
-    let mut xml = format!(
-        "<single>{is_single}</single><shuffleanswers>false</shuffleanswers><answernumbering>none</answernumbering>\
-         <showstandardinstruction>0</showstandardinstruction>\n"
-    );
     // Moodle adds up several choices and raises a negative sum to zero, so one wrong choice forfeits the mark.
     let wrong_percent = if is_single { "0" } else { "-100" };
-    for choice in choices {
-        xml += &format!(
-            "<answer fraction=\"{}\" format=\"html\">{}{}</answer>\n",
-            if choice.is_correct { shares.pop()? } else { wrong_percent },
-            element("text", &element("p", choice.label.get(lang))),
-            html_field("feedback", &escape(choice.explanation.get(lang))),
-        );
-    }
-    Some(xml)
+    let answer = |choice: &Choice| {
+        Some(BankAnswer {
+            percent: if choice.is_correct { shares.pop()? } else { wrong_percent },
+            text: choice.label.get(lang).to_owned(),
+            feedback: choice.explanation.get(lang).to_owned(),
+        })
+    };
+    choices.iter().map(answer).collect()
 }
 
 /// Divides 100% among `count` choices. Moodle imports only the grades of `question_bank::fraction_options`, which has
@@ -109,15 +140,8 @@ fn shares_percent(count: usize) -> Option<Vec<&'static str>> {
     }
 }
 
-fn number_answer(number: u64, percent: u8, feedback: &str) -> String {
-    let feedback = html_field("feedback", &escape(feedback));
-    format!(
-        "<answer fraction=\"{percent}\"><text>{number}</text><tolerance>0</tolerance>{feedback}</answer>\n"
-    )
-}
-
-fn html_field(tag: &str, html: &str) -> String {
-    format!("<{tag} format=\"html\">{}</{tag}>", element("text", html))
+fn number_answer(number: u64, percent: &'static str, feedback: &str) -> BankAnswer {
+    BankAnswer { percent, text: number.to_string(), feedback: feedback.to_owned() }
 }
 
 #[cfg(test)]

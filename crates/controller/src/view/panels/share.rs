@@ -1,5 +1,6 @@
 //! Snippets that embed a run in another page.
 
+use askama::Template;
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::units::format_scaled;
@@ -35,27 +36,29 @@ pub fn block_text(run: &str, options: &Attributes) -> String {
 /// Returns an iframe snippet that embeds the run.
 pub fn iframe_snippet(base_url: &str, run: &str, options: &Attributes, title: &str) -> String {
     let query = options.iter().fold(String::new(), |query, (name, value)| format!("{query}&{name}={value}"));
-    format!(
-        "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"640\" loading=\"lazy\"></iframe>",
-        escape_attribute(&format!("{base_url}?embed{query}{}", url::fragment(run))),
-        escape_attribute(&format!("Faultscope: {title}")),
-    )
+    Iframe { url: &format!("{base_url}?embed{query}{}", url::fragment(run)), title }.to_string()
 }
 
 /// Returns a snippet with the `<fault-scope>` element and the script that defines it.
 pub fn element_snippet(base_url: &str, run: &str, options: &Attributes) -> String {
     let folder = base_url.rfind('/').map_or("", |end| &base_url[..=end]);
-    let attributes =
-        options.iter().fold(String::new(), |text, (name, value)| format!("{text} {name}=\"{value}\""));
-    format!(
-        "<script src=\"{}\" async></script><fault-scope run=\"{}\"{attributes}></fault-scope>",
-        escape_attribute(&format!("{folder}fault-scope.js")),
-        escape_attribute(run),
-    )
+    Element { folder, run, options }.to_string()
 }
 
-fn escape_attribute(text: &str) -> String {
-    text.replace('&', "&amp;").replace('"', "&quot;")
+#[derive(Template)]
+#[template(path = "iframe.html")]
+struct Iframe<'a> {
+    url: &'a str,
+    title: &'a str,
+}
+
+#[derive(Template)]
+#[template(path = "element.html")]
+struct Element<'a> {
+    /// The URL of the site's folder.
+    folder: &'a str,
+    run: &'a str,
+    options: &'a Attributes,
 }
 
 #[cfg(test)]
@@ -66,8 +69,8 @@ mod tests {
     fn iframe_snippet_escapes_attributes() {
         let html =
             iframe_snippet("https://a.b/c", "x:y;r1&\"", &vec![("end", "1s".to_owned())], "2 \"phases\"");
-        assert!(html.contains("src=\"https://a.b/c?embed&amp;end=1s#x:y;r1&amp;%22\""), "{html}");
-        assert!(html.contains("title=\"Faultscope: 2 &quot;phases&quot;\""), "{html}");
+        assert!(html.contains("src=\"https://a.b/c?embed&#38;end=1s#x:y;r1&#38;%22\""), "{html}");
+        assert!(html.contains("title=\"Faultscope: 2 &#34;phases&#34;\""), "{html}");
     }
 
     #[test]

@@ -1,20 +1,24 @@
 //! Writes lessons as HTML that needs no script. Handouts and the chapters of the book are both made of it.
 //!
 //! Each step is a `.step` with the id `LESSON-NUMBER`. It has one or more `.passage`s, each a paragraph and its figure,
-//! followed by its question or solution. A [`Medium`] draws the figures.
+//! followed by its question or solution. A [`Medium`] draws the figures. This module plays the lesson and collects its
+//! texts, and the templates in `templates/article` lay them out.
+
+mod markup;
 
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::diagram::parts;
-use faultscope_lab::i18n::{Lang, LocalizedText, format_list};
+use faultscope_lab::i18n::{Lang, format_list};
 use faultscope_lab::units::format_duration;
 use faultscope_lab::{GlossaryEntry, Lab};
 use faultscope_scene::{HitTarget, Scene, formulas, push_escaped};
-use faultscope_sim::{MonitorStatus, Property, ScheduledAction};
+use faultscope_sim::ScheduledAction;
 
+use self::markup::{Passage, Phrase, QuestionOption, Solution, Step};
 use crate::render::annotated_text::{TextSegment, name_colors, split_segments};
 use crate::render::diagram;
 use crate::render::sentence::color_names;
-use crate::run::lesson::sentence::{Sentence, Span, SpanKind};
+use crate::run::lesson::sentence::{Sentence, SpanKind};
 use crate::run::lesson::{ButtonGroup, Exercise, Lesson, LessonError, PlayedBeat, Player, Question};
 use crate::run::session::Session;
 use crate::strings;
@@ -67,17 +71,14 @@ impl Figure<'_> {
     /// Describes the violations that the step is about, unless its question masks them. Any other describes a moment
     /// that no picture shows.
     fn violations(&self) -> Vec<String> {
-        let (since, step) = (self.player.previous_cursor(), self.player.step());
-        let is_masked = self.options.masked_parts.iter().any(|part| part == parts::VERDICTS);
-        let is_shown = |property: &&Property| {
-            matches!(property.status, MonitorStatus::Triggered { step, .. } if step > since)
-                && step.is_some_and(|step| step.expects_violation(property.id))
-        };
-        let properties =
-            self.session.properties().iter().filter(|_| !is_masked && !self.options.is_dashboard);
-        properties
-            .filter(is_shown)
-            .filter_map(|it| self.session.describe_violation(it, self.options.lang))
+        if self.options.is_dashboard || self.options.masked_parts.iter().any(|part| part == parts::VERDICTS) {
+            return Vec::new();
+        }
+        let steps = self.player.previous_cursor() + 1..=self.session.step();
+        let violations = self.session.describe_violations(steps, self.options.lang).into_iter();
+        violations
+            .filter(|it| self.player.step().is_some_and(|step| step.expects_violation(it.property)))
+            .map(|it| it.description)
             .collect()
     }
 }
@@ -121,47 +122,29 @@ impl<M: Medium> Article<M> {
     /// Returns [`LessonError`] if a step or a solution fails.
     pub fn write(&mut self, lesson: &Lesson) -> Result<LessonHtml, LessonError> {
         let (mut session, mut player) = Player::new(self.lab, lesson)?;
-        let mut html = LessonHtml::default();
+        let (lang, mut steps) = (self.lang, Vec::new());
         for number in 1..=lesson.steps.len() {
             player.next(&mut session)?;
             let anchor = format!("{}-{number}", lesson.id);
-            let (mut body, mut answer) = (self.passages(&player, &mut session, &anchor), String::new());
-            if let Some(question) = player.question() {
-                body += &self.question(&player, question);
-                answer += &self.answer(&player, question);
-            }
+            let passages = self.passages(&player, &mut session, &anchor);
+            let question = player.question().map(|question| fill_question(&player, question, lang));
+            let (mut offers, mut solution) = (Vec::new(), None);
             if let Some(exercise) = Exercise::new(&player, &session) {
-                body += &self.offers(&exercise, &session);
-                let solution = self.solution(&exercise, &player.solved_session(&session)?, &anchor);
-                if M::IS_WEB_PAGE {
-                    let summary = element("summary", strings::ARTICLE_SOLUTION.get(self.lang));
-                    body += &format!("<details class=\"solution\">{summary}{solution}</details>\n");
-                }
-                answer += &solution;
+                offers = describe_offers(&exercise, &session, lang);
+                solution = Some(self.solution(&exercise, &player.solved_session(&session)?, &anchor));
             }
-            let class = if player.goal().is_some() { "step exercise" } else { "step" };
-            let start = format!("<div class=\"{class}\" data-step=\"{number}\"");
-            if !body.is_empty() {
-                html.steps += &format!("{start} id=\"{}\">\n{body}</div>\n", escape(&anchor));
-            }
-            if !answer.is_empty() {
-                html.answers += &format!("{start}>\n{answer}</div>\n");
-            }
+            let is_exercise = player.goal().is_some();
+            steps.push(Step { number, anchor, is_exercise, passages, question, offers, solution });
         }
-        if !lesson.recap.is_empty() {
-            let lines = lesson.recap.iter().map(|line| element("li", &player.interpolate(line, self.lang)));
-            let (label, lines) = (self.label(strings::ARTICLE_RECAP), lines.collect::<String>());
-            html.steps += &format!("<div class=\"recap\">{label}<ul>\n{lines}</ul></div>\n");
-        }
-        Ok(html)
+        let recap = lesson.recap.iter().map(|line| player.interpolate(line, lang)).collect();
+        Ok(LessonHtml {
+            steps: markup::Steps { lang, is_web_page: M::IS_WEB_PAGE, steps: &steps, recap }.to_string(),
+            answers: markup::Answers { lang, steps: &steps }.to_string(),
+        })
     }
 
-    fn label(&self, text: LocalizedText) -> String {
-        format!("<p class=\"label\">{}</p>\n", escape(text.get(self.lang)))
-    }
-
-    /// Writes the paragraphs of the step at whose end `session` is, and leaves it there.
-    fn passages(&mut self, player: &Player, session: &mut Session, anchor: &str) -> String {
+    /// Returns the paragraphs of the step at whose end `session` is, and leaves it there.
+    fn passages(&mut self, player: &Player, session: &mut Session, anchor: &str) -> Vec<Passage> {
         let options = RenderOptions {
             lang: self.lang,
             is_paused: true,
@@ -175,7 +158,7 @@ impl<M: Medium> Article<M> {
             player.beats().iter().enumerate().filter(|(_, beat)| !beat.is_interactive).collect();
         let paragraphs = beats.chunks(if M::IS_WEB_PAGE { usize::MAX } else { 1 });
         let (count, end, end_focus) = (paragraphs.len(), session.cursor_position(), session.focus().clone());
-        let mut html = player.goal().map_or_else(String::new, |_| self.label(strings::ARTICLE_EXERCISE));
+        let mut passages = Vec::new();
         for (paragraph, number) in paragraphs.zip(1..) {
             let Some((_, last)) = paragraph.last() else { continue };
             last.show(session, if number == count { end } else { last.end });
@@ -185,119 +168,99 @@ impl<M: Medium> Article<M> {
             let (mut sentences, mut scene) = (Vec::new(), None);
             for (index, beat) in paragraph {
                 let sentence = color_names(beat.marked_text(self.lang), &mut scene, session, options.clone());
-                sentences.push(format!("<span data-beat=\"{index}\">{}</span>", self.sentence(&sentence)));
+                sentences.push((*index, self.sentence(&sentence)));
             }
             let (description, options) = (last.text(self.lang), options.clone());
             let figure = Figure { player, session, anchor, is_solution: false, description, options };
-            let text = sentences.join(if self.lang == Lang::Zh { "" } else { " " });
-            html += &format!("<div class=\"passage\">\n<p>{text}</p>\n{}</div>\n", self.figure(&figure));
+            passages.push(Passage { beats: sentences, figure: self.figure(&figure) });
         }
-        html
+        passages
     }
 
-    fn figure(&mut self, figure: &Figure<'_>) -> String {
-        let line = |text: &String| format!("<p class=\"violation\">{}</p>\n", escape(text));
-        let violations: String = figure.violations().iter().map(line).collect();
-        format!("<figure>\n{}\n{violations}</figure>\n", self.medium.draw(figure))
+    fn figure(&mut self, figure: &Figure<'_>) -> markup::Figure {
+        markup::Figure { pictures: self.medium.draw(figure), violations: figure.violations() }
     }
 
-    fn sentence(&mut self, sentence: &Sentence) -> String {
-        let write = |span: &Span| match span.kind {
-            SpanKind::Plain => self.link_terms(&span.text),
-            SpanKind::Emphasis => format!("<em>{}</em>", self.link_terms(&span.text)),
-            SpanKind::Name(style) => {
-                let style = name_colors(&style).map(|(name, color)| format!("{name}: {color}; ")).concat();
-                let index = self.name_styles.iter().position(|known| *known == style).unwrap_or_else(|| {
-                    self.name_styles.push(style);
-                    self.name_styles.len() - 1
-                });
-                format!("<span class=\"name name-{index}\">{}</span>", escape(&span.text))
+    fn sentence(&mut self, sentence: &Sentence) -> markup::Sentence {
+        let mut phrases = Vec::new();
+        for span in &sentence.spans {
+            match span.kind {
+                SpanKind::Plain => phrases.extend(self.link_terms(&span.text)),
+                SpanKind::Emphasis => {
+                    let emphasized = markup::Sentence { phrases: self.link_terms(&span.text) };
+                    phrases.push(Phrase::Emphasis(emphasized.to_string()));
+                }
+                SpanKind::Name(style) => {
+                    let style = name_colors(&style).map(|(name, color)| format!("{name}: {color}; ")).concat();
+                    phrases.push(Phrase::Name { style_index: self.style_index(style), text: span.text.clone() });
+                }
             }
-        };
-        sentence.spans.iter().map(write).collect()
+        }
+        markup::Sentence { phrases }
     }
 
-    /// Writes text in which each glossary term's first occurrence in the article is a link.
-    fn link_terms(&mut self, text: &str) -> String {
-        let segments = split_segments(text, self.lab.terms, &mut self.linked_terms, &[], |_| false);
-        let write = |segment| match segment {
-            TextSegment::Plain(text) | TextSegment::Node(_, text) => unbroken(text),
-            TextSegment::Term(index, word) => {
-                let (term, word) = (&self.lab.terms[index], escape(word));
-                let Some(url) = self.medium.term_url(term) else { return word };
-                let (url, definition) = (escape(&url), escape(term.sentence.get(self.lang)));
-                format!("<a class=\"term\" href=\"{url}\" title=\"{definition}\">{word}</a>")
+    /// Returns the index of a name's style, which it adds if it is new.
+    fn style_index(&mut self, style: String) -> usize {
+        self.name_styles.iter().position(|known| *known == style).unwrap_or_else(|| {
+            self.name_styles.push(style);
+            self.name_styles.len() - 1
+        })
+    }
+
+    /// Splits text so that each glossary term's first occurrence in the article is a link.
+    fn link_terms(&mut self, text: &str) -> Vec<Phrase> {
+        let mut phrases = Vec::new();
+        for segment in split_segments(text, self.lab.terms, &mut self.linked_terms, &[], |_| false) {
+            match segment {
+                TextSegment::Plain(text) | TextSegment::Node(_, text) => split_formulas(text, &mut phrases),
+                TextSegment::Term(index, word) => {
+                    let (term, text) = (&self.lab.terms[index], word.to_owned());
+                    phrases.push(match self.medium.term_url(term) {
+                        Some(url) => Phrase::Term { url, definition: term.sentence.get(self.lang), text },
+                        None => Phrase::Text(text),
+                    });
+                }
             }
-        };
-        segments.into_iter().map(write).collect()
-    }
-
-    fn question(&self, player: &Player, question: &Question) -> String {
-        let mut options = String::new();
-        for option in &question.options {
-            let text = player.interpolate(&option.text, self.lang);
-            if !M::IS_WEB_PAGE {
-                options += &element("li", &text);
-                continue;
-            }
-            let (class, verdict) = match option.is_correct {
-                true => ("correct", strings::ARTICLE_CORRECT),
-                false => ("wrong", strings::ARTICLE_WRONG),
-            };
-            let (summary, verdict) = (element("summary", &text), element("b", verdict.get(self.lang)));
-            let explanation = escape(&player.interpolate(&option.explanation, self.lang));
-            options += &format!(
-                "<li><details class=\"{class}\">{summary}<p>{verdict}{explanation}</p></details></li>\n"
-            );
         }
-        let prompt = element("p", &player.interpolate(&question.text, self.lang));
-        format!("<div class=\"question\">\n{prompt}<ol>\n{options}</ol></div>\n")
+        phrases
     }
 
-    /// Writes a question again, with the reason for or against each option.
-    fn answer(&self, player: &Player, question: &Question) -> String {
-        let mut options = String::new();
-        for option in &question.options {
-            let text = player.interpolate(&option.text, self.lang);
-            let text = match option.is_correct {
-                true => element("b", &strings::ARTICLE_CORRECT_OPTION.fill(self.lang, &[("option", &text)])),
-                false => escape(&text),
-            };
-            let explanation = element("small", &player.interpolate(&option.explanation, self.lang));
-            options += &format!("<li>{text}{explanation}</li>\n");
-        }
-        let prompt = element("p", &player.interpolate(&question.text, self.lang));
-        format!("<div class=\"answer\">\n{prompt}<ol>\n{options}</ol></div>\n")
-    }
-
-    /// Lists an exercise's buttons, if they are a choice.
-    fn offers(&self, exercise: &Exercise, session: &Session) -> String {
-        if exercise.buttons().count() < 2 {
-            return String::new();
-        }
-        let item = |group: &ButtonGroup| {
-            let (first, others) = group.buttons.split_first()?;
-            let mut text = exercise.title(group, first, session, self.lang);
-            text.extend(others.iter().map(|button| format!(" / {}", button.name(session, self.lang))));
-            Some(element("li", &text))
-        };
-        let items: String = exercise.groups().iter().filter_map(item).collect();
-        format!("<div class=\"offers\">{}<ul>\n{items}</ul></div>\n", self.label(strings::ARTICLE_OFFERS))
-    }
-
-    /// Writes the moves that lead to `session`, why they reach the goal, and the frame in which they do.
-    fn solution(&mut self, exercise: &Exercise, session: &Session, anchor: &str) -> String {
+    /// Describes how an exercise is solved in `session`.
+    fn solution(&mut self, exercise: &Exercise, session: &Session, anchor: &str) -> Solution {
         let (player, lang) = (&exercise.player, self.lang);
         let moves = describe_moves(exercise, session, lang);
-        let (description, items) = (format_list(&moves, lang), moves.iter().map(|it| element("li", it)));
-        let mut text = format!("<ol class=\"moves\">\n{}</ol>\n", items.collect::<String>());
-        let explanation = exercise.goal.explanation.iter().map(|it| player.fill(it, lang, session, &[]));
-        text.extend(explanation.map(|it| element("p", &it)));
+        let description = format_list(&moves, lang);
+        let explanation =
+            exercise.goal.explanation.iter().map(|it| player.fill(it, lang, session, &[])).collect();
         let options = RenderOptions { lang, is_paused: true, ..RenderOptions::default() };
         let figure =
             self.figure(&Figure { player, session, anchor, is_solution: true, description, options });
-        format!("<div class=\"passage\">\n<div>{text}</div>\n{figure}</div>\n")
+        Solution { moves, explanation, figure }
     }
+}
+
+/// Fills in the placeholders of a question.
+fn fill_question(player: &Player, question: &Question, lang: Lang) -> markup::Question {
+    let options = question.options.iter().map(|option| QuestionOption {
+        text: player.interpolate(&option.text, lang),
+        explanation: player.interpolate(&option.explanation, lang),
+        is_correct: option.is_correct,
+    });
+    markup::Question { prompt: player.interpolate(&question.text, lang), options: options.collect() }
+}
+
+/// Lists an exercise's buttons, if they are a choice.
+fn describe_offers(exercise: &Exercise, session: &Session, lang: Lang) -> Vec<String> {
+    if exercise.buttons().count() < 2 {
+        return Vec::new();
+    }
+    let describe = |group: &ButtonGroup| {
+        let (first, others) = group.buttons.split_first()?;
+        let mut text = exercise.title(group, first, session, lang);
+        text.extend(others.iter().map(|button| format!(" / {}", button.name(session, lang))));
+        Some(text)
+    };
+    exercise.groups().iter().filter_map(describe).collect()
 }
 
 /// Returns the moves that lead to `solved`, with the time that passes before each.
@@ -325,18 +288,13 @@ pub fn escape(text: &str) -> String {
     html
 }
 
-/// Returns an element that contains `text`, and a line break.
-pub(super) fn element(tag: &str, text: &str) -> String {
-    format!("<{tag}>{}</{tag}>\n", escape(text))
-}
-
-/// Writes text in which no line ends inside a vector or a formula.
-fn unbroken(text: &str) -> String {
-    let (mut html, mut end) = (String::new(), 0);
+/// Appends text to `phrases`, with each vector or formula as a phrase of its own.
+fn split_formulas(text: &str, phrases: &mut Vec<Phrase>) {
+    let mut end = 0;
     for formula in formulas(text) {
-        html += &escape(&text[end..formula.start]);
+        phrases.push(Phrase::Text(text[end..formula.start].to_owned()));
         end = formula.end;
-        html += &format!("<span class=\"formula\">{}</span>", escape(&text[formula]));
+        phrases.push(Phrase::Formula(text[formula].to_owned()));
     }
-    html + &escape(&text[end..])
+    phrases.push(Phrase::Text(text[end..].to_owned()));
 }

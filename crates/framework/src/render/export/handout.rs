@@ -1,10 +1,11 @@
 //! Exports a lesson as one printable HTML file, with each beat's frame beside its sentence.
 
+use askama::Template;
 use faultscope_lab::Lab;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_scene::{SvgOptions, Theme, svg, theme};
 
-use super::article::{Article, Figure, Medium, element, escape};
+use super::article::{Article, Figure, Medium};
 use super::svg_options;
 use crate::run::lesson::{Lesson, LessonError, Player};
 use crate::strings;
@@ -35,22 +36,33 @@ pub fn lesson_handout(
     let title = Player::new(lab, lesson)?.1.narration(lang);
     let mut article = Article::new(lab, lang, Handout { options, frame_count: 0 });
     let html = article.write(lesson)?;
-    let mut body = element("h1", &title) + &html.steps;
-    if answers == Answers::Included && !html.answers.is_empty() {
-        let heading = element("h2", strings::ARTICLE_ANSWERS.get(lang));
-        body += &format!("<section class=\"answers\">\n{heading}{}</section>\n", html.answers);
-    }
     let style = article.style() + STYLE;
-    Ok(format!(
-        "<!doctype html>\n<html lang=\"{}\">\n<head>\n<meta charset=\"utf-8\">\n\
-         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n{}\
-         <style>\n:root {{ {} }}\n{style}</style>\n</head>\n<body>\n<header class=\"label\">{}</header>\n\
-         {body}</body>\n</html>\n",
-        lang.tag(),
-        element("title", &title),
-        theme::define_variables(&style, Theme::Light),
-        escape(lab.title.get(lang)),
-    ))
+    let page = Page {
+        language: lang.tag(),
+        title: &title,
+        lab_title: lab.title.get(lang),
+        variables: &theme::define_variables(&style, Theme::Light),
+        style: &style,
+        steps: &html.steps,
+        answers_heading: strings::ARTICLE_ANSWERS.get(lang),
+        answers: if answers == Answers::Included { &html.answers } else { "" },
+    };
+    Ok(page.to_string())
+}
+
+/// The file around a lesson's HTML.
+#[derive(Template)]
+#[template(path = "handout.html")]
+struct Page<'a> {
+    language: &'a str,
+    title: &'a str,
+    lab_title: &'a str,
+    /// The declarations of the CSS variables that `style` uses.
+    variables: &'a str,
+    style: &'a str,
+    steps: &'a str,
+    answers_heading: &'a str,
+    answers: &'a str,
 }
 
 /// Draws the frames within the file.
@@ -109,7 +121,7 @@ recap The recap.
     fn handout_has_a_frame_for_each_step() {
         let html = handout(Answers::Omitted);
         assert_eq!(html.matches("<svg").count(), 2);
-        for text in ["<h1>&lt;Ball&gt;</h1>", "It is 20\u{a0}ms &amp; counting.", "Bob", "The recap."] {
+        for text in ["<h1>&#60;Ball&#62;</h1>", "It is 20\u{a0}ms &#38; counting.", "Bob", "The recap."] {
             assert!(html.contains(text), "{text}");
         }
     }

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<manifest identifier="faultscope-{id}" version="1"
+<manifest identifier="faultscope-{{ id }}" version="1"
     xmlns="http://www.imsproject.org/xsd/imscp_rootv1p1p2" xmlns:adlcp="http://www.adlnet.org/xsd/adlcp_rootv1p2">
   <metadata>
     <schema>ADL SCORM</schema>
@@ -7,9 +7,9 @@
   </metadata>
   <organizations default="organization">
     <organization identifier="organization">
-      <title>{title}</title>
-      <item identifier="assignment-{id}" identifierref="app" isvisible="true">
-        <title>{title}</title>
+      <title>{{ title }}</title>
+      <item identifier="assignment-{{ id }}" identifierref="app" isvisible="true">
+        <title>{{ title }}</title>
       </item>
     </organization>
   </organizations>
@@ -18,7 +18,8 @@
       <file href="index.html"/>
       <file href="launch.css"/>
       <file href="launch.js"/>
-      <file href="{app}"/>
+      <file href="{{ APP_FILE }}"/>
     </resource>
   </resources>
 </manifest>
+
