@@ -1,5 +1,7 @@
 //! Writes a gradebook as CSV (RFC 4180).
 
+use csv::{Terminator, WriterBuilder};
+use faultscope_framework::analysis::csv::format_csv;
 use faultscope_lab::i18n::Lang;
 
 use crate::{Gradebook, Points, Row, strings};
@@ -16,12 +18,12 @@ impl Gradebook {
         let refused =
             self.refused.iter().map(|it| [&blanks[..], &[it.file.clone(), it.error.message(lang)]].concat());
         let rows = self.rows.iter().map(|row| self.fields(row, lang));
-        let mut csv = "\u{feff}".to_owned();
-        for fields in [heading].into_iter().chain(rows).chain(refused) {
-            csv += &Vec::from_iter(fields.iter().map(|field| quote(field))).join(",");
-            csv += "\r\n";
-        }
-        csv
+        let records = [heading].into_iter().chain(rows).chain(refused);
+        let records = records.map(|fields| fields.iter().map(|field| guard_formulas(field)).collect());
+        let mut format = WriterBuilder::new();
+        // A field that contains the comment character is quoted. A semicolon separates cells in many locales.
+        format.terminator(Terminator::CRLF).comment(Some(b';'));
+        "\u{feff}".to_owned() + &format_csv(&format, records.collect())
     }
 
     fn fields(&self, row: &Row, lang: Lang) -> Vec<String> {
@@ -38,12 +40,11 @@ impl Gradebook {
     }
 }
 
-/// Quotes a field, and puts an apostrophe before anything that could start a formula (OWASP, "CSV Injection"). That
-/// includes the text after a semicolon, which separates cells in many locales.
-fn quote(field: &str) -> String {
+/// Puts an apostrophe before anything that could start a formula (OWASP, "CSV Injection"). That includes the text after
+/// a semicolon.
+fn guard_formulas(field: &str) -> String {
     let is_formula =
         |text: &str| text.trim_start_matches([' ', '"']).starts_with(|ch| "=+-@＝＋－＠".contains(ch));
     let parts = field.split(';').map(|part| format!("{}{part}", if is_formula(part) { "'" } else { "" }));
-    let field = Vec::from_iter(parts).join(";");
-    if field.contains([',', ';', '"']) { format!("\"{}\"", field.replace('"', "\"\"")) } else { field }
+    Vec::from_iter(parts).join(";")
 }

@@ -37,7 +37,8 @@ pub(crate) fn first_within(session: &Session, steps: RangeInclusive<u64>) -> Opt
 pub fn lines(session: &Session, lesson: Option<&LessonProgress>, lang: Lang) -> Vec<ViolationLine> {
     let steps = lesson.map_or(0, LessonProgress::previous_cursor) + 1..=session.step();
     let line = |DescribedViolation { property, step, at_us, description }| {
-        let text = strings::MARK_VIOLATION.fill(lang, &[("time", &format_time(at_us)), ("what", &description)]);
+        let text =
+            strings::MARK_VIOLATION.fill(lang, &[("time", &format_time(at_us)), ("what", &description)]);
         ViolationLine { property, step, text }
     };
     session.describe_violations(steps, lang).into_iter().map(line).collect()

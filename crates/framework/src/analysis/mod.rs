@@ -3,6 +3,7 @@
 pub mod assumptions;
 pub mod check;
 pub mod counterexample_lessons;
+pub mod csv;
 
 pub mod ablation;
 pub mod exercise_trials;

@@ -70,7 +70,8 @@ impl Quiz {
             let questions = entries
                 .iter()
                 .map(|entry| question(entry, lang).ok_or_else(|| TooManyCorrectChoices(entry.link.clone())));
-            categories.push(Category { path: titles.join("/"), questions: questions.collect::<Result<_, _>>()? });
+            categories
+                .push(Category { path: titles.join("/"), questions: questions.collect::<Result<_, _>>()? });
         }
         Ok(Bank { categories }.to_string())
     }

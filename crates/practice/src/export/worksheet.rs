@@ -64,7 +64,11 @@ impl Quiz {
             title: entry.skill.title.get(lang),
             statement: entry.statement(lang),
             svg: picture(&entry.question, lang, is_solved, &format!("q{number}-")),
-            ending: if is_solved { solution(entry, lang) } else { answer_space(&entry.question.answer, lang) },
+            ending: if is_solved {
+                solution(entry, lang)
+            } else {
+                answer_space(&entry.question.answer, lang)
+            },
         });
         let title = text!(title, lab = self.lab.title, code = self.code());
         Document { lang, title: title.get(lang), is_solved, sections: sections.collect() }.to_string()

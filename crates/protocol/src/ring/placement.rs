@@ -12,6 +12,7 @@
 
 use std::collections::BTreeMap;
 
+use crc::{CRC_16_XMODEM, Crc, NoTable};
 use faultscope_core::collections::{sort, sort_by};
 use md5::Md5;
 use serde::Serialize;
@@ -740,10 +741,7 @@ fn hash_tag(key: &str) -> &str {
 
 /// Computes CRC-16/XMODEM.
 fn crc16(text: &str) -> u16 {
-    text.bytes().fold(0, |crc: u16, byte| {
-        let shift = |crc: u16, _| if crc & 0x8000 == 0 { crc << 1 } else { crc << 1 ^ 0x1021 };
-        (0..8).fold(crc ^ u16::from(byte) << 8, shift)
-    })
+    Crc::<u16, NoTable>::new(&CRC_16_XMODEM).checksum(text.as_bytes())
 }
 
 /// Returns the digest as a 160-bit big-endian number, modulo 128000.

@@ -1,5 +1,6 @@
 //! Experiment reports and their text, JSON and CSV formats.
 
+use csv::WriterBuilder;
 use faultscope_lab::experiment::{
     Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -8,6 +9,7 @@ use serde_json::{Map, Value, json};
 
 use super::ExperimentRun;
 use super::estimate::{Estimate, SortedSamples, estimate};
+use crate::analysis::csv::format_csv;
 use crate::strings;
 
 /// The position of a reference value relative to a confidence interval.
@@ -128,10 +130,23 @@ impl Report {
 
     /// Formats the report as CSV, with one row per statistic.
     pub fn csv(&self) -> String {
-        let mut out = "line,unit,trials,unended,statistic,measured,low,high,said,by,at_least\n".to_owned();
+        let heading = [
+            "line",
+            "unit",
+            "trials",
+            "unended",
+            "statistic",
+            "measured",
+            "low",
+            "high",
+            "said",
+            "by",
+            "at_least",
+        ];
+        let mut records = vec![heading.map(str::to_owned).to_vec()];
         for series in &self.series {
             for (reported, estimate) in &series.estimates {
-                let numbers =
+                let [measured, low, high] =
                     estimate.map_or([const { String::new() }; 3], |Estimate { value, low, high, .. }| {
                         [value, low, high]
                             .map(|number| if number.is_finite() { number.to_string() } else { String::new() })
@@ -139,20 +154,22 @@ impl Report {
                 let reference =
                     reported.reference.map_or_else(String::new, |reference| reference.value.to_string());
                 let source = reported.reference.map_or("", |reference| reference.source.get(Lang::En));
-                out += &format!(
-                    "{},{},{},{},{},{},{reference},{},{}\n",
-                    escape_csv(&series.name),
-                    unit_key(series.measure),
-                    series.trials,
-                    series.censored,
+                records.push(vec![
+                    series.name.clone(),
+                    unit_key(series.measure).to_owned(),
+                    series.trials.to_string(),
+                    series.censored.to_string(),
                     reported.statistic.key(),
-                    numbers.join(","),
-                    escape_csv(source),
-                    estimate.is_some_and(|estimate| estimate.is_lower_bound),
-                );
+                    measured,
+                    low,
+                    high,
+                    reference,
+                    source.to_owned(),
+                    estimate.is_some_and(|estimate| estimate.is_lower_bound).to_string(),
+                ]);
             }
         }
-        out
+        format_csv(&WriterBuilder::new(), records)
     }
 }
 
@@ -330,15 +347,6 @@ fn display_width(text: &str) -> usize {
     text.chars().map(|ch| if ch >= '\u{2e80}' { 2 } else { 1 }).sum()
 }
 
-/// Escapes a CSV field (RFC 4180).
-fn escape_csv(text: &str) -> String {
-    if text.contains([',', '"', '\n']) {
-        format!("\"{}\"", text.replace('"', "\"\""))
-    } else {
-        text.to_owned()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -375,8 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_with_commas_are_quoted_and_columns_align() {
-        assert_eq!(escape_csv("a,b"), "\"a,b\"");
+    fn columns_align() {
         let rows = [["中位数".to_owned(), "1".to_owned()], ["mean".to_owned(), "2".to_owned()]];
         assert_eq!(align_columns(&rows), "中位数  1\nmean    2\n");
     }

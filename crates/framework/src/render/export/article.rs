@@ -191,8 +191,10 @@ impl<M: Medium> Article<M> {
                     phrases.push(Phrase::Emphasis(emphasized.to_string()));
                 }
                 SpanKind::Name(style) => {
-                    let style = name_colors(&style).map(|(name, color)| format!("{name}: {color}; ")).concat();
-                    phrases.push(Phrase::Name { style_index: self.style_index(style), text: span.text.clone() });
+                    let style =
+                        name_colors(&style).map(|(name, color)| format!("{name}: {color}; ")).concat();
+                    phrases
+                        .push(Phrase::Name { style_index: self.style_index(style), text: span.text.clone() });
                 }
             }
         }

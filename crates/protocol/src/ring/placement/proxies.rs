@@ -4,6 +4,7 @@
 //! identifies a server by its `id`, or else by its list position. nutcracker (`distribution: ketama`) uses
 //! libketama's points with a configurable key hash.
 
+use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 use faultscope_core::collections::sort;
 use serde::Serialize;
 
@@ -145,10 +146,7 @@ pub fn fnv(key: &str, (start, prime): (u32, u32), xor_first: bool) -> u32 {
 
 /// Computes the standard CRC-32.
 pub fn crc32(bytes: &[u8]) -> u32 {
-    !bytes.iter().fold(!0, |crc: u32, &byte| {
-        let shift = |crc: u32, _| if crc & 1 == 0 { crc >> 1 } else { crc >> 1 ^ 0xedb8_8320 };
-        (0..8).fold(crc ^ u32::from(byte), shift)
-    })
+    Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC).checksum(bytes)
 }
 
 /// Computes nutcracker's `crc32`, which keeps only 15 bits. All keys land in the first 32768 of 2³²

@@ -117,7 +117,14 @@ pub(super) enum Phrase {
     /// The HTML of an emphasised part.
     Emphasis(String),
     /// A name in the colours that it has in the diagram.
-    Name { style_index: usize, text: String },
+    Name {
+        style_index: usize,
+        text: String,
+    },
     /// A link to the glossary.
-    Term { url: String, definition: &'static str, text: String },
+    Term {
+        url: String,
+        definition: &'static str,
+        text: String,
+    },
 }
