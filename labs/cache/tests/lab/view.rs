@@ -68,6 +68,13 @@ fn handout_shows_the_stale_order_only_among_its_answers() {
 }
 
 #[test]
+fn handout_lists_no_violation_below_an_earlier_beat() {
+    let lesson = Lesson::parse(LAB.lesson("cache-aside").unwrap().text).unwrap();
+    let html = export::lesson_handout(&LAB, &lesson, &RenderOptions::default(), Answers::Included).unwrap();
+    assert_eq!(html.matches("class=\"violation\"").count(), 1);
+}
+
+#[test]
 fn exercise_hides_the_outcomes_until_it_is_solved() {
     for (actions, is_solved) in [("c1 c1", false), ("c1 c1 c1 c2 c2", false), ("c1 c1 c2 c2 c1", true)] {
         let mut page = Page::open(&LAB, &stepped("write-delete", actions), 100_000, LAPTOP_SCREEN);
