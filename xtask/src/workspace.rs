@@ -143,4 +143,25 @@ mod tests {
         assert!(fs::read_to_string(root().join("Cargo.toml")).unwrap().contains("[workspace]"));
         assert!(list_files(&root().join("xtask")).unwrap().contains(&PathBuf::from("src/main.rs")));
     }
+
+    /// Cargo would otherwise compile a dependency, and all that use it, again for `cargo test -p LAB`.
+    #[test]
+    fn labs_use_the_features_of_the_workspace() {
+        let packages = |selection: &[&str]| -> BTreeSet<String> {
+            let mut tree = cargo();
+            tree.args(["tree", "--prefix=none", "--format={p} {f}"]).args(selection);
+            let tree = console::read_stdout(&mut tree).unwrap();
+            tree.lines().map(|line| line.trim_end_matches(" (*)").trim_end().to_owned()).collect()
+        };
+        let all = packages(&[]);
+        for entry in fs::read_dir(root().join("labs")).unwrap() {
+            let name = format!("lab-{}", entry.unwrap().file_name().display());
+            let own = packages(&["--package", &name]);
+            let differing = Vec::from_iter(own.difference(&all));
+            assert!(
+                differing.is_empty(),
+                "{name}: enable the workspace's other features of {differing:?} in crates/conformance/Cargo.toml"
+            );
+        }
+    }
 }

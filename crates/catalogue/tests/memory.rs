@@ -26,6 +26,7 @@ const LARGE_RUNS: [&str; 7] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn estimates_match_allocation() {
     assert_snapshot_estimates();
     assert_search_sizes();

@@ -74,6 +74,7 @@ fn assert_rejected(args: &[&str], parts: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lists_labs_as_text_and_json() {
     let list = stdout_of(&["labs"]);
     for lab in labs() {
@@ -114,6 +115,7 @@ fn unknown_or_missing_engine_is_rejected() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn vacuous_check_fails() {
     let (lab, variant) = find_variant("right");
     let report = invoke(&["check", &lab, "--variant", &variant, "--seeds", "0..3", "--set", "clients=0"]);
@@ -126,6 +128,7 @@ fn vacuous_check_fails() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn run_supports_every_format() {
     let (lab, variant) = find_variant("right");
     let whole =
@@ -173,6 +176,7 @@ fn run_supports_every_format() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn run_round_trips_through_link() {
     let (lab, _) = find_variant("right");
     let link =
@@ -201,6 +205,7 @@ fn invoke_moves(name: &str, lesson: &str) -> Output {
 }
 
 #[test]
+#[ignore = "slow"]
 fn run_round_trips_through_file() {
     let (lab, _) = find_variant("right");
     let args = ["run", &lab, "--seed", "3", "--faults", "random", "--until", "2s", "--format"];
@@ -233,6 +238,7 @@ fn run_round_trips_through_file() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn time_window_limits_traces_and_diagrams() {
     let (lab, _) = find_variant("right");
     let run = |args: &[&str]| stdout_of(&[&["run", &lab], args].concat());
@@ -273,6 +279,7 @@ fn applies_settings_and_scripts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn check_finds_reproducible_counterexample() {
     // Find a naive variant that violates an invariant without any faults.
     let labs = labs();
@@ -326,6 +333,7 @@ fn run_reaches_a_cursor_beyond_its_default_end() {
 
 /// Each cause comes with a run that lacks it, in which the property holds.
 #[test]
+#[ignore = "slow"]
 fn why_reports_verifiable_causes() {
     let labs = labs();
     let variants = labs.iter().flat_map(|lab| lab["variants"].as_array().expect("variants"));
@@ -359,6 +367,7 @@ fn why_reports_verifiable_causes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nemesis_options_change_fault_count() {
     let (lab, variant) = find_variant("right");
     let args = ["check", &lab, "--variant", &variant, "--seeds", "0..4", "--until", "5s", "--json"];
@@ -383,6 +392,7 @@ fn nemesis_options_change_fault_count() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn explore_finds_reproducible_counterexample() {
     let labs = labs();
     let mut naive = labs.iter().flat_map(|lab| {
@@ -437,6 +447,7 @@ fn explore_uses_the_variants_scenario_unless_overridden() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn explore_reports_whether_it_was_exhaustive() {
     let (lab, variant) = find_variant("right");
     let explore = |extra: &[&str]| {
@@ -461,6 +472,7 @@ fn explore_reports_whether_it_was_exhaustive() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn correct_variant_passes_check() {
     let (lab, variant) = find_variant("right");
     let found =
@@ -473,6 +485,7 @@ fn correct_variant_passes_check() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lessons_play_in_both_languages() {
     let labs = labs();
     let lessons = labs.iter().flat_map(|lab| {
@@ -488,6 +501,7 @@ fn lessons_play_in_both_languages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn markdown_blocks_are_checked_with_their_line_numbers() {
     let (lab, variant) = find_variant("right");
     let page = |name: &str, claim: &str| {
@@ -550,6 +564,7 @@ fn lists_core_and_further_lessons() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn retired_lesson_ids_are_redirected() {
     for lab in labs() {
         // The conformance tests resolve every old id, so one merged and one renamed lesson suffice here.
@@ -625,6 +640,7 @@ fn moves_fails_a_miss_without_a_reason_from_the_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
     let (lab, variant) = find_variant("right");
     let lesson = |predicate: &str| {
@@ -647,6 +663,7 @@ fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
 
 /// Every submission gets one line, and an unreadable one does not stop the others.
 #[test]
+#[ignore = "slow"]
 fn grades_submissions_by_replay() {
     let (lab, variant, run) = breakable_variant();
     let goal = format!("{lab}:{variant}");
@@ -719,6 +736,7 @@ fn breakable_variant() -> (String, String, String) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invalid_input_gives_one_line_error() {
     let (lab, variant) = find_variant("right");
     let misspelled = format!("{lab}x");
@@ -749,6 +767,7 @@ fn invalid_input_gives_one_line_error() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn common_mistakes_get_corrected_command() {
     let (lab, variant) = find_variant("right");
     let labs = labs();
@@ -809,6 +828,7 @@ fn repeated_argument_is_reported_where_it_is_unexpected() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn aliases_are_accepted() {
     let (lab, _) = find_variant("right");
     assert_eq!(stdout_of(&["story", "--help"]), stdout_of(&["lesson", "--help"]));
@@ -825,6 +845,7 @@ fn aliases_are_accepted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rejects_options_without_effect() {
     let (lab, _) = find_variant("right");
     for (args, option) in [
@@ -889,6 +910,7 @@ fn reports_time_limits_up_front() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn warns_on_fingerprint_mismatch() {
     let (lab, variant) = find_variant("right");
     let spec_with = |extra: &str| format!("{lab}:{variant};r1;s3;t0{extra}");
@@ -959,6 +981,7 @@ fn removed_experiments_are_named_as_such() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn help_and_version_succeed() {
     assert!(stdout_of(&["--help"]).contains("Usage: faultscope"));
     assert!(stdout_of(&["--version"]).starts_with("faultscope "));
@@ -1077,6 +1100,7 @@ fn unknown_lesson_lists_those_of_its_lab() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn grading_picks_seeds_for_names() {
     let links = |names: &[u8]| {
         let file = temp_file("names", names);
@@ -1089,6 +1113,7 @@ fn grading_picks_seeds_for_names() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn grading_cannot_be_cheated() {
     let folder = std::env::temp_dir().join(format!("faultscope-cheats-{}", std::process::id()));
     std::fs::create_dir_all(folder.join("ada")).expect("a folder");
@@ -1119,6 +1144,7 @@ fn grading_cannot_be_cheated() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn programs_are_checked_explained_and_graded() {
     let good = "export function onMessage(node, msg) { node.reply(msg, { ...msg.body, type: 'echo_ok' }); }";
     let file = temp_file("echo.js", good.as_bytes());

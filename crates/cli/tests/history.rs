@@ -201,6 +201,7 @@ fn runs(lab: &Lab) -> Vec<String> {
 
 /// The monitors and the checker of complete histories share no code, so each is an oracle for the other.
 #[test]
+#[ignore = "slow"]
 fn verdicts_agree_with_the_monitors_of_every_lab() {
     let (mut violated, mut held) = (0, 0);
     for spec in LABS.iter().flat_map(|lab| runs(lab)) {

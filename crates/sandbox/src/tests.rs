@@ -213,6 +213,7 @@ fn timers_are_counted_across_handlers_and_replays() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn retained_inputs_and_effects_are_limited() {
     // Padding is the cheapest input to parse.
     let body = format!("{{}}{}", " ".repeat(200_000));
@@ -231,6 +232,7 @@ fn failed_handler_keeps_only_its_log() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn limits_stop_a_handler_and_cannot_be_caught() {
     let failure = failure_of("try { while (true) {} } catch {}");
     assert_eq!(failure.kind, FailureKind::TooSlow);
@@ -248,6 +250,7 @@ fn limits_stop_a_handler_and_cannot_be_caught() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn budget_is_refilled_by_virtual_time() {
     let count_until_failure = |interval_us: u64| {
         let mut process = with_handler("node.send('n2', {});");

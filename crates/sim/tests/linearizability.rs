@@ -300,6 +300,7 @@ fn abandoned_writes_keep_frontier_small() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn too_many_concurrent_calls_exceed_limit() {
     let mut history = History::<Register>::default();
     for call in 0..40 {

@@ -31,6 +31,8 @@ pub(super) enum Step {
     Format,
     /// Check project-specific source rules
     Tidy,
+    /// Type-check the JavaScript, and lint it and the CSS
+    LintScripts,
     /// Run Clippy for the host, with Wasmtime
     Lint,
     /// Run `cargo test`
@@ -116,7 +118,7 @@ impl Step {
     pub(super) fn run(self, runner: &Runner) -> Result<()> {
         match self {
             Self::Format => runner.run(cargo().args(["fmt", "--all", "--check"])),
-            Self::Tidy | Self::Sizes => runner.run(&mut self.subcommand()?),
+            Self::Tidy | Self::LintScripts | Self::Sizes => runner.run(&mut self.subcommand()?),
             Self::Site | Self::Dist => runner.run(self.subcommand()?.arg("--generator=test")),
             Self::Lint => {
                 // `--all-targets` omits tests that do not run by default, even if `--test` names them.

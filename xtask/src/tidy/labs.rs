@@ -12,7 +12,7 @@ use super::tree::SourceTree;
 pub(super) const LABS_DIR: &str = "labs/";
 const SHARED_DIR: &str = "crates/lab-shared/";
 const CHECKS_DIR: &str = "crates/conformance/src/";
-const CHECK_LIST: &str = "crates/conformance/src/list.rs";
+pub(super) const CHECK_LIST: &str = "crates/conformance/src/list.rs";
 const CATALOGUE: &str = "crates/catalogue/src/lib.rs";
 /// The sources of the lab that new labs are copied from.
 const EXAMPLE_DIR: &str = "examples/ball/src/";

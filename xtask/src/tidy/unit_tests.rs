@@ -13,6 +13,10 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (folder, message) in libraries.chain([("", page.to_owned())]) {
         for file in tree.rust_files_in(&format!("{folder}src/")) {
+            // This file's macro declares tests in other packages.
+            if file.path == super::labs::CHECK_LIST {
+                continue;
+            }
             let first = file.tokens().iter().find(|token| token.in_test);
             findings.extend(first.map(|token| Finding::new(file.path, token.line, &message)));
         }

@@ -8,6 +8,7 @@ use crate::{completed, tasks};
 
 /// Each lab's snapshot is in its own folder, so that adding a lab changes no file here.
 #[test]
+#[ignore = "slow"]
 fn hand_ins_of_every_skill_are_unchanged() {
     let labs_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../labs");
     for lab in faultscope_catalogue::LABS {

@@ -53,6 +53,7 @@ impl Tab {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exercises_can_be_solved_and_reviewed_under_a_students_seed() {
     std::thread::scope(|scope| {
         for lab in faultscope_catalogue::all_labs() {
@@ -79,6 +80,7 @@ fn solve_and_review_exercises(lab: &'static Lab) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn showing_the_solution_replaces_the_seed() {
     let mut card = start(&tasks("exercise.raft.first-election"), "Ada");
     let mut first = Tab::open(&card);

@@ -168,6 +168,7 @@ fn other_files_are_refused_with_advice() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_level_beyond_the_challenge_counts_only_if_asked_for() {
     let check = [
         "check",

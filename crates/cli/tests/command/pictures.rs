@@ -38,6 +38,7 @@ fn svg_duration_ms(args: &[&str]) -> u32 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn gif_of_the_first_raft_lesson_is_small_and_complete() {
     let lesson = ["lesson", "raft/first-election"];
     let Some(file) = export("lesson.gif", &[&lesson[..], &["--format", "gif"]].concat()) else { return };

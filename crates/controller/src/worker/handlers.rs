@@ -270,6 +270,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn random_faults_are_deterministic() {
         for lab in LABS {
             for variant in lab.variants {

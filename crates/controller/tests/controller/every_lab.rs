@@ -87,6 +87,7 @@ fn raised_default(variant: &dyn Variant, key: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_setting_is_validated_and_stored_in_the_url() {
     for lab in LABS {
         let mut checked = Vec::new();
@@ -118,6 +119,7 @@ fn every_variant_can_be_chosen() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_variant_can_be_compared() {
     for lab in LABS {
         let mut page = Page::open(&link_at(lab, 150));
@@ -205,6 +207,7 @@ fn runs_to_each_rule_that_fires_and_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn inspector_steps_by_node_and_marks_the_changed_fields() {
     for lab in LABS {
         let mut page = Page::open(&link_at(lab, 150));

@@ -229,11 +229,13 @@ fn check_shard(shard: usize) {
 const SHARDS: usize = 2;
 
 #[test]
+#[ignore = "slow"]
 fn exercises_respond_to_every_move_first_half() {
     check_shard(0);
 }
 
 #[test]
+#[ignore = "slow"]
 fn exercises_respond_to_every_move_second_half() {
     check_shard(1);
 }

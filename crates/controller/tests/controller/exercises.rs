@@ -405,6 +405,7 @@ fn lesson_without_offers_or_feedback_gets_buttons_and_a_reason() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shown_solution_reaches_the_goal_but_does_not_solve_it() {
     for lab in LABS {
         let exercises = lessons_of(lab)

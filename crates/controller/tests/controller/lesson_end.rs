@@ -29,6 +29,7 @@ fn first_response_to_a_question_is_kept_until_the_end() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn reload_during_a_transition_returns_to_its_step() {
     for lab in LABS {
         // The run of the second has actions of its own.

@@ -62,6 +62,7 @@ fn lesson_animates_between_steps() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
     for lab in LABS {
         for source in lab.lessons.iter().take(by_tier(2, usize::MAX)) {

@@ -122,6 +122,7 @@ fn chosen_speed_is_kept_at_an_outcome() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn outcome_of_every_button_is_told_soon() {
     let mut late = Vec::new();
     for lab in faultscope_catalogue::all_labs() {
@@ -437,6 +438,7 @@ fn violation_is_narrated_once_the_cursor_has_passed_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_flawed_variants_offer_their_failure() {
     for lab in faultscope_catalogue::all_labs() {
         for variant in lab.variants {

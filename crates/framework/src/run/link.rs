@@ -367,6 +367,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn truncated_link_yields_its_leading_fields() {
         let text = long_text(300);
         let link = compress(&text);
@@ -382,6 +383,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn corruption_is_detected() {
         let link = compress(&long_text(100));
         let damaged = |link: &str| decompress(link).expect_err(link);

@@ -74,6 +74,7 @@ fn verify(history: &History) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_and_explanations_match_exhaustive_search() {
     use Workload::{AmbiguousAppend, Append, Cas, Unique};
     let cases = by_tier(2_000, 100_000);

@@ -221,6 +221,7 @@ fn views_advance(notes: &[(NodeId, Note)]) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn arbitrary_messages_break_neither_safety_nor_liveness() {
     for seed in 0..by_tier(1_000, 20_000) {
         assert_eq!(attack(DisabledRules::default(), seed), None, "seed {seed}");

@@ -470,6 +470,7 @@ fn writes_are_ordered_and_applied_once_under_faults() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn oracle_detects_violations_after_disk_loss() {
     let violations = (0..60).filter(|seed| random_run(*seed, true, DisabledRules(0)).is_violated).count();
     assert!(violations > 0);

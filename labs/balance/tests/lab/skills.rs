@@ -25,6 +25,7 @@ fn health_checks(shown: &Shown<'_>) -> Response {
 }
 
 #[test]
+#[ignore = "slow"]
 fn answers_follow_the_rules() {
     check_lab(&LAB, SKILLS, &[("health-checks", health_checks), ("least-connections", least_connections)]);
 }

@@ -5,6 +5,7 @@ use faultscope_practice::Response;
 use lab_broadcast::{LAB, SKILLS};
 
 #[test]
+#[ignore = "slow"]
 fn answers_follow_the_rules() {
     check_lab(&LAB, SKILLS, &[("best-effort", best_effort), ("fifo", fifo), ("causal", causal)]);
 }

@@ -114,6 +114,7 @@ fn audit_random(values: &[(&str, &str)], seed: u64) -> Oracle {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tolerated_traitors_break_nothing_under_random_faults() {
     let configurations: [&[_]; 3] = [
         &[],

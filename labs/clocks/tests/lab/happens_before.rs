@@ -103,6 +103,7 @@ fn is_violated(spec: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn monitors_agree_with_the_event_graph() {
     let naive = ["wall-clock", "no-maximum", "lamport-causality", "volatile-counter"];
     let mut broken = BTreeSet::new();

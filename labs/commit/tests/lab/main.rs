@@ -85,6 +85,7 @@ fn two_phase_commit_holds_under_every_fault() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn other_correct_variants_hold_under_their_assumptions() {
     for name in ["2pc-cooperative", "3pc", "paxos-commit"] {
         for seed in 100..130 {
@@ -178,6 +179,7 @@ fn short_timeout_violates_ac4_and_dead_coordinator_ac5() {
 /// Trace states alone suffice to check AC1 and AC2: only the naive variant shows a transaction as both
 /// committed and aborted.
 #[test]
+#[ignore = "slow"]
 fn trace_states_suffice_to_check_agreement() {
     let conflicts = |spec: &str| -> BTreeSet<String> {
         let session = play(&LAB, spec, 6_000_000);
@@ -312,6 +314,7 @@ impl DiskOracle {
 }
 
 #[test]
+#[ignore = "slow"]
 fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
     // Limit the workload so that the run ends quiescent.

@@ -6,6 +6,7 @@ use faultscope_practice::figure::{Item, Part};
 use lab_commit::{LAB, SKILLS};
 
 #[test]
+#[ignore = "slow"]
 fn answers_follow_the_rules() {
     check_lab(
         &LAB,

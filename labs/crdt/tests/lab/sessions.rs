@@ -99,6 +99,7 @@ impl Oracle {
 }
 
 #[test]
+#[ignore = "slow"]
 fn monitors_agree_with_the_definitions_under_random_faults() {
     for (variant, guarantee, rule, property) in [
         ("sessions", "own", "read-your-writes", "read-your-writes"),

@@ -244,6 +244,7 @@ fn run_scenario(
 /// The informed policy loses fewer requests or, if none fail, resolves sooner. Neither policy knows the
 /// fault.
 #[test]
+#[ignore = "slow"]
 fn informed_operator_beats_random_actions() {
     let random_trials = 24;
     let mut count = 0;

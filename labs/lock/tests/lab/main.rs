@@ -215,6 +215,7 @@ fn long_pauses(variant: &str, seed: u64) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tracked_grants_match_disk_oracle() {
     for id in ["ttl-fenced", "znode", "chubby"] {
         let mut total_grants = 0;

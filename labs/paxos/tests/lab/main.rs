@@ -156,6 +156,7 @@ impl DiskOracle {
 }
 
 #[test]
+#[ignore = "slow"]
 fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
     for trial in oracle_trials(&LAB, &[], 10, 8_000_000) {

@@ -55,6 +55,7 @@ fn violated(session: &Session, level: FaultLevel, seeds: u64) -> Option<&'static
 }
 
 #[test]
+#[ignore = "slow"]
 fn solutions_pass_under_maelstroms_conventions() {
     for id in LAB.variants.iter().map(|variant| variant.info().id) {
         for level in FaultLevel::ALL {
@@ -91,6 +92,7 @@ fn final_reads_follow_ten_quiet_seconds_on_every_server() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn naive_broadcast_loses_a_message_in_a_partition() {
     let session = maelstrom("broadcast", task("broadcast").starter);
     assert_eq!(violated(&session, FaultLevel::None, 1), None);
@@ -139,6 +141,7 @@ const UNWRITTEN_IS_ZERO: &str = "export function onMessage(node, msg) {
     }";
 
 #[test]
+#[ignore = "slow"]
 fn stricter_rules_are_reported_and_hide_no_other_bug() {
     let late_refusal = UNWRITTEN_IS_ZERO.replace(
         "type: 'txn_ok'",
@@ -194,6 +197,7 @@ fn ids_need_total_availability_but_not_a_disk() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn counter_in_a_service_needs_fresh_reads_and_atomic_updates() {
     let counter = |sync, update| SERVICE_COUNTER.replace("SYNC", sync).replace("UPDATE", update);
     for level in FaultLevel::ALL {
@@ -208,6 +212,7 @@ fn counter_in_a_service_needs_fresh_reads_and_atomic_updates() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn smallest_and_largest_clusters_are_decided() {
     for (servers, seeds) in [(1, by_tier(3, 16)), (2, by_tier(3, 16)), (25, by_tier(1, 16))] {
         for conventions in ["auto", "maelstrom"] {
@@ -248,6 +253,7 @@ fn measure(delay_ms: u64) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn efficiency_matches_the_analysis_of_a_direct_broadcast() {
     let cases =
         [(1_000, [false, true]), (0, [true, true]), (2_500, [false, false]), (60_000, [false, false])];

@@ -85,6 +85,7 @@ fn mutant(id: &str, old: &str, new: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn solutions_pass_every_level() {
     for id in LAB.variants.iter().map(|variant| variant.info().id) {
         assert_passes(id, task(id).solution, FaultLevel::None, 1);
@@ -96,6 +97,7 @@ fn solutions_pass_every_level() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn starters_fail_at_their_level() {
     for (id, level, property) in [
         ("echo", FaultLevel::None, "available"),
@@ -116,6 +118,7 @@ fn starters_fail_at_their_level() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shrunk_failure_replays_from_its_link_and_names_the_lost_message() {
     let shrunk = assert_fails("broadcast", task("broadcast").starter, FaultLevel::Loss, "delivered").shrink();
     let message = program::describe_failure(&LAB, "delivered", &shrunk, Lang::En);
@@ -147,6 +150,7 @@ fn programs_that_answer_nothing_or_only_errors_fail() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn subtle_flaws_are_found() {
     use FaultLevel::{Crashes, Loss, Partitions};
     let fixed_leader = "export function onMessage(node, msg) { node.reply(msg, { type: 'leader_ok', term: 1, leader: 'n1' }); }";
@@ -208,6 +212,7 @@ fn error_in_the_topology_handler_is_not_blamed_on_init() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn message_storm_is_stopped() {
     let source = "export function onMessage(node) { for (const id of node.nodeIds) node.send(id, { type: 'storm' }); }";
     let mut session = Session::open(&LAB, &spec("echo", source)).unwrap();
@@ -216,6 +221,7 @@ fn message_storm_is_stopped() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn restarts_do_not_reset_the_limit_on_retained_output() {
     // Every start is charged for the stored value, which is 200 KB.
     let source = "export function init(node) { if (node.now() < 1) node.persist('x'.repeat(200000)); }

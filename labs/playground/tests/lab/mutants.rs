@@ -162,6 +162,7 @@ fn leader_needs_a_majority_even_if_terms_cannot_collide() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn vote_from_an_earlier_term_arrives() {
     let source = mutant("leader-election", "term < state.term", "term < state.term && type !== 'vote'");
     assert_fails("leader-election", &source, Partitions, "one-leader");
@@ -209,6 +210,7 @@ fn pass_names_the_harder_levels_as_not_tried() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn programs_with_timers_of_seconds_pass() {
     for (id, source) in [
         ("lin-kv", mutant("lin-kv", "400 + 400 *", "2000 + 2000 *").replace("MS = 150", "MS = 500")),

@@ -81,6 +81,7 @@ fn violated_by(calls: &str, actions: &str) -> Vec<&'static str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn bugs_of_students_are_found() {
     for (old, new, level, seed, property) in BUGS {
         let violation = check("raft", &mutant("raft", old, new), level, seed).violation;
@@ -89,6 +90,7 @@ fn bugs_of_students_are_found() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_leaders_are_traced_to_the_server_that_voted_twice() {
     let (old, new, level, seed, property) = BUGS[2];
     let shrunk = check("raft", &mutant("raft", old, new), level, seed).violation.unwrap().shrink();
@@ -107,6 +109,7 @@ fn two_leaders_are_traced_to_the_server_that_voted_twice() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unfinished_program_passes_its_own_part_but_not_the_next() {
     let seeds = by_tier(3, DEFAULT_SEEDS);
     let forgetful = mutant("raft", "...node.stored,", "");
@@ -124,6 +127,7 @@ fn an_unfinished_program_passes_its_own_part_but_not_the_next() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn elections_need_a_majority_and_a_successor() {
     let changed = |old: &str, new: &str| task("raft").starter.replace(old, new);
     let minority = changed("2 * votes.push(voter) >", "3 * votes.push(voter) >=");

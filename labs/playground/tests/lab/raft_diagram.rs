@@ -37,6 +37,7 @@ fn red_marks(session: &Session, id: NodeId) -> usize {
 
 /// The solution's own variables are the oracle, because the diagram does not read them.
 #[test]
+#[ignore = "slow"]
 fn roles_terms_and_lag_match_the_programs_state() {
     let mut lagging = 0;
     visit_forwards_and_backwards(&LAB, PARTITION, 5_500_000, |session| {

@@ -47,6 +47,7 @@ fn size_varies_unless_the_user_or_the_challenge_sets_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_to_services_are_delayed() {
     assert_fails("kafka", SKIPPING_POLL, Loss, "valid-logs");
     let session = open("kafka", SKIPPING_POLL, "conventions=maelstrom");
@@ -63,6 +64,7 @@ fn failure_with_varied_settings_replays_from_its_link() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn bugs_that_need_several_leaders_or_late_messages_are_found() {
     let check = "b.pi > top(s) || s.log[b.pi].t !== b.pt";
     let unchecked_heartbeat = replace(&raft(), check, &format!("b.es.length && ({check})"));
@@ -79,6 +81,7 @@ fn bugs_that_need_several_leaders_or_late_messages_are_found() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn their_correct_versions_pass() {
     let slots = include_str!("cases/kafka.slots.good.js");
     for (id, source) in [("lin-kv", &*raft()), ("lin-kv", READ_INDEX), ("kafka", slots)] {

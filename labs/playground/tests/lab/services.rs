@@ -63,6 +63,7 @@ fn only_faults_that_name_a_service_affect_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn swarm_trials_spare_services() {
     let session = open(COUNTER, ";zones=2");
     let (variant, settings, until_us) = (session.variant(), session.settings(), 2_000_000);

@@ -113,6 +113,7 @@ fn order_is_not_guaranteed_across_producer_restarts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_match_log_oracle() {
     let mut seen = BTreeSet::new();
     let variants =

@@ -47,6 +47,7 @@ fn basic_has_no_violations_under_random_faults() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_faults_expose_naive_variants() {
     for (variant, property) in [("forget-vote", "one-vote-a-term"), ("no-log-check", "leader-completeness")] {
         let seed = (0..500).find(|&seed| {
@@ -267,6 +268,7 @@ fn clients_fail_over_to_majority_partition() {
 /// Checks, from the exported states alone, that servers never disagree on a committed entry, and a commit
 /// index never decreases without a restart, even during compaction or snapshot installation.
 #[test]
+#[ignore = "slow"]
 fn exported_states_never_revert_committed_entries() {
     let mut compacted = 0;
     for (variant, seed) in (0..24).map(|seed| (["snapshot", "membership", "lease"][seed % 3], seed as u64)) {

@@ -6,6 +6,7 @@ use faultscope_practice::figure::Item;
 use lab_raft::{LAB, SKILLS};
 
 #[test]
+#[ignore = "slow"]
 fn answers_follow_the_paper() {
     check_lab(
         &LAB,

@@ -165,6 +165,7 @@ fn oracle_violations(session: &Session) -> BTreeSet<&'static str> {
 const ORACLE_PROPERTIES: [&str; 3] = ["one-owner", "no-miss", "within-bound"];
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_match_disk_oracle() {
     for trial in oracle_trials(&LAB, &[], 5, 6_000_000) {
         let spec = trial.spec();

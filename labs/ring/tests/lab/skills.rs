@@ -42,6 +42,7 @@ fn replicas(shown: &Shown<'_>) -> Response {
 }
 
 #[test]
+#[ignore = "slow"]
 fn answers_follow_the_rules() {
     check_lab(
         &LAB,

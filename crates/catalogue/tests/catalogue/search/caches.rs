@@ -7,6 +7,7 @@ use faultscope_testing::by_tier;
 
 /// This also detects a protocol or a monitor whose hash leaves out part of its state.
 #[test]
+#[ignore = "slow"]
 fn cached_results_match_executed_ones_in_every_variant() {
     let at_start = Bounds {
         crashes: Some(1),

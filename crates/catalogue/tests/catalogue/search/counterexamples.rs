@@ -117,6 +117,7 @@ fn exhausts_small_two_phase_commit() {
 
 /// Two proposers, one ballot each, three acceptors: 190,124 states.
 #[test]
+#[ignore = "slow"]
 fn exhausts_small_paxos() {
     let spec = "paxos:single;r1;s1;learners=0;clients=0;disk_us=0-0;\
         @0+5do.n1.propose.1.7;@0+5do.n2.propose.1.8;t7";

@@ -55,6 +55,7 @@ const MODELS: &[ModelCase] = &[
 ];
 
 #[test]
+#[ignore = "slow"]
 fn both_searches_count_the_same_unique_states() {
     for model in MODELS {
         let (ours, (unique, generated)) = (count_with_faultscope(model), count_with_stateright(model));

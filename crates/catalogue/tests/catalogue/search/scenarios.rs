@@ -43,6 +43,7 @@ fn search(
 }
 
 #[test]
+#[ignore = "slow"]
 fn naive_variants_are_refuted_and_their_corrections_are_not() {
     for (lab, naive, correct) in PAIRS {
         let variant = lab.variant(naive).expect("the variant should exist");

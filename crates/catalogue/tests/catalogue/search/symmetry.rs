@@ -222,6 +222,7 @@ fn count_asymmetric_paths(spec: &str, disks: DiskModel) -> u32 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn declared_symmetries_hold_on_random_paths() {
     for disks in [DiskModel::Immediate, DiskModel::Pending] {
         for spec in [RAFT, TWO_PHASE, THREE_PARTICIPANTS, FOUR_PARTICIPANTS] {

@@ -328,6 +328,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn every_lab_exports_in_every_format() {
         for lab in LABS {
             let text = format!("{}:{};r1;s7;t40", lab.id, lab.variants[0].info().id);

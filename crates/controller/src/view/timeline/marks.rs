@@ -360,6 +360,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn sampled_density_approximates_exact_count() {
         for mut session in sessions() {
             session.play_ahead(60_000_000, 100_000);

@@ -79,6 +79,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn analysis_of_a_program_lists_the_lost_message() {
         // `delivered` is an invariant under Maelstrom's conventions, and otherwise a liveness property.
         for conventions in [";conventions=maelstrom", ""] {

@@ -283,13 +283,6 @@ fn describe_moves(exercise: &Exercise, solved: &Session, lang: Lang) -> Vec<Stri
     moves
 }
 
-/// Returns `text` as the content of an HTML element or attribute.
-pub fn escape(text: &str) -> String {
-    let mut html = String::with_capacity(text.len());
-    push_escaped(&mut html, text);
-    html
-}
-
 /// Appends text to `phrases`, with each vector or formula as a phrase of its own.
 fn split_formulas(text: &str, phrases: &mut Vec<Phrase>) {
     let mut end = 0;

@@ -74,11 +74,13 @@ fn two_phase_commit_is_correct_under_random_faults() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn cooperative_termination_is_correct_under_random_faults() {
     assert_no_violations(Variant::Cooperative);
 }
 
 #[test]
+#[ignore = "slow"]
 fn paxos_commit_is_correct_under_random_faults() {
     assert_no_violations(Variant::PaxosCommit);
 }
@@ -121,6 +123,7 @@ fn runs_are_deterministic() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn disabling_a_rule_never_panics() {
     for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
         for variant in [Variant::TwoPhase, Variant::Cooperative, Variant::ThreePhase, Variant::PaxosCommit] {

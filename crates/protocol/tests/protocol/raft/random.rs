@@ -233,6 +233,7 @@ fn assert_properties_hold(params: Params, snapshot_after: u32, servers: u16, see
 }
 
 #[test]
+#[ignore = "slow"]
 fn basic_raft_is_correct_under_random_faults() {
     for servers in [1, 2, 3, 5] {
         assert_properties_hold(Params::PAPER, 0, servers, 60);
@@ -247,6 +248,7 @@ fn compaction_is_correct_under_random_faults() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn extensions_are_correct_under_random_faults() {
     for servers in [1, 3, 5] {
         for (params, after) in [(PRE_VOTE, 0), (READ_INDEX, 0), (READ_INDEX, 4)] {
@@ -275,6 +277,7 @@ fn oracle_detects_flawed_variants() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn disabling_a_rule_never_panics() {
     let all_extensions = Params { check_quorum: true, reads: super::ReadMode::Lease, ..JOINT };
     for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {

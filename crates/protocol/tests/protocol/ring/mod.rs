@@ -432,6 +432,7 @@ fn disabling_a_rule_never_panics() {
 
 /// Runs a join, a leave and up to `replication_factor − 1` permanent failures under random faults.
 #[test]
+#[ignore = "slow"]
 fn reads_never_miss_under_random_faults() {
     let (mut answered, mut finished, mut aborted, mut new_keys) = (0, 0, 0, 0);
     for seed in 0..300 {
