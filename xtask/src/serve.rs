@@ -74,7 +74,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             let (app, content) = site::build(mode, &options.content, &on_built);
             let sender = sender.clone();
             // Sending fails only during shutdown.
-            thread::spawn(move || sender.send(Event::Generated { build, content: content.wait() }).is_ok());
+            thread::spawn(move || {
+                sender.send(Event::Generated { build, content: content.wait().map(Box::new) }).is_ok()
+            });
             app.and_then(|app| publish(&app, published.as_ref()).map(|()| app))
         });
         match &app {
@@ -88,9 +90,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             // Without a page, the content is of no use, and its errors would repeat those of the page.
             let Some(app) = app.as_ref().ok().filter(|_| origin == build) else { continue };
             let result = content.and_then(|content| {
-                if published.as_ref() != Some(&content) {
+                if published.as_ref() != Some(&*content) {
                     publish(app, Some(&content))?;
-                    published = Some(content);
+                    published = Some(*content);
                     eprintln!("    the generated content is ready; reload the page to see it");
                 }
                 Ok(())
@@ -109,7 +111,7 @@ enum Event {
     /// The content of the build with this 0-based number is ready.
     Generated {
         build: u64,
-        content: Result<GeneratedContent>,
+        content: Result<Box<GeneratedContent>>,
     },
 }
 

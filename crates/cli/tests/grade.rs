@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use std::process::{Command, Output};
 
 use faultscope_assignment::{Assignment, Item, Name, Scorecard, TaskList, Work};
-use faultscope_catalogue::LABS;
 use faultscope_lab::Correctness;
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::Value;

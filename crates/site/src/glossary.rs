@@ -45,9 +45,12 @@ pub(crate) fn anchor(forms: &[&str]) -> String {
     format!("term-{}", english_form(forms).to_lowercase().replace(['–', ' '], "-"))
 }
 
+/// The definitions of one term, each with its lab.
+type Definitions<'a> = Vec<(&'a SiteLab, &'a Term)>;
+
 /// Returns the body of the page.
 pub(crate) fn render(labs: &[&SiteLab]) -> Result<String> {
-    let mut by_initial: BTreeMap<char, BTreeMap<String, Vec<(&SiteLab, &Term)>>> = BTreeMap::new();
+    let mut by_initial: BTreeMap<char, BTreeMap<String, Definitions<'_>>> = BTreeMap::new();
     for &lab in labs {
         for term in &lab.terms {
             let initial = english_form(&term.forms).chars().next().filter(char::is_ascii_alphabetic);

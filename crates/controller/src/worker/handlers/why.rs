@@ -48,7 +48,7 @@ fn advance(analysis: &mut CauseSearch, replays: u32, lang: Lang) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use faultscope_catalogue::LABS;
+
     use faultscope_framework::analysis::verdict;
     use faultscope_lab::Correctness;
 

@@ -11,7 +11,7 @@ use faultscope_lab::diagram::parts;
 use faultscope_lab::i18n::{Lang, format_list};
 use faultscope_lab::units::format_duration;
 use faultscope_lab::{GlossaryEntry, Lab};
-use faultscope_scene::{HitTarget, Scene, formulas, push_escaped};
+use faultscope_scene::{HitTarget, Scene, formulas};
 use faultscope_sim::ScheduledAction;
 
 use self::markup::{Passage, Phrase, QuestionOption, Solution, Step};
