@@ -52,6 +52,15 @@ const OTHER_SPECS: &[&str] = &[
 /// satisfy. Passive checks send requests to a dead server again after each ejection, even if no timer fires early.
 const EXEMPTION: (&str, &str) = ("balance:round-robin;r1;s1;checks=passive;", "dead-left-out");
 
+/// The properties that assume that no timer fires early, by the prefix of the run spec. Their monitors cannot count an early
+/// timer as a fault, because the state-space search fires timers by the same action.
+const TIMED_PROPERTIES: [(&str, &str); 2] = [
+    // Assumes that timeouts are longer than a healthy server takes to respond.
+    ("balance:", "healthy-answers"),
+    // Assumes that a lease lasts until it is renewed.
+    ("balance:registry;", "up-stays-up"),
+];
+
 const FIRING_INTERVAL_US: u64 = 11_000;
 
 /// The number of each node's armed timers that are fired in turn.
@@ -92,6 +101,8 @@ pub fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
         let exempt = text.starts_with(EXEMPTION.0).then_some(EXEMPTION.1);
         let violated = assumptions::violations(&session, 0);
         assert!(exempt.is_none_or(|id| assumptions::is_excused(&violated, id)), "{text} names no assumption");
+        let is_timed =
+            |id| TIMED_PROPERTIES.iter().any(|&(prefix, timed)| text.starts_with(prefix) && timed == id);
         for seed in 0..by_tier(8, 40) {
             let mixed = Trial {
                 settings: session.settings().clone(),
@@ -102,7 +113,10 @@ pub fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
             let premature = Trial { until_us: UNTIL_US, ..with_premature_timers(&Trial { faults, ..mixed }) };
             let result = premature.evaluate();
             assert!(!result.hit_step_limit && fires_a_timer(&premature), "{}", result.run);
-            let mut required = result.properties.iter().filter(|outcome| Some(outcome.id) != exempt);
+            let mut required = result
+                .properties
+                .iter()
+                .filter(|outcome| Some(outcome.id) != exempt && !is_timed(outcome.id));
             let failure = required.find(|outcome| outcome.is_violated() || outcome.verdict.is_undecided());
             assert_eq!(failure, None, "{}", result.run);
         }

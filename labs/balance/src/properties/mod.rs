@@ -18,18 +18,9 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
     // unreachable.
     let has_registry = settings.read(setting::CHECKS) == HealthChecking::Registry;
     let scope = if has_registry { DisturbingFaults::All } else { DisturbingFaults::Balancers };
-    let settled = QuietPeriod {
-        required_us: settle_us(settings),
-        last_fault_us: None,
-        scope: DisturbingFaults::All,
-        counts_early_timers: true,
-    };
-    let detected = QuietPeriod {
-        required_us: detection_deadline_us(settings),
-        scope,
-        counts_early_timers: false,
-        ..settled
-    };
+    let detected = QuietPeriod { required_us: detection_deadline_us(settings), last_fault_us: None, scope };
+    let settled =
+        QuietPeriod { required_us: settle_us(settings), last_fault_us: None, scope: DisturbingFaults::All };
     let registered = QuietPeriod { scope: DisturbingFaults::AllButRegistry, ..settled.clone() };
     let mut all = vec![
         property::DOWN_GETS_NONE.always((), no_request_to_down_server),
@@ -85,8 +76,6 @@ struct QuietPeriod {
     /// The time of the last relevant fault action, if any.
     last_fault_us: Option<u64>,
     scope: DisturbingFaults,
-    /// Whether firing a timer early is a fault. A timeout that is cut short makes a healthy server look faulty.
-    counts_early_timers: bool,
 }
 
 /// The fault actions that restart a quiet period.
@@ -115,8 +104,7 @@ impl QuietPeriod {
         let is_fault =
             matches!(step.command(), Some(balance::Command::Hang | balance::Command::Answer { .. }))
                 || step.action.as_ref().is_some_and(|action| !action.is_benign());
-        let is_early_timer = step.kind == StepKind::Timer && matches!(step.action, Some(Action::Fire { .. }));
-        if (is_fault || is_early_timer && self.counts_early_timers) && is_in_scope() {
+        if is_fault && is_in_scope() {
             self.last_fault_us = Some(step.at_us);
         }
     }
