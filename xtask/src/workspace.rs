@@ -153,15 +153,18 @@ mod tests {
             let tree = console::read_stdout(&mut tree).unwrap();
             tree.lines().map(|line| line.trim_end_matches(" (*)").trim_end().to_owned()).collect()
         };
-        let all = packages(&[]);
-        for entry in fs::read_dir(root().join("labs")).unwrap() {
-            let name = format!("lab-{}", entry.unwrap().file_name().display());
-            let own = packages(&["--package", &name]);
-            let differing = Vec::from_iter(own.difference(&all));
-            assert!(
-                differing.is_empty(),
-                "{name}: enable the workspace's other features of {differing:?} in crates/conformance/Cargo.toml"
-            );
+        // Macros and build scripts have features of their own, which could hide a difference in the other code.
+        for edges in ["--edges=normal,dev,build", "--edges=normal,dev,no-proc-macro"] {
+            let all = packages(&[edges]);
+            for entry in fs::read_dir(root().join("labs")).unwrap() {
+                let name = format!("lab-{}", entry.unwrap().file_name().display());
+                let own = packages(&[edges, "--package", &name]);
+                let differing = Vec::from_iter(own.difference(&all));
+                assert!(
+                    differing.is_empty(),
+                    "{name}: enable the workspace's other features of {differing:?} in crates/conformance/Cargo.toml"
+                );
+            }
         }
     }
 }
