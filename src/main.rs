@@ -1,7 +1,7 @@
 //! The Faultscope web application. It displays runs and forwards user input, and contains no protocol or
 //! simulation logic.
 //!
-//! The same binary runs in a web worker, where it only handles requests; see [`worker`].
+//! The same binary runs in a web worker, where it only handles requests; see `worker`.
 
 #[cfg(target_family = "wasm")]
 mod app;

@@ -98,7 +98,7 @@ fn render_diagrams(session: &mut Session) -> String {
     svg
 }
 
-/// Computes a run's digests in the order of [`COLUMNS`].
+/// Computes a run's digests in the order of `COLUMNS`.
 pub fn compute_digests(lab: &'static Lab, spec: &str) -> Result<[String; 5], String> {
     let run: RunSpec = spec.parse().map_err(|error| format!("cannot open {spec}: {error:?}"))?;
     let mut session = Session::open(lab, &run).map_err(|error| format!("cannot open {spec}: {error:?}"))?;
