@@ -1,6 +1,6 @@
 //! The names that a lab's catalogue generates, and the mistakes that they turn into compile errors.
 //!
-//! The examples use this catalogue, whose format [`faultscope_i18n`] describes:
+//! The examples use this catalogue, whose format `faultscope_i18n` describes:
 //!
 //! ```text
 #![doc = include_str!("names.i18n")]
