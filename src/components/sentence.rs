@@ -48,7 +48,7 @@ pub(crate) fn SentenceView(props: &SentenceProps) -> Html {
         },
         TextSegment::Term(index, word) => {
             let symbol =
-                terms.get(index).and_then(|term| term.sign).map_or(Highlight::Nothing, Highlight::Symbol);
+                terms.get(index).and_then(|term| term.symbol).map_or(Highlight::Nothing, Highlight::Symbol);
             let (defined, text) = (defined.setter(), text.clone());
             let define = highlight(symbol).reform(move |()| defined.set(Some((text.clone(), index))));
             // Unlike a button element, this wraps with the text around it. Focusing it does all that a click does.
@@ -72,7 +72,7 @@ pub(crate) fn SentenceView(props: &SentenceProps) -> Html {
         <>
             <p class={classes!(props.class, is_long(&text).then_some("long"))}>{ content }</p>
             if let Some(term) = definition {
-                <p class="definition" role="status">{ term.sentence.get(props.lang) }</p>
+                <p class="definition" role="status">{ term.description.get(props.lang) }</p>
             }
         </>
     }

@@ -67,7 +67,7 @@ fn lesson_references_highlight_their_targets() {
     page.eval("document.querySelector('.lesson-step .term').focus()");
     page.wait_for("document.querySelector('.definition')");
     let actual = text_content(&mut page, ".definition");
-    assert!(raft().terms.iter().any(|term| term.sentence.get(Lang::En) == actual), "{actual}");
+    assert!(raft().terms.iter().any(|term| term.description.get(Lang::En) == actual), "{actual}");
     page.eval("document.activeElement.blur()");
     page.wait_for("!document.querySelector('.log .dim')");
     page.finish();

@@ -39,12 +39,12 @@ fn shell_lists_labs_in_preferred_language() {
         let text = page.eval("document.querySelector('.lab-grid').innerText");
         let text = text.as_str().unwrap();
         for lab in LABS {
-            assert!(text.contains(lab.sentence.get(lang)), "{} is not in the shell: {text}", lab.id);
+            assert!(text.contains(lab.description.get(lang)), "{} is not in the shell: {text}", lab.id);
             let link = format!("document.querySelector('.lab-grid a[href=\"#{}\"]') !== null", lab.id);
             assert_eq!(page.eval(&link), true, "{}", lab.id);
         }
         let other = if lang == Lang::En { Lang::Zh } else { Lang::En };
-        assert!(!text.contains(raft().sentence.get(other)), "only one language should be visible");
+        assert!(!text.contains(raft().description.get(other)), "only one language should be visible");
         drop(page.close()); // The missing module causes an expected console error.
     }
 }

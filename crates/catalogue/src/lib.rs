@@ -60,7 +60,7 @@ impl LabSummary {
             default_variant,
             family: lab.family,
             title: lab.title,
-            summary: lab.sentence,
+            summary: lab.description,
             broken_by: lab.broken_by,
             variant_count: lab.variants.len(),
             lesson_count: lab.lessons.len(),

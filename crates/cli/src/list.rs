@@ -32,12 +32,12 @@ pub(crate) fn execute(args: &LabsArgs, out: &mut dyn Write) -> Result<CliOutcome
 fn write_lab(lab: &Lab, with_details: bool, out: &mut dyn Write) -> std::io::Result<()> {
     let en = |text: LocalizedText| text.get(Lang::En);
     writeln!(out, "{}: {}", lab.id, en(lab.title))?;
-    writeln!(out, "  {}", en(lab.sentence))?;
+    writeln!(out, "  {}", en(lab.description))?;
     for variant in lab.variants {
         let info = variant.info();
         let (label, description) = match info.correctness {
-            _ if info.traits.has_editor => ("challenge", en(info.sentence)),
-            Correctness::Correct => ("correct", en(info.sentence)),
+            _ if info.traits.has_editor => ("challenge", en(info.description)),
+            Correctness::Correct => ("correct", en(info.description)),
             Correctness::Naive { flaw, .. } => ("naive", en(flaw)),
         };
         writeln!(out, "  {} ({label}): {description}", info.id)?;
@@ -118,7 +118,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     let properties: Vec<Value> = lab
         .properties
         .iter()
-        .map(|strings| json!({"id": strings.id, "title": localized_json(strings.title), "sentence": localized_json(strings.sentence)}))
+        .map(|strings| json!({"id": strings.id, "title": localized_json(strings.title), "sentence": localized_json(strings.description)}))
         .collect();
     let terms: Vec<Value> = faultscope_glossary::terms(lab, &lessons)?.iter().map(term_json).collect();
     Ok(json!({
@@ -127,7 +127,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "family_order": lab.family as u8,
         "question": localized_json(question),
         "title": localized_json(lab.title),
-        "sentence": localized_json(lab.sentence),
+        "sentence": localized_json(lab.description),
         "problem": localized_json(lab.problem),
         "broken_by": localized_json(lab.broken_by),
         "runs_user_code": lab.variants.iter().any(|variant| variant.info().traits.has_editor),
@@ -173,7 +173,7 @@ fn variant_json(variant: &dyn Variant) -> Value {
     json!({
         "id": info.id,
         "title": localized_json(info.title),
-        "sentence": localized_json(info.sentence),
+        "sentence": localized_json(info.description),
         "standing": correctness,
         "flaw": flaw,
         "code": code,

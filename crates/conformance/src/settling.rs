@@ -42,7 +42,7 @@ pub fn slow_disk_does_not_violate_liveness(lab: &'static Lab) {
 pub fn liveness_properties_say_what_is_missing(lab: &'static Lab) {
     for variant in variants(lab) {
         for property in properties(variant, &Settings::defaults(&variant.settings())) {
-            let has_text = lab.property(property.id).is_some_and(|strings| strings.finding.is_some());
+            let has_text = lab.property(property.id).is_some_and(|strings| strings.evidence.is_some());
             let needs_text = property.kind == PropertyKind::Eventually && property.id != "answered";
             assert!(has_text || !needs_text, "{}: {} has no `unmet` text", lab.id, property.id);
         }

@@ -31,7 +31,7 @@ pub fn labs_and_variants_are_translated(lab: &'static Lab) {
         let name = qualified_name(lab, variant);
         let info = variant.info();
         assert!(is_id(lab.id) && is_id(info.id) && ids.insert(name.clone()), "{name}");
-        for text in [lab.title, lab.sentence, lab.broken_by, info.title, info.sentence] {
+        for text in [lab.title, lab.description, lab.broken_by, info.title, info.description] {
             assert_translated(text, &name);
         }
         if let Correctness::Naive { flaw, .. } = info.correctness {
@@ -52,15 +52,15 @@ pub fn properties_rules_and_kinds_are_explained(lab: &'static Lab) {
         for property in properties(variant, &settings) {
             let strings = lab.property(property.id);
             let strings = strings.unwrap_or_else(|| panic!("{name}: {} has no strings", property.id));
-            for text in [strings.title, strings.sentence].into_iter().chain(strings.finding) {
+            for text in [strings.title, strings.description].into_iter().chain(strings.evidence) {
                 assert_translated(text, property.id);
             }
         }
         let kinds: BTreeSet<&str> = lab.kinds.iter().map(|kind| kind.name).collect();
         assert_eq!(kinds.len(), lab.kinds.len(), "{name}: duplicate message kind");
-        assert!(lab.kinds.iter().all(|kind| (1..=8).contains(&kind.ink) && !kind.short.is_empty()));
+        assert!(lab.kinds.iter().all(|kind| (1..=8).contains(&kind.color_index) && !kind.short.is_empty()));
         for rule in lab.rules {
-            assert_translated(rule.sentence, rule.id);
+            assert_translated(rule.description, rule.id);
             assert!(!rule.source.is_empty(), "{name}: rule {} has no source", rule.id);
         }
     }

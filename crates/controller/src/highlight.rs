@@ -79,11 +79,12 @@ impl ResolvedHighlight {
     /// Outlines the highlighted nodes or messages in the diagram of `session`.
     pub fn outline(&self, scene: &mut Scene, session: &Session) {
         let nodes = self.nodes.iter().flat_map(|nodes| nodes.iter()).map(|node| HitTarget::Node(node.code()));
-        let messages = self.kind.into_iter().flat_map(|ink| {
-            let has_ink = move |name| session.lab().message_kind(name).is_some_and(|kind| kind.ink == ink);
+        let messages = self.kind.into_iter().flat_map(|color| {
+            let has_color =
+                move |name| session.lab().message_kind(name).is_some_and(|kind| kind.color_index == color);
             let in_flight = session.world().messages_in_flight();
             in_flight
-                .filter(move |flight| has_ink(flight.body.name()))
+                .filter(move |flight| has_color(flight.body.name()))
                 .map(|flight| HitTarget::Message(flight.id))
         });
         for target in nodes.chain(messages) {
@@ -107,7 +108,7 @@ impl ResolvedHighlight {
                 NodeId::from_code(code).is_none_or(|node| self.has_node(node))
             }
             HitTarget::Message(id) => message(id).is_none_or(|(from, to, name)| {
-                self.has_message(from, to, lab.message_kind(name).map_or(0, |kind| kind.ink))
+                self.has_message(from, to, lab.message_kind(name).map_or(0, |kind| kind.color_index))
             }),
             HitTarget::Link(..) => false,
             _ => true,

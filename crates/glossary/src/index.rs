@@ -43,12 +43,12 @@ fn translations(text: LocalizedText) -> [&'static str; 2] {
 }
 
 fn lab_document(lab: &Lab) -> Document<'static> {
-    let mut texts = vec![lab.sentence, lab.problem, lab.broken_by, lab.family.title_and_question().0];
+    let mut texts = vec![lab.description, lab.problem, lab.broken_by, lab.family.title_and_question().0];
     let mut keywords = Vec::new();
     for variant in lab.variants {
         let info = variant.info();
         keywords.push(info.id);
-        texts.extend([info.title, info.sentence]);
+        texts.extend([info.title, info.description]);
         if let Correctness::Naive { flaw, .. } = info.correctness {
             texts.push(flaw);
         }

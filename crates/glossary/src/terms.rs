@@ -73,18 +73,19 @@ fn prose(lesson: &Lesson) -> String {
 /// # Errors
 /// Returns [`GlossaryError`] if a related term is invalid.
 pub fn terms(lab: &Lab, lessons: &[ParsedLesson]) -> Result<Vec<Term>, GlossaryError> {
-    let descriptions = lab.terms.iter().map(|term| term.sentence).chain([lab.title, lab.sentence]);
-    let corpus: Vec<&str> = (descriptions.chain(lab.variants.iter().map(|variant| variant.info().sentence)))
-        .map(|text| text.get(Lang::En))
-        .chain(lessons.iter().flat_map(|lesson| [lesson.source.title.get(Lang::En), &lesson.prose]))
-        .collect();
+    let descriptions = lab.terms.iter().map(|term| term.description).chain([lab.title, lab.description]);
+    let corpus: Vec<&str> = (descriptions
+        .chain(lab.variants.iter().map(|variant| variant.info().description)))
+    .map(|text| text.get(Lang::En))
+    .chain(lessons.iter().flat_map(|lesson| [lesson.source.title.get(Lang::En), &lesson.prose]))
+    .collect();
     let corpus = corpus.join("\n");
     let term = |entry: &GlossaryEntry| {
         let english = headword(english_form(entry.forms), &corpus);
         let chinese = entry.forms.iter().find(|form| form.contains(is_han));
         let chinese = chinese.map_or_else(|| english.clone(), |form| headword(form, &corpus));
         let lesson = explaining_lesson(entry.forms, lessons);
-        let definition = [Lang::En, Lang::Zh].map(|lang| entry.sentence.get(lang).to_owned());
+        let definition = [Lang::En, Lang::Zh].map(|lang| entry.description.get(lang).to_owned());
         Term { name: [english, chinese], forms: entry.forms.to_vec(), definition, lesson, is_related: false }
     };
     Ok(lab.terms.iter().map(term).chain(related::terms(lab)?).collect())

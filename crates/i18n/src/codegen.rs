@@ -198,16 +198,16 @@ impl Generator {
             }
             "property" => {
                 let (title, [description]) = (text_expr(entry)?, text_exprs(entry, ["description"])?);
-                let mut finding = "None".to_owned();
+                let mut evidence = "None".to_owned();
                 if let Some(template) = child(entry, "evidence") {
-                    finding = format!("Some({})", text_expr(template)?);
+                    evidence = format!("Some({})", text_expr(template)?);
                     self.evidence += &names::evidence(template, &name, &location)?;
                 } else if let Some(text) = child(entry, "unmet") {
-                    finding = format!("Some({})", text_expr(text)?);
+                    evidence = format!("Some({})", text_expr(text)?);
                 }
                 self.property_ids += &names::property_id(id, &name, &location);
                 self.properties += &format!(
-                    "faultscope_lab::PropertyStrings {{ id: {id:?}, title: {title}, sentence: {description}, finding: {finding} }},\n"
+                    "faultscope_lab::PropertyStrings {{ id: {id:?}, title: {title}, description: {description}, evidence: {evidence} }},\n"
                 );
             }
             "stall" => self.stall_reasons += &names::stall_reason(entry, &name, &location)?,
@@ -215,7 +215,7 @@ impl Generator {
                 let (id, source) = names::rule_heading(entry)?;
                 let description = text_expr(entry)?;
                 self.rules += &format!(
-                    "faultscope_lab::Rule {{ id: {id:?}, sentence: {description}, source: {source:?} }},\n"
+                    "faultscope_lab::Rule {{ id: {id:?}, description: {description}, source: {source:?} }},\n"
                 );
             }
             "message" => {
@@ -223,7 +223,7 @@ impl Generator {
                     return Err(CodegenError::new(entry.line, "expected message NAME ABBREVIATION COLOUR"));
                 };
                 self.kinds += &format!(
-                    "{location}faultscope_lab::MessageKind {{ name: {name:?}, short: {short:?}, ink: {color} }},\n"
+                    "{location}faultscope_lab::MessageKind {{ name: {name:?}, short: {short:?}, color_index: {color} }},\n"
                 );
             }
             "timer" => {
@@ -282,7 +282,7 @@ impl Generator {
                 let code = child(entry, "code").map_or_else(|| Ok(String::new()), code_lines)?;
                 self.variants += &format!(
                     "{location}pub(crate) const {name}: faultscope_lab::VariantStrings =\n\
-                     faultscope_lab::VariantStrings {{ id: {id:?}, title: {title}, sentence: {description}, flaw: {flaw}, code: &[{code}] }};\n"
+                     faultscope_lab::VariantStrings {{ id: {id:?}, title: {title}, description: {description}, flaw: {flaw}, code: &[{code}] }};\n"
                 );
             }
             "experiment" => {
@@ -390,10 +390,10 @@ impl Generator {
         let scope = if self.model_scope.is_empty() { "None" } else { &self.model_scope };
         Ok(format!(
             "{}pub(crate) const LAB: faultscope_lab::Lab = faultscope_lab::Lab {{\n\
-             id: {:?}, family: faultscope_lab::LabFamily::{family}, title: {title}, sentence: {description},\n\
+             id: {:?}, family: faultscope_lab::LabFamily::{family}, title: {title}, description: {description},\n\
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
-             legend: &[\n{legend_symbols}], terms: &[\n{glossary}], spelling: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
+             legend: &[\n{legend_symbols}], terms: &[\n{glossary}], field_labels: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
              lesson_redirects: &[{redirects}], renamed_lessons: &[{renamed}], renamed_fields: &[{renamed_fields}],\n\
              scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
              variants: &[], tools: &[], experiments: &[], retired_experiments: &[], products: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\", opening_exceptions: &[],\n}};\n",

@@ -112,7 +112,7 @@ pub struct Lab {
     /// The display name.
     pub title: LocalizedText,
     /// A one-sentence summary.
-    pub sentence: LocalizedText,
+    pub description: LocalizedText,
     /// The problem that the protocol solves, explained for a newcomer.
     pub problem: LocalizedText,
     /// The failure scenario, phrased to follow "Broken by".
@@ -132,7 +132,7 @@ pub struct Lab {
     /// Timer labels, keyed by `Timer::name`.
     pub timers: &'static [(&'static str, LocalizedText)],
     /// Pairs of a state field's trace key and its display label, spelled as in the paper.
-    pub spelling: &'static [(&'static str, &'static str)],
+    pub field_labels: &'static [(&'static str, &'static str)],
     /// The lesson files, starting with the core path.
     pub lessons: &'static [LessonSource],
     /// Redirects for merged lessons, as `(old id, current id)`.
@@ -222,7 +222,7 @@ impl Lab {
 
     /// Describes the evidence recorded when a property was violated or witnessed.
     pub fn describe_evidence(&self, id: &str, evidence: &Evidence, lang: Lang) -> String {
-        let template = self.property(id).and_then(|strings| strings.finding);
+        let template = self.property(id).and_then(|strings| strings.evidence);
         template.map(|template| template.fill(lang, &Vec::from_iter(evidence.iter()))).unwrap_or_default()
     }
 
@@ -246,7 +246,7 @@ impl Lab {
     where
         'static: 'a,
     {
-        self.spelling.iter().find(|(known, _)| *known == key).map_or(key, |(_, label)| label)
+        self.field_labels.iter().find(|(known, _)| *known == key).map_or(key, |(_, label)| label)
     }
 }
 
@@ -258,10 +258,10 @@ pub struct PropertyStrings {
     /// The display name.
     pub title: LocalizedText,
     /// A one-sentence statement of the property.
-    pub sentence: LocalizedText,
+    pub description: LocalizedText,
     /// A template that describes a violation or witness, with placeholders for the evidence. `None` for a
     /// liveness property that does not report its obligation.
-    pub finding: Option<LocalizedText>,
+    pub evidence: Option<LocalizedText>,
 }
 
 /// A protocol rule, paraphrased from its source.
@@ -270,7 +270,7 @@ pub struct Rule {
     /// The id by which notes refer to the rule.
     pub id: &'static str,
     /// A statement of the rule.
-    pub sentence: LocalizedText,
+    pub description: LocalizedText,
     /// The paper and section that define the rule.
     pub source: &'static str,
 }
@@ -283,7 +283,7 @@ pub struct MessageKind {
     /// An abbreviation for narrow layouts.
     pub short: &'static str,
     /// The colour index: 1 to 4 are discs, 5 to 8 diamonds. A response shares its request's colour.
-    pub ink: u8,
+    pub color_index: u8,
 }
 
 /// A technical term that lessons can explain and highlight.
@@ -292,19 +292,19 @@ pub struct GlossaryEntry {
     /// The term's spellings in all languages. Latin-script forms are lowercase and match whole words.
     pub forms: &'static [&'static str],
     /// A one-sentence definition.
-    pub sentence: LocalizedText,
+    pub description: LocalizedText,
     /// The symbol that represents the term in the diagram.
-    pub sign: Option<LegendSymbol>,
+    pub symbol: Option<LegendSymbol>,
 }
 
 impl GlossaryEntry {
     /// Creates an entry from its spellings, symbol and definition.
     pub const fn new(
         forms: &'static [&'static str],
-        sign: Option<LegendSymbol>,
-        sentence: LocalizedText,
+        symbol: Option<LegendSymbol>,
+        description: LocalizedText,
     ) -> Self {
-        Self { forms, sentence, sign }
+        Self { forms, description, symbol }
     }
 
     /// Returns the first form in `lang`, falling back to the first form in any language.
@@ -354,7 +354,7 @@ pub struct VariantInfo {
     /// The display name.
     pub title: LocalizedText,
     /// A one-sentence summary.
-    pub sentence: LocalizedText,
+    pub description: LocalizedText,
     /// Whether the variant is correct or naive.
     pub correctness: Correctness,
     /// The fault model.
@@ -426,7 +426,7 @@ pub struct VariantStrings {
     /// The display name.
     pub title: LocalizedText,
     /// A one-sentence summary.
-    pub sentence: LocalizedText,
+    pub description: LocalizedText,
     /// The flaw, if the variant is naive.
     pub flaw: Option<LocalizedText>,
     /// Pseudocode paraphrased from a tutorial.
@@ -440,11 +440,11 @@ impl VariantStrings {
     /// At compile time, if the strings declare a flaw.
     pub const fn correct(self, assumptions: Assumptions, claims: &'static [PropertyId]) -> VariantInfo {
         assert!(self.flaw.is_none(), "a correct variant must not declare a flaw");
-        let Self { id, title, sentence, code, .. } = self;
+        let Self { id, title, description, code, .. } = self;
         VariantInfo {
             id,
             title,
-            sentence,
+            description,
             correctness: Correctness::Correct,
             assumptions,
             claims,
@@ -464,13 +464,13 @@ impl VariantStrings {
         assumptions: Assumptions,
         claims: &'static [PropertyId],
     ) -> VariantInfo {
-        let Self { id, title, sentence, flaw: Some(flaw), code } = self else {
+        let Self { id, title, description, flaw: Some(flaw), code } = self else {
             panic!("a naive variant must declare a flaw");
         };
         VariantInfo {
             id,
             title,
-            sentence,
+            description,
             correctness: Correctness::Naive { flaw, broken_by },
             assumptions,
             claims,

@@ -28,8 +28,8 @@ pub const NODE: EvidenceKey = EvidenceKey::unchecked(LINEARIZABLE, "node");
 pub const STRINGS: PropertyStrings = PropertyStrings {
     id: LINEARIZABLE.as_str(),
     title: strings::LINEARIZABILITY_TITLE,
-    sentence: strings::LINEARIZABILITY_DESCRIPTION,
-    finding: Some(strings::LINEARIZABILITY_VIOLATION),
+    description: strings::LINEARIZABILITY_DESCRIPTION,
+    evidence: Some(strings::LINEARIZABILITY_VIOLATION),
 };
 
 /// An operation on one key.

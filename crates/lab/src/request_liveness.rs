@@ -26,8 +26,8 @@ pub const ANSWERED: PropertyId = PropertyId::unchecked("answered");
 pub const STRINGS: PropertyStrings = PropertyStrings {
     id: ANSWERED.as_str(),
     title: strings::LIVENESS_TITLE,
-    sentence: strings::LIVENESS_DESCRIPTION,
-    finding: None,
+    description: strings::LIVENESS_DESCRIPTION,
+    evidence: None,
 };
 
 /// The reason why a request has no reply, as a localisable message.
@@ -48,7 +48,7 @@ impl StallReason {
 
     /// Describes what a liveness property is still waiting for, given the values of its text's placeholders.
     pub fn missing(lab: &Lab, property: &Property, values: Evidence) -> Option<Self> {
-        Some(Self { template: lab.property(property.id)?.finding?, values })
+        Some(Self { template: lab.property(property.id)?.evidence?, values })
     }
 
     /// Formats the reason in `lang`.

@@ -46,7 +46,7 @@ pub(crate) fn BenchPage(props: &PageProps) -> Html {
     }
     html! {
         <main class="bench">
-            <p>{ "#bench:diagram · " }{ LARGE_CLUSTER_LAB.sentence.get(lang) }</p>
+            <p>{ "#bench:diagram · " }{ LARGE_CLUSTER_LAB.description.get(lang) }</p>
             <output ref={output} />
             <canvas class="diagram-canvas" ref={bench.canvas.node.clone()} />
         </main>

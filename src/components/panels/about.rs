@@ -33,10 +33,10 @@ pub(super) fn About(props: &AboutProps) -> Html {
         <>
             <p class="label">{ strings::ABOUT.get(lang) }</p>
             <h2 tabindex="-1">{ lab.title.get(lang) }</h2>
-            <p class="narration">{ lab.sentence.get(lang) }</p>
+            <p class="narration">{ lab.description.get(lang) }</p>
             <div class="variant-about">
                 <h3>{ correctness_icon(info.correctness == Correctness::Correct && disabled_rules.is_empty()) }{ info.title.get(lang) }</h3>
-                <p>{ info.sentence.get(lang) }</p>
+                <p>{ info.description.get(lang) }</p>
                 if !disabled_rules.is_empty() {
                     <p class="flaw">{ fill!(strings::WITHOUT_RULES, lang, rules = disabled_rules.join(", ")) }</p>
                 }

@@ -149,7 +149,7 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
                     let is_correct = info.correctness == faultscope_lab::Correctness::Correct;
                     html! {
                         <li><button type="button" class="choice" data-comparison={info.id} onclick={versus(ComparisonSpec::Variant(info.id.to_owned()))}>
-                            { correctness_icon(is_correct) }<b>{ info.title.get(lang) }</b><span>{ info.sentence.get(lang) }</span>
+                            { correctness_icon(is_correct) }<b>{ info.title.get(lang) }</b><span>{ info.description.get(lang) }</span>
                         </button></li>
                     }
                 }) }

@@ -176,7 +176,7 @@ fn field_row(
 fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelProps) -> Html {
     let lang = props.lang;
     let name = flight.body.name();
-    let kind = session.lab().message_kind(name).map_or(0, |kind| kind.ink);
+    let kind = session.lab().message_kind(name).map_or(0, |kind| kind.color_index);
     let actions = message_actions(session, flight, props.rules.as_ref(), lang);
     let number = fill!(strings::MESSAGE_NUMBER, lang, number = format_thousands(flight.id));
     html! {

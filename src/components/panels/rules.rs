@@ -63,7 +63,7 @@ fn rule_row(
     let emit = |intent: Intent| on_intent.reform(move |_: MouseEvent| intent.clone());
     let (next, back) =
         (Intent::RunTo(Breakpoint::Rule(rule.id)), Intent::RewindTo(Breakpoint::Rule(rule.id)));
-    let sentence = rule.sentence.get(lang);
+    let sentence = rule.description.get(lang);
     let label = |text: LocalizedText| fill!(text, lang, rule = sentence);
     html! {
         <li class={classes!(is_active.then_some("active"), is_disabled.then_some("rule-disabled"))} aria-current={is_active.then_some("step")}

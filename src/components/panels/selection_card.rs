@@ -110,7 +110,7 @@ fn reset_buttons(session: &Session, id: NodeId, props: &PanelProps) -> Html {
 
 fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelProps) -> (String, Html) {
     let name = flight.body.name();
-    let kind = session.lab().message_kind(name).map_or(0, |kind| kind.ink);
+    let kind = session.lab().message_kind(name).map_or(0, |kind| kind.color_index);
     let actions = message_actions(session, flight, props.rules.as_ref(), props.lang);
     let content = html! {
         <>

@@ -61,7 +61,7 @@ fn variant_item(
         on_intent.emit(Intent::Overlay(None));
     });
     let (glyph, text) = match info.correctness {
-        Correctness::Correct => (correctness_icon(true), info.sentence),
+        Correctness::Correct => (correctness_icon(true), info.description),
         Correctness::Naive { flaw, .. } => (correctness_icon(false), flaw),
     };
     html! {

@@ -137,7 +137,7 @@ fn verdict_details(session: &Session, result: &PropertyResult, info: &PropertySt
     html! {
         <>
             if let Some(found) = found { <p class="found">{ found }</p> }
-            <p class="description">{ info.sentence.get(lang) }</p>
+            <p class="description">{ info.description.get(lang) }</p>
             <p class="muted">{ premises }</p>
         </>
     }

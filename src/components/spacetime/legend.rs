@@ -41,7 +41,7 @@ struct SentMessageKind {
 fn kinds_sent(session: &Session) -> Vec<SentMessageKind> {
     let stats = &session.run().head().stats;
     let known = stats.messages().iter().filter_map(|kind| {
-        let color = session.lab().message_kind(kind.name)?.ink;
+        let color = session.lab().message_kind(kind.name)?.color_index;
         Some(SentMessageKind { name: kind.name, color, is_reply: kind.is_reply })
     });
     known.collect()

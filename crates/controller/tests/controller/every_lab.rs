@@ -274,13 +274,15 @@ fn message_in_flight_can_be_clicked_and_dropped() {
 fn legend_knows_every_sent_message_and_highlights_it() {
     for lab in LABS {
         let mut session = faultscope_catalogue::open(&link_at(lab, 60)).unwrap();
-        let ink = |name: &str| lab.message_kind(name).unwrap_or_else(|| panic!("{}: {name}", lab.id)).ink;
-        let inks: BTreeSet<u8> = session.statistics().kinds.iter().map(|kind| ink(kind.stats.name)).collect();
-        assert!(!inks.is_empty(), "{}: the legend is empty", lab.id);
+        let color =
+            |name: &str| lab.message_kind(name).unwrap_or_else(|| panic!("{}: {name}", lab.id)).color_index;
+        let colors: BTreeSet<u8> =
+            session.statistics().kinds.iter().map(|kind| color(kind.stats.name)).collect();
+        assert!(!colors.is_empty(), "{}: the legend is empty", lab.id);
         let id = (0..200).find_map(|_| session.step_forward().then(|| clickable_message(&session))?);
         let id = id.unwrap_or_else(|| panic!("{}: no message is drawn within 200 steps", lab.id));
         let highlight =
-            Highlight::MessageKind(ink(session.world().message_in_flight(id).unwrap().body.name()));
+            Highlight::MessageKind(color(session.world().message_in_flight(id).unwrap().body.name()));
         let mut scene = scene(&session);
         let plain_marks = scene.marks().count();
         ResolvedHighlight::resolve(highlight, &session).outline(&mut scene, &session);

@@ -178,7 +178,7 @@ impl Violation {
         // Liveness can be decided only at the end of the run.
         let id = claimed().find(|property| evaluate_property(&session, property).is_violated())?.id;
         let strings = lab.property(id)?;
-        let descriptions = Lang::ALL.map(|lang| strings.sentence.get(lang).into());
+        let descriptions = Lang::ALL.map(|lang| strings.description.get(lang).into());
         Some(Self { strings, is_liveness: true, step: session.step(), at_us: session.now_us(), descriptions })
     }
 
@@ -215,7 +215,7 @@ impl Violation {
                 goal,
                 lang,
                 title = self.strings.title.get(lang),
-                sentence = self.strings.sentence.get(lang)
+                sentence = self.strings.description.get(lang)
             )
         };
         let within_us = self.at_us.saturating_add(TAIL_US).min(MAX_UNTIL_US).next_multiple_of(1_000_000);

@@ -14,7 +14,7 @@ pub struct MessageCounts {
     pub stats: MessageStats,
     /// The number in flight, including duplicates and held or queued messages.
     pub in_flight: u64,
-    /// The colour index (see [`faultscope_lab::MessageKind::ink`]), or 0 if the lab does not declare the type.
+    /// The colour index (see [`faultscope_lab::MessageKind::color_index`]), or 0 if the lab does not declare the type.
     pub color: u8,
 }
 
@@ -60,7 +60,7 @@ impl Session {
             .map(|&stats| MessageCounts {
                 stats,
                 in_flight: 0,
-                color: index(stats.name).map_or(0, |index| lab_kinds[index].ink),
+                color: index(stats.name).map_or(0, |index| lab_kinds[index].color_index),
             })
             .collect();
         for message in world.messages_in_flight() {

@@ -177,7 +177,7 @@ fn build_line(session: &Session, sim_state: &faultscope_sim::SimState, step: &St
         row: session.row(step, lang),
         epoch: node.map_or(0, |node| session.variant().appearance(world, node, lang).epoch),
         message: body.map(|body| {
-            (session.lab().message_kind(body.name()).map_or(7, |kind| kind.ink), body.is_reply())
+            (session.lab().message_kind(body.name()).map_or(7, |kind| kind.color_index), body.is_reply())
         }),
     }
 }
@@ -270,7 +270,7 @@ mod tests {
         assert!(filter.needs_replay());
         let found = all_matches(&session, &filter);
         assert!(found.len() > 3, "{}", found.len());
-        assert!(found.iter().all(|line| line.message.is_some_and(|(ink, _)| ink == kind.ink)));
+        assert!(found.iter().all(|line| line.message.is_some_and(|(color, _)| color == kind.color_index)));
         assert!(found.len() < all_matches(&session, &Filter::default()).len());
     }
 

@@ -98,7 +98,7 @@ fn variant_text(variant: &dyn Variant) -> String {
         Correctness::Naive { flaw, .. } => Some(flaw),
     };
     let code: Vec<&str> = info.code.iter().map(|line| line.text).collect();
-    all_languages([info.title, info.sentence].into_iter().chain(flaw)) + &code.join("\n")
+    all_languages([info.title, info.description].into_iter().chain(flaw)) + &code.join("\n")
 }
 
 fn setting_text(setting: &Setting) -> String {

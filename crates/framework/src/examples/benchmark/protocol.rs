@@ -19,7 +19,7 @@ pub(super) static KINDS: [MessageKind; 4] =
     [kind("One", 1), kind("Two", 2), kind("Three", 5), kind("Four", 6)];
 
 const fn kind(name: &'static str, color: u8) -> MessageKind {
-    MessageKind { name, short: name, ink: color }
+    MessageKind { name, short: name, color_index: color }
 }
 
 /// The send pattern and the tick interval in microseconds.

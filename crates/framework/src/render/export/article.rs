@@ -218,7 +218,7 @@ impl<M: Medium> Article<M> {
                 TextSegment::Term(index, word) => {
                     let (term, text) = (&self.lab.terms[index], word.to_owned());
                     phrases.push(match self.medium.term_url(term) {
-                        Some(url) => Phrase::Term { url, definition: term.sentence.get(self.lang), text },
+                        Some(url) => Phrase::Term { url, definition: term.description.get(self.lang), text },
                         None => Phrase::Text(text),
                     });
                 }

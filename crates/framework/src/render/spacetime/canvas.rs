@@ -45,7 +45,7 @@ impl Canvas<'_> {
     }
 
     pub(super) fn message_color(&self, arrow: &MessageArrow) -> u8 {
-        self.lab.message_kind(arrow.body.name()).map_or(7, |kind| kind.ink)
+        self.lab.message_kind(arrow.body.name()).map_or(7, |kind| kind.color_index)
     }
 
     /// Returns the y coordinate of a partition's line between two lanes.

@@ -122,7 +122,10 @@ pub(super) fn step_time_us(session: &Session, step: u64) -> u64 {
 fn message_kinds(lab: &'static Lab, chart: &SpacetimeChart) -> Vec<(&'static str, u8, bool)> {
     let seen: VecSet<(&str, bool)> =
         chart.arrows.iter().map(|arrow| (arrow.body.name(), arrow.body.is_reply())).collect();
-    let known = lab.kinds.iter().flat_map(|kind| [(kind.name, kind.ink, false), (kind.name, kind.ink, true)]);
+    let known = lab
+        .kinds
+        .iter()
+        .flat_map(|kind| [(kind.name, kind.color_index, false), (kind.name, kind.color_index, true)]);
     known.filter(|&(name, _, is_reply)| seen.contains(&(name, is_reply))).collect()
 }
 

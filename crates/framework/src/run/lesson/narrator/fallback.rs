@@ -134,7 +134,7 @@ pub(super) fn outcome(forecast: &Forecast<'_>) -> Remark {
         }
         (_, Some(property)) => unprompted_violation(session, property),
         (None, None) => {
-            let text = |lang| session.lab().sentence.get(lang).trim_end_matches(['.', '。']).to_owned();
+            let text = |lang| session.lab().description.get(lang).trim_end_matches(['.', '。']).to_owned();
             Remark { text: LocalizedString::from_fn(&text), step: 0, line: None }
         }
         (Some(made), None) => match made.kind {
