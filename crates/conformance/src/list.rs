@@ -165,6 +165,7 @@ macro_rules! tests {
             }
             stale_verdicts {
                 fast built_in work_that_becomes_overdue_is_not_met_before,
+                slow built_in crash_completes_no_work,
                 slow built_in repair_alone_does_not_make_stalled_work_met,
             }
             statistics {

@@ -1,7 +1,7 @@
 //! Tests that a liveness property does not stay *met* while later work is stalled.
 
-use faultscope_framework::analysis::verdict::{self};
-use faultscope_sim::Property;
+use faultscope_framework::analysis::verdict;
+use faultscope_sim::{Property, PropertyKind};
 
 use crate::prelude::*;
 
@@ -26,6 +26,33 @@ pub fn work_that_becomes_overdue_is_not_met_before(lab: &'static Lab) {
             let is_stalled = |it: &&Property| it.is_due() && it.held_us.max(it.progress_us) < 2_000_000;
             let stalled = session.properties().iter().filter(is_stalled);
             problems.extend(stalled.filter(|it| met.contains(&it.id)).map(|it| format!("{}: {spec}", it.id)));
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// The liveness properties that describe a state of the running nodes, which the crash of another node can bring about.
+const STATE_PROPERTIES: [&str; 1] = ["leader-elected"];
+
+/// A crash that loses the first request does not make a property about requests met.
+pub fn crash_completes_no_work(lab: &'static Lab) {
+    let mut problems = BTreeSet::new();
+    for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
+        let nodes = variant.cluster_spec(&Settings::defaults(&variant.settings())).nodes;
+        let spec = format!("{};r1;s1", qualified_name(lab, variant));
+        for at_us in (1..=10).map(|turn| turn * 15_000) {
+            let before = play(lab, &spec, at_us);
+            for node in &nodes {
+                let crashed = format!("{spec};@{at_us}crash.{}", node.id);
+                let after = play(lab, &crashed, at_us);
+                for (old, new) in before.properties().iter().zip(after.properties()) {
+                    let is_about_work =
+                        new.kind == PropertyKind::Eventually && !STATE_PROPERTIES.contains(&new.id);
+                    if is_about_work && old.premise_count == 0 && new.premise_count > 0 {
+                        problems.insert(format!("{}: {crashed}", new.id));
+                    }
+                }
+            }
         }
     }
     assert!(problems.is_empty(), "{problems:#?}");

@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::hash::StableHasher;
 use crate::names::{Evidence, IntoEvidence, PropertyId};
 use crate::node::Node;
-use crate::world::{Step, World};
+use crate::world::{Step, StepKind, World};
 
 /// The temporal kind of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -39,6 +39,9 @@ pub enum Observation {
     /// Like [`Observation::Pending`], but the step completed part of a finite amount of work, which restarts the
     /// deadline for the rest.
     Progress,
+    /// The obligation has ended without being met, because a crash lost the work. Only for
+    /// [`PropertyKind::Eventually`].
+    Withdrawn,
     /// The check was abandoned after exploring this many states. The monitor is not called again.
     LimitExceeded(u32),
 }
@@ -52,6 +55,12 @@ impl Observation {
     /// Creates [`Observation::Witnessed`] from a struct that the lab's catalogue generates.
     pub fn witnessed(evidence: impl IntoEvidence) -> Self {
         Self::Witnessed(evidence.into_evidence())
+    }
+
+    /// Returns the observation for work that is no longer outstanding after `step`. A crash loses work, and any other
+    /// step completes it.
+    pub fn work_ended(step: &Step) -> Self {
+        if step.kind == StepKind::Crash { Self::Withdrawn } else { Self::Held }
     }
 
     /// Combines two observations of one step. Returns `self` if it is a violation or a witness, or if `next` is
@@ -260,7 +269,8 @@ pub struct Property {
     pub status: MonitorStatus,
     /// The number of steps in which the premise held, used to detect vacuous passes.
     pub premise_count: u64,
-    /// *Eventually*: whether an obligation has ever been pending, either from the start or after a request.
+    /// *Eventually*: whether an obligation has been pending, either from the start or after a request, and was not
+    /// withdrawn.
     pub had_obligation: bool,
     /// The time of the last [`Observation::Progress`] in microseconds, or 0 if there was none.
     pub progress_us: u64,
@@ -352,6 +362,15 @@ impl Property {
                 self.premise_count += 1;
                 self.held_us = step.at_us;
                 if self.kind == PropertyKind::Eventually && matches!(self.status, MonitorStatus::Undecided) {
+                    self.status = MonitorStatus::Satisfied { step: step.number, at_us: step.at_us };
+                }
+                false
+            }
+            Observation::Withdrawn => {
+                // The verdict is again about the work that did complete, if there was any.
+                if self.premise_count == 0 {
+                    self.had_obligation = false;
+                } else if self.is_due() {
                     self.status = MonitorStatus::Satisfied { step: step.number, at_us: step.at_us };
                 }
                 false

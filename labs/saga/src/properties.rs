@@ -104,7 +104,7 @@ fn order_ends(monitor: &mut OpenOrders, world: World<'_>, step: Step<'_>) -> Obs
     let overdue = monitor.open.iter().find(|(_, since_us)| step.at_us > since_us + monitor.timeout_us);
     match overdue {
         Some(_) => Observation::Pending,
-        None if has_ended => Observation::Held,
+        None if has_ended => Observation::work_ended(&step),
         None => Observation::NotApplicable,
     }
 }

@@ -166,7 +166,7 @@ fn requests_finish(
         });
     }
     match oldest {
-        Some(_) if !pending.contains(&oldest) => Observation::Held,
+        Some(_) if !pending.contains(&oldest) => Observation::work_ended(&step),
         Some((since_us, _)) if step.at_us.saturating_sub(since_us) > *overdue_us => Observation::Pending,
         _ => Observation::NotApplicable,
     }

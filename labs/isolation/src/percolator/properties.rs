@@ -92,7 +92,7 @@ fn transactions_finish(
         *since_us = is_busy.then(|| since_us.unwrap_or(step.at_us));
     }
     match oldest_us {
-        Some(_) if !since_us.contains(&oldest_us) => Observation::Held,
+        Some(_) if !since_us.contains(&oldest_us) => Observation::work_ended(&step),
         Some(oldest_us) if step.at_us.saturating_sub(oldest_us) > *overdue_us => Observation::Pending,
         _ => Observation::NotApplicable,
     }

@@ -194,7 +194,7 @@ fn transactions_finish(deadlines: &mut Deadlines, world: World<'_>, step: Step<'
     if is_stalled {
         Observation::Pending
     } else if previous.iter().any(|open| !deadlines.open.contains(open)) {
-        Observation::Held
+        Observation::work_ended(&step)
     } else {
         Observation::NotApplicable
     }

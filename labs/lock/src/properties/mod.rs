@@ -136,6 +136,7 @@ fn lock_granted(monitor: &mut GrantLiveness, world: World<'_>, step: Step<'_>) -
     if is_granted {
         monitor.since_us = None;
     }
+    let had_waiter = monitor.since_us.is_some();
     if step.node.is_some_and(NodeId::is_client) {
         let has_waiter = world.clients().any(|node| node.status == Status::Up && is_acquiring(node));
         monitor.since_us = has_waiter.then(|| monitor.since_us.unwrap_or(step.at_us));
@@ -143,6 +144,7 @@ fn lock_granted(monitor: &mut GrantLiveness, world: World<'_>, step: Step<'_>) -
     match monitor.since_us {
         _ if is_granted => Observation::Held,
         Some(since_us) if step.at_us.saturating_sub(since_us) > monitor.timeout_us => Observation::Pending,
+        None if had_waiter && step.kind == StepKind::Crash => Observation::Withdrawn,
         _ => Observation::NotApplicable,
     }
 }

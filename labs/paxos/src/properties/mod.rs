@@ -177,7 +177,7 @@ fn value_learned(state: &mut UnfinishedAttempts, world: World<'_>, step: Step<'_
     if state.start_times.iter().any(|&(.., since_us)| is_overdue(since_us)) {
         return Observation::Pending;
     }
-    if state.start_times.len() < before { Observation::Held } else { Observation::NotApplicable }
+    if state.start_times.len() < before { Observation::work_ended(&step) } else { Observation::NotApplicable }
 }
 
 /// The observed preemptions, as instance, preempted proposer and preempting proposer.
