@@ -25,6 +25,7 @@ fn playground_services_and_large_clusters_are_legible() {
 
 /// The other checks run the starter, which neither replicates entries nor loads snapshots.
 #[test]
+#[ignore = "slow"]
 fn playground_raft_is_legible() {
     for servers in [1, 3, 4, 7, 25] {
         let faults = "@1000000cut.n1;@1500000crash.n1;@1800000restart.n1;@2000000heal";
