@@ -212,7 +212,10 @@ impl Service {
         let applied = |amount| (Some(StepResult::Done), Note::Acted { order, act: action, amount });
         match (action, state) {
             (StepAction::Execute | StepAction::Try, None) if !self.can_fulfill(amount) => {
-                self.records.insert(order, false);
+                // Without idempotence, this may be a duplicate of a step that stays applied.
+                if self.state(order).is_none() {
+                    self.records.insert(order, false);
+                }
                 (Some(StepResult::Refused), Note::Refused { order })
             }
             (StepAction::Compensate, Some(State::Done)) | (StepAction::Cancel, Some(State::Held))

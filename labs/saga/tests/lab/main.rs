@@ -64,6 +64,13 @@ fn monitors_agree_with_balance_oracle() {
     assert_eq!(seen, BTreeSet::from(["accounts", "holds"]));
 }
 
+/// There is only enough for one trip, so each service refuses the duplicate of a step that it has applied.
+#[test]
+fn refused_duplicate_loses_no_money() {
+    let spec = "saga:no-idempotence;r1;s1;money=300;seats=1;rooms=1;clients=1;orders=1;@0duplication.1000000";
+    assert_eq!(violations_in(spec), BTreeSet::new());
+}
+
 /// Covers every screen size and language.
 #[test]
 fn money_total_is_always_visible() {
