@@ -5,6 +5,7 @@
 mod status_page;
 
 use std::net::{Ipv4Addr, TcpListener};
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::mpsc::{Sender, channel};
 use std::thread;
@@ -68,7 +69,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let mut published = None;
     for build in 0.. {
         // Neither the page nor the next build waits for the generated content, which needs a native build of the labs.
-        let app = with_progress("building the page", "3 min at first, seconds after a change", || {
+        let app = with_progress("building the page", "4 min at first, under a minute after a change", || {
             // The last unit of progress is running wasm-bindgen.
             let on_built = |built: usize| status.set_progress(built.min(total), total + 1);
             let (app, content) = site::build(mode, &options.content, &on_built);
@@ -84,7 +85,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             Err(error) => status.show_error(error)?,
         }
         if app.is_ok() && published.is_none() {
-            eprintln!("==> generating the search index, the pictures and the playground (usually 2 min)");
+            eprintln!(
+                "==> generating the search index, the pictures and the playground (usually 4 min at first)"
+            );
         }
         while let Event::Generated { build: origin, content } = events.recv()? {
             // Without a page, the content is of no use, and its errors would repeat those of the page.
@@ -119,7 +122,9 @@ enum Event {
 fn watch_sources(sender: Sender<Event>) -> Result<RecommendedWatcher> {
     let mut watcher = notify::recommended_watcher(move |event: notify::Result<notify::Event>| {
         // Ignore reads, or the build would trigger itself.
-        if event.is_ok_and(|event| !event.kind.is_access()) {
+        if event
+            .is_ok_and(|event| !event.kind.is_access() && !is_only_tests(&workspace::root(), &event.paths))
+        {
             // Sending fails only during shutdown.
             let _ = sender.send(Event::SourceChanged);
         }
@@ -128,6 +133,12 @@ fn watch_sources(sender: Sender<Event>) -> Result<RecommendedWatcher> {
         watcher.watch(&workspace::root().join(source), RecursiveMode::Recursive)?;
     }
     Ok(watcher)
+}
+
+/// Returns whether there are `paths`, and all are in a folder of tests, of which the site uses nothing.
+fn is_only_tests(root: &Path, paths: &[PathBuf]) -> bool {
+    let is_test = |path: &Path| path.iter().any(|name| name == "tests");
+    !paths.is_empty() && paths.iter().all(|path| path.strip_prefix(root).is_ok_and(is_test))
 }
 
 fn open_in_browser(url: &str) {
@@ -157,6 +168,17 @@ fn first_free_port(is_free: impl Fn(u16) -> bool) -> Result<u16> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn tests_and_their_data_cause_no_build() {
+        let root = Path::new("tests/clone");
+        let is_ignored =
+            |names: &[&str]| is_only_tests(root, &Vec::from_iter(names.iter().map(|it| root.join(it))));
+        assert!(is_ignored(&["labs/ring/tests/data/golden.txt"]));
+        assert!(!is_ignored(&["labs/ring/tests/data/golden.txt", "labs/ring/src/lib.rs"]));
+        // An event without a path means that changes may have been missed.
+        assert!(!is_ignored(&[]));
+    }
 
     #[test]
     fn skips_ports_in_use() {
