@@ -143,7 +143,10 @@ pub fn runs_are_unchanged(lab: &'static Lab) {
         String::new()
     };
     let mut current = replay_stored(lab, &stored, update).unwrap_or_else(|problems| {
-        panic!("{problems}\nIf this is intended, see UPDATE_GOLDEN in {}", file!())
+        panic!(
+            "{problems}\nIf this is intended, run the tests again with `UPDATE_GOLDEN=1 INSTA_UPDATE=always`. Changed \
+             fingerprints and states need `UPDATE_GOLDEN=behavior`, because existing links then replay differently."
+        )
     });
     for variant in variants(lab) {
         let name = qualified_name(lab, variant);

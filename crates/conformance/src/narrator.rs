@@ -19,7 +19,7 @@ pub fn every_variant_has_three_challenges(lab: &'static Lab) {
         let found = check::variant_problems(lab, &script, variant.info().id);
         problems.extend(found.iter().map(|problem| format!("{}: {problem}", qualified_name(lab, variant))));
     }
-    assert!(problems.is_empty(), "\n{}", problems.join("\n"));
+    assert!(problems.is_empty(), "in lessons/{}.narrator:\n{}", lab.id, problems.join("\n"));
 }
 
 pub fn every_move_gets_a_complete_sentence(lab: &'static Lab) {

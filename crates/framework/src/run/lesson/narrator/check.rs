@@ -184,7 +184,7 @@ impl<'a> Visitor<'a> {
         let moves = log.leading_to(&idle);
         let forecast = Forecast::new(&mut copy, &moves, idle.step());
         if challenge.reach.iter().any(|conditions| forecast.test(conditions).is_some()) {
-            return Err("waiting has the same outcome as the solution's last move".to_owned());
+            return Err("waiting has the same outcome as the solution's last move; change the challenge's `solve` or `reach` lines".to_owned());
         }
         Ok(())
     }
