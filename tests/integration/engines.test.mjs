@@ -41,8 +41,9 @@ await once(host.listen(0, '127.0.0.1'), 'listening');
 after(() => host.close());
 
 /** One run of each lab under random faults, as simulated by the native CLI. */
-const nativeRuns = JSON.parse(run([FAULTSCOPE_CLI, 'labs', '--json'])).map(({ id, variants }) => {
-  const spec = `${id}:${variants[0].id};r1;s7`;
+const nativeRuns = JSON.parse(run([FAULTSCOPE_CLI, 'labs', '--json'])).map(({ id, variants, runs_user_code }) => {
+  // A starter program fails its challenge, and the command with it.
+  const spec = `${id}:${variants[0].id};r1;s7${runs_user_code ? ';code=solution' : ''}`;
   return JSON.parse(run([FAULTSCOPE_CLI, 'run', spec, '--faults', 'random', '--until', '3s', '--json']));
 });
 

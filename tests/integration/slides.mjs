@@ -57,6 +57,8 @@ async function clickNode(embed, name) {
 async function checkLesson(embed) {
   // The deck must not take this key.
   await embed.getByRole('button').press('Space');
+  // While a step plays, Next only completes it.
+  await until(embed, (embed) => embed.currentStep > 3 && embed.paused);
   await clickButton(embed, 'Next');
   await until(embed, (embed) => embed.lessonStep === 2);
   await embed.frameLocator('iframe').getByRole('button', { name: 'Finish' }).waitFor();
