@@ -33,7 +33,9 @@ fn button_applies_its_actions_and_plays(lab: &'static Lab) {
     session.apply_actions(&actions).unwrap();
     page.click(&format!(".direct-controls > .btn:nth-of-type({})", index + 1));
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-    wait_for_url(&mut page, "@", true);
+    // Some opening scenarios already have actions.
+    let count = session.run().actions().len();
+    page.fast_forward_until(&format!("location.hash.split('@').length > {count}"));
     assert_eq!(native_session(&mut page).run().actions(), session.run().actions());
     page.click(".playback .play");
     page.finish();

@@ -59,7 +59,9 @@ fn fault_forms_inject_and_clear_faults(lab: &'static Lab) {
     page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(2)"));
     page.click(&format!("{PARTITION_FORM} .partition-sides button:nth-of-type(2)"));
     page.click(&format!("{PARTITION_FORM} .btn-row button"));
-    wait_for_url(&mut page, "cut.n1.n2", true);
+    // In a lab with one server, the second node is a client.
+    let second = native_session(&mut page).world().nodes().nth(1).unwrap().id;
+    wait_for_url(&mut page, &format!("cut.n1.{second}"), true);
     assert_eq!(native_session(&mut page).world().active_faults().len(), 3);
     assert_eq!(page.eval("document.querySelectorAll('.active-faults li').length"), 3);
 
