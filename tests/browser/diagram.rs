@@ -19,9 +19,6 @@ checks![
     Once(animates_1000_nodes_and_2000_messages)
 ];
 
-/// The labs whose first server has no free space beside it. A node never covers anything, so it stays near its place.
-const LABS_WITHOUT_ROOM: [&str; 3] = ["detector", "isolation", "mapreduce"];
-
 fn node_position(page: &mut Page, node: NodeId) -> Point {
     node_positions(page).into_iter().find(|(other, _)| *other == node).unwrap().1
 }
@@ -39,8 +36,7 @@ fn mouse_drag_moves_node_and_survives_reload(lab: &'static Lab) {
     page.drag(from, to);
     wait_for_url(&mut page, &format!("l{node}."), true);
     let position = node_position(&mut page, node);
-    let has_room = !LABS_WITHOUT_ROOM.contains(&lab.id);
-    assert_eq!(distance(position, from) > 30.0, has_room, "{node} went from {from:?} to {position:?}");
+    assert!(distance(position, from) > 30.0, "{node} did not move from {from:?}");
     assert!(distance(position, to) < 90.0, "{node} went to {position:?}, not {to:?}");
 
     let dragged = diagram_svg(&mut page);
