@@ -95,8 +95,12 @@ fn decision_timeout_us(settings: &Settings) -> u64 {
 
 fn agreement(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
     let check = |transaction, history: &TransactionHistory, event: TransactionEvent| {
-        let TransactionEvent::Decided(node, decision) = event else { return Observation::NotApplicable };
-        let mut others = history.decided.iter().filter(|(other, _)| **other != node).peekable();
+        let (TransactionEvent::Decided(node, decision) | TransactionEvent::Reversed(node, decision)) = event
+        else {
+            return Observation::NotApplicable;
+        };
+        let decisions = history.decided.iter().chain(history.reversed.iter());
+        let mut others = decisions.filter(|(other, _)| **other != node).peekable();
         if others.peek().is_none() {
             return Observation::NotApplicable;
         }

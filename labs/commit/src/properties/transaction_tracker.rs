@@ -49,6 +49,8 @@ pub(super) struct TransactionHistory {
     pub(super) yes_votes: VecMap<NodeId, u64>,
     /// Each node's first decision.
     pub(super) decided: VecMap<NodeId, Decision>,
+    /// The contrary decision of each node that has made both.
+    pub(super) reversed: VecMap<NodeId, Decision>,
 }
 
 impl TransactionHistory {
@@ -284,6 +286,7 @@ impl TransactionTracker {
                 events.push((transaction, TransactionEvent::Decided(node, decision)));
             }
             Some(&before) if before != decision => {
+                history.reversed.insert(node, decision);
                 events.push((transaction, TransactionEvent::Reversed(node, decision)));
             }
             Some(_) => {}

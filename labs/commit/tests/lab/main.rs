@@ -162,6 +162,16 @@ fn naive_variants_violate_their_listed_properties() {
     }
 }
 
+/// The coordinator commits without n3, ends the transaction, and then answers n3's late vote with ABORT.
+#[test]
+fn reversed_decision_disagrees_with_the_other_nodes() {
+    let spec = "commit:silence-is-consent;r1;s1;transfers=0;latency_us=10000-10000;@1000pause.n3;\
+                @1000disk.n3.100000-100001;@2000do.c1.transfer.10.n2.n3;@320000resume.n3;\
+                @340000do.c1.transfer.10.n4.n5;@440000crash.n3";
+    let flagged = flagged_properties(spec, 1_000_000);
+    assert!(flagged.contains(&"ac1") && flagged.contains(&"ac2"), "{flagged:?}");
+}
+
 #[test]
 fn short_timeout_violates_ac4_and_dead_coordinator_ac5() {
     assert_eq!(flagged_properties("commit:2pc;r1;s1", 5_000_000), Vec::<&str>::new());
@@ -299,7 +309,7 @@ impl DiskOracle {
     fn violations(&self) -> BTreeSet<&'static str> {
         let mut violated = BTreeSet::new();
         for decisions in self.decisions.values() {
-            if decisions.values().flatten().collect::<BTreeSet<_>>().len() > 1 {
+            if decisions.len() > 1 && decisions.values().flatten().collect::<BTreeSet<_>>().len() > 1 {
                 violated.insert("ac1");
             }
             if decisions.values().any(|own| own.len() > 1) {
