@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_conformance::testing::{observe, oracle_seeds, random_trial};
 use faultscope_core::NodeId;
 use faultscope_protocol::clocks::logical::{Process, Timestamp};
-use faultscope_sim::{Step, StepKind, World};
+use faultscope_sim::{Action, Step, StepKind, World};
 use lab_clocks::LAB;
 
 const UNTIL_US: u64 = 4_000_000;
@@ -26,24 +26,27 @@ struct Graph {
     events: Vec<Event>,
     timelines: BTreeMap<NodeId, Vec<usize>>,
     sends: BTreeMap<u64, usize>,
+    /// The times at which each node's pending writes complete, in microseconds.
+    pending_us: BTreeMap<NodeId, Vec<u64>>,
 }
 
 impl Graph {
     fn observe(&mut self, world: &World, step: &Step) {
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
-        let Self { events, timelines, sends } = self;
+        let Self { events, timelines, sends, pending_us } = self;
         let timeline = timelines.entry(node.id).or_default();
+        let pending = node.pending_writes().map(|write| write.durable_at_us).collect();
+        let pending = pending_us.insert(node.id, pending).unwrap_or_default();
         if step.kind == StepKind::Crash {
-            let disk = node.durable::<Option<Process>>().copied().flatten();
-            timeline.retain(|&event| {
-                let Event { timestamp, revealed, .. } = &mut events[event];
-                if revealed.is_none() && disk.is_some_and(|disk| !is_less(disk.clock, *timestamp)) {
-                    *revealed = Some(step.number);
-                }
-                revealed.is_some()
-            });
-            let survivors = timeline.iter().filter(|&&event| events[event].revealed == Some(step.number));
-            assert_eq!(step.notes.len(), survivors.count(), "each event on the disk should have a note");
+            // Timestamps cannot tell which events survive, because a wall clock may repeat them or go back.
+            let kept = if let Some(Action::Crash { keep, .. }) = step.action { keep as usize } else { 0 };
+            let completed = pending.iter().take_while(|&&at_us| at_us <= step.at_us).count();
+            let survivors = kept.clamp(completed, pending.len());
+            timeline.truncate(timeline.len() - pending.len() + survivors);
+            for &event in &timeline[timeline.len() - survivors..] {
+                events[event].revealed = Some(step.number);
+            }
+            assert_eq!(step.notes.len(), survivors, "each event on the disk should have a note");
         }
         let Some(&Process { clock }) = node.machine() else { return };
         if matches!(step.kind, StepKind::Deliver | StepKind::Timer | StepKind::Command) {
