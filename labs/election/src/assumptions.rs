@@ -51,17 +51,24 @@ const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
     },
 };
 
+/// Returns the longest time until ELECTION is answered, in microseconds. At each end, the write of an epoch can queue
+/// behind that of the previous one.
+fn answer_time_us(settings: &Settings) -> u64 {
+    settings.round_trip_us() + 2 * settings.read(engine::DISK_US).1
+}
+
 /// A node that wrongly takes the higher ones for dead declares itself leader, so safety depends on timing too.
 const BULLY_CONSTRAINTS: &[SettingConstraint] = &[
     FREQUENT_HEARTBEATS,
     SettingConstraint {
         description: strings::LONG_ANSWER_TIMEOUT,
         needed_for: GUARANTEES,
-        // At each end, the write of an epoch can queue behind that of the previous one.
-        holds: |settings| {
-            settings.read(setting::ANSWER_US)
-                > settings.round_trip_us() + 2 * settings.read(engine::DISK_US).1
-        },
+        holds: |settings| settings.read(setting::ANSWER_US) > answer_time_us(settings),
+    },
+    SettingConstraint {
+        description: strings::ANSWER_TIMEOUT_ALLOWS_DRIFT,
+        needed_for: GUARANTEES,
+        holds: |settings| settings.read(setting::ANSWER_US) > answer_time_us(settings) * 6 / 5,
     },
     SettingConstraint {
         description: strings::LONG_COORDINATOR_TIMEOUT,
@@ -131,6 +138,10 @@ impl LabAssumptions for ElectionModel {
                 + settings.read(engine::LATENCY_US).1.saturating_mul(2 * u64::from(params.participants))
         };
         waits_us.saturating_mul(4).max(MIN_SETTLE_TIME_US)
+    }
+
+    fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {
+        constraint.description != strings::ANSWER_TIMEOUT_ALLOWS_DRIFT || faults.contains(&FaultKind::Clock)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
