@@ -29,7 +29,7 @@ fn consumes_key(element: &Element, shortcut: Shortcut) -> bool {
         Shortcut::TogglePlay => {
             is_inside("button, a[href], summary, input, [role=button], [role=option], [role=tab]")
         }
-        Shortcut::StepBack | Shortcut::StepForward | Shortcut::Start | Shortcut::End | Shortcut::Move(..) => {
+        Shortcut::StepBack | Shortcut::StepForward | Shortcut::Start | Shortcut::End => {
             is_inside("input, [role=slider], [role=tablist], [role=listbox], [role=radiogroup]")
         }
         _ => false,

@@ -2,7 +2,6 @@
 
 use faultscope_framework::render::diagram::render;
 use faultscope_scene::{HitTarget, Layer, Rect, Scene, Weight, out_of_view};
-use faultscope_sim::{KeyedRandom, NodePosition};
 
 use crate::prelude::*;
 
@@ -242,83 +241,6 @@ pub fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -> Vec<(
         }
     }
     problems
-}
-
-/// The number of random manual layouts tried at each point.
-const LAYOUTS: u64 = 6;
-
-/// The random layouts include nodes dragged onto each other or out of view.
-pub fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
-    let mut problems = BTreeMap::new();
-    let mut rendered = 0;
-    for variant in variants(lab) {
-        let spec = trial(lab, variant, 5, UNTIL_US).spec();
-        let mut session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-        session.play_ahead(UNTIL_US, 100_000);
-        for sample in 1..=6 {
-            session.seek_step(session.len() * sample / 6);
-            for layout in 0..LAYOUTS {
-                let dragged = random_positions(&session, sample * LAYOUTS + layout);
-                for (class, width, height) in
-                    VIEWPORTS.into_iter().filter(|(class, ..)| *class != ScreenClass::Miniature)
-                {
-                    let frame = RenderOptions {
-                        width,
-                        height,
-                        class,
-                        lang: Lang::ALL[(layout % 2) as usize],
-                        now_us: session.now_us(),
-                        is_paused: true,
-                        dragged: dragged.clone(),
-                        ..RenderOptions::default()
-                    };
-                    rendered += 1;
-                    let scene = render(&session, &frame);
-                    if let Some(problem) = find_layout_problem(&session, &frame, &scene) {
-                        let key = format!("{} {class:?} {width}", lab.id);
-                        problems
-                            .entry(key)
-                            .or_insert_with(|| format!("{problem}, {spec};t{} {dragged:?}", session.step()));
-                    }
-                }
-            }
-        }
-    }
-    assert!(rendered > 250 * lab.variants.len(), "{rendered}");
-    assert!(problems.is_empty(), "{problems:#?}");
-}
-
-/// Node positions are stored in the link and take part in undo.
-pub fn node_positions_survive_links_and_undo(lab: &'static Lab) {
-    let mut session =
-        open_link(lab, lab.preview_spec).unwrap_or_else(|error| panic!("{}: {error:?}", lab.id));
-    let first = session.world().nodes().map(|node| node.id).next().expect("the run should have a node");
-    let original = session.spec();
-    session.set_node_positions(vec![(first, 100, 200)], false);
-    session.set_node_positions(vec![(first, 300, 400)], false);
-    session.set_node_positions(vec![(first, 300, 420)], true);
-    session.set_node_positions(vec![(first, 300, 420)], false);
-    let link = session.link();
-    let opened = open_link(lab, &link).unwrap_or_else(|error| panic!("{link}: {error:?}"));
-    assert_eq!(opened.node_positions(), [(first, 300, 420)], "{link}");
-    assert_eq!(opened.spec(), session.spec(), "{link}");
-    assert!(
-        session.undo() && session.node_positions() == [(first, 100, 200)],
-        "a continued drag should be one undo step"
-    );
-    assert!(session.undo() && session.node_positions().is_empty() && !session.can_undo());
-    assert_eq!(session.spec(), original);
-    assert!(session.redo() && session.redo() && session.node_positions() == [(first, 300, 420)]);
-}
-
-/// Returns random positions for some or all nodes.
-fn random_positions(session: &Session, layout: u64) -> Vec<NodePosition> {
-    let nodes = session.world().nodes().map(|node| node.id);
-    let random = |purpose: &str, node: u16| {
-        KeyedRandom::new(7, purpose, u64::from(node), layout).in_range(&(0..1001)) as u16
-    };
-    let chosen = nodes.filter(|node| layout.is_multiple_of(3) || random("whether", node.code()) < 400);
-    chosen.map(|node| (node, random("x", node.code()), random("y", node.code()))).collect()
 }
 
 /// Describes the first pair of nodes whose bodies overlap, if any.

@@ -89,8 +89,6 @@ macro_rules! tests {
                 fast any uniquely_named_nodes_do_not_show_their_ids,
                 slow any diagrams_aggregate_at_the_largest_settings,
                 fast any diagrams_are_the_same_after_seeking_back,
-                slow any diagrams_with_dragged_nodes_are_legible,
-                fast any node_positions_survive_links_and_undo,
             }
             legibility {
                 slow any lessons_label_their_messages,

@@ -106,20 +106,11 @@ pub struct SelectionState {
     pub in_picture: Vec<u32>,
     /// The fault that the next click or drag applies.
     pub tool: Option<Tool>,
-    /// The node being moved by keyboard. Consecutive moves form one undo step.
-    nudged: Option<NodeId>,
 }
 
 impl SelectionState {
     fn select(&mut self, item: Selection, shows_popover: bool) {
         (self.item, self.shows_popover) = (item, shows_popover);
-    }
-
-    fn node(&self) -> Option<NodeId> {
-        match self.item {
-            Selection::Node(node) => Some(node),
-            _ => None,
-        }
     }
 }
 
@@ -191,8 +182,6 @@ impl Controller {
             Input::Shortcut(shortcut) => self.on_shortcut(shortcut),
             Input::Tap(target) => self.on_tap(target),
             Input::Cut(partition) => self.on_cut(partition),
-            Input::NodeDropped(position) => self.move_node(position, false),
-            Input::NodeNudged(position) => self.move_node(position, true),
             Input::DismissNotice => self.notice = None,
             Input::Frame(now_ms) => cause = self.on_frame(now_ms),
             Input::VisibilityChanged | Input::RefreshPanels => {}

@@ -1,8 +1,6 @@
 //! What the controller asks the page to do.
 
-use faultscope_core::NodeId;
 use faultscope_lab::Lab;
-use faultscope_scene::Point;
 use faultscope_sim::RunSpec;
 
 use crate::highlight::ResolvedHighlight;
@@ -50,7 +48,4 @@ pub enum Effect {
     HighlightSpacetime(ResolvedHighlight),
     /// Marks steps of a run in the space-time diagram.
     MarkSteps(Vec<u64>, Box<RunSpec>),
-    /// Offsets a node's drawn position by CSS pixels, and answers with
-    /// [`Input::NodeNudged`](crate::Input::NodeNudged) if the node is drawn.
-    Nudge(NodeId, Point),
 }

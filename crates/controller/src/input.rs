@@ -1,7 +1,7 @@
 //! What the controller learns from outside: events, and facts about the browser.
 
 use faultscope_lab::i18n::Lang;
-use faultscope_sim::{Action, NodePosition};
+use faultscope_sim::Action;
 
 use crate::intent::{Intent, Selection};
 use crate::progress::CompletedLessons;
@@ -18,10 +18,6 @@ pub enum Input {
     Tap(Selection),
     /// A line drawn across the diagram, with the partition that it makes, if any.
     Cut(Option<Action>),
-    /// The end of a node's drag.
-    NodeDropped(NodePosition),
-    /// The answer to [`Effect::Nudge`](crate::Effect::Nudge).
-    NodeNudged(NodePosition),
     /// The user closed the notice.
     DismissNotice,
     /// An animation frame, with its timestamp in milliseconds. This is the controller's only source of time.

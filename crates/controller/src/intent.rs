@@ -103,8 +103,6 @@ pub enum Intent {
     Select(Selection),
     /// Selects an item mentioned elsewhere without opening its popover.
     SelectWithoutPopover(Selection),
-    /// Resets one node, or all nodes, to the default position.
-    ResetPosition(Option<NodeId>),
     /// Selects the fault tool that the next click or drag applies.
     Tool(Option<Tool>),
     /// Opens another variant from the start, keeping the seed and any actions that still apply.

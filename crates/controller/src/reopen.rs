@@ -13,14 +13,9 @@ pub struct ReopenedRun {
     pub(crate) omitted: Vec<String>,
 }
 
-/// Returns the run spec with node positions but no cursor.
-fn base_spec(session: &Session) -> RunSpec {
-    RunSpec { positions: session.node_positions().to_vec(), ..session.spec_without_cursor() }
-}
-
 /// Reopens the run with another variant of the same lab.
 pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedRun, OpenError> {
-    let mut spec = opening::with_variant(session.lab(), base_spec(session), variant);
+    let mut spec = opening::with_variant(session.lab(), session.spec_without_cursor(), variant);
     // Each variant has its own code, but only the user knows which variants a file suits.
     let settings = session.settings();
     spec.settings.retain(|(key, _)| {
@@ -31,7 +26,7 @@ pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedR
 
 /// Reopens the run with one setting changed.
 pub fn with_setting(session: &Session, key: &str, value: &str) -> Result<ReopenedRun, OpenError> {
-    let mut spec = base_spec(session);
+    let mut spec = session.spec_without_cursor();
     spec.settings.retain(|(existing, _)| existing != key);
     spec.settings.push((key.to_owned(), value.to_owned()));
     reopen(session, spec, Some(key))
@@ -39,7 +34,7 @@ pub fn with_setting(session: &Session, key: &str, value: &str) -> Result<Reopene
 
 /// Reopens the run with another seed.
 pub(crate) fn with_seed(session: &Session, seed: u64) -> Result<ReopenedRun, OpenError> {
-    open_lenient(RunSpec { seed, ..base_spec(session) }, None)
+    open_lenient(RunSpec { seed, ..session.spec_without_cursor() }, None)
 }
 
 /// Removes the actions on a node whose role in `spec` differs from that in `old`, and returns them as text.
@@ -52,7 +47,7 @@ pub(crate) fn remove_stale_actions(old: &Session, spec: &mut RunSpec) -> Vec<Str
 /// Opens the successor of `old`. Also omits the actions on an id that now belongs to another kind of node.
 fn reopen(old: &Session, spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun, OpenError> {
     let ReopenedRun { session, mut omitted } = open_lenient(spec, required_key)?;
-    let mut spec = base_spec(&session);
+    let mut spec = session.spec_without_cursor();
     omitted.extend(remove_stale_actions(old, &mut spec));
     if spec.actions.len() == session.run().actions().len() {
         return Ok(ReopenedRun { session, omitted });

@@ -59,12 +59,6 @@ pub enum Shortcut {
     PreviousMessage,
     /// Opens the actions for the selection.
     Actions,
-    /// Moves the selected node by the given number of steps right and down.
-    Move(i8, i8),
-    /// Resets the selected node to its default position.
-    ResetPosition,
-    /// Resets all nodes to their default positions.
-    ResetAllPositions,
     /// Toggles presentation mode.
     Presentation,
     /// Goes to the previous lesson step.
@@ -100,12 +94,6 @@ pub fn lookup(name: &str, modifiers: Modifiers) -> Option<Shortcut> {
         (" ", _, _, false) => Some(Shortcut::TogglePlay),
         ("ArrowLeft", _, _, false) => Some(Shortcut::StepBack),
         ("ArrowRight", _, _, false) => Some(Shortcut::StepForward),
-        ("ArrowLeft", _, _, true) => Some(Shortcut::Move(-1, 0)),
-        ("ArrowRight", _, _, true) => Some(Shortcut::Move(1, 0)),
-        ("ArrowUp", _, _, true) => Some(Shortcut::Move(0, -1)),
-        ("ArrowDown", _, _, true) => Some(Shortcut::Move(0, 1)),
-        ("l", _, _, false) => Some(Shortcut::ResetPosition),
-        ("l", _, _, true) => Some(Shortcut::ResetAllPositions),
         ("Home", _, _, false) => Some(Shortcut::Start),
         ("End", _, _, false) => Some(Shortcut::End),
         ("[", ..) => Some(Shortcut::Slower),
@@ -201,10 +189,6 @@ mod tests {
             ("m", Shortcut::NextMessage),
             ("shift-M", Shortcut::PreviousMessage),
             ("a", Shortcut::Actions),
-            ("shift-ArrowUp", Shortcut::Move(0, -1)),
-            ("shift-ArrowRight", Shortcut::Move(1, 0)),
-            ("l", Shortcut::ResetPosition),
-            ("shift-L", Shortcut::ResetAllPositions),
             ("w", Shortcut::Presentation),
             ("PageDown", Shortcut::LessonNext),
             ("shift-?", Shortcut::Help),

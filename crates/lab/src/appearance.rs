@@ -208,8 +208,6 @@ pub struct RenderOptions {
     /// Whether to show only what an operator can observe, for an on-call exercise. The lab then draws no nodes,
     /// and the renderer adds nothing.
     pub is_dashboard: bool,
-    /// Positions of dragged nodes, in thousandths of the width and height.
-    pub dragged: Vec<(NodeId, u16, u16)>,
     /// The ends of lines that the user has drawn, in fractions of the width and height. A partition is shown along
     /// the latest one that separates its sides.
     pub drawn_partitions: Vec<[Point; 2]>,

@@ -3,7 +3,7 @@
 //! A lab divides [`Diagram::area`] into rectangles, by hand or with one of the four [`layout`]s. It draws each
 //! node with [`Diagram::node`] and the node's data with [`WidgetPainter`]. A widget never leaves its rectangle: it
 //! shortens text and aggregates data instead, so disjoint rectangles give a diagram without overlaps. The
-//! renderer then moves dragged nodes and adds partitions and messages.
+//! renderer then adds partitions and messages.
 //!
 //! During playback, only what has an identity moves from one frame to the next, and anything else fades. Nodes and
 //! most widgets have one; a lab adds others with [`WidgetPainter::named`], [`WidgetPainter::nested`] and
@@ -322,7 +322,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Returns the widgets for the data of `owner`, or for shared data if it is `None`. Clicking a node's data
-    /// selects the node, and dragging the node moves its data.
+    /// selects the node.
     pub fn widgets(&mut self, owner: impl Into<Option<NodeId>>) -> WidgetPainter<'_> {
         WidgetPainter::new(&mut self.scene, &mut self.occupied, owner.into())
     }

@@ -71,7 +71,7 @@ impl Hotspot {
 pub struct PlacedHotspot {
     /// The area that responds, in the scene's pixels.
     pub bounds: Rect,
-    /// The node with which the hotspot moves when that is dragged.
+    /// The node to which the hotspot belongs, if any.
     pub owner: Option<NodeId>,
     /// The label and the effect.
     pub hotspot: Hotspot,

@@ -60,8 +60,8 @@ pub use node::{ArmedTimer, ClockSkew, DiskConfig, Node, PendingWrite, Status};
 pub use recorder::{History, Recorder, TypedRecorder};
 pub use run::{Run, SimState};
 pub use run_spec::{
-    MAX_ACTIONS, MAX_PANELS, MAX_POSITIONS, MAX_SETTINGS, MAX_SPEC_BYTES, MAX_TIME_US, NodePosition,
-    ParseError, ParseErrorKind, REVISION, RunSpec, is_panel_id,
+    MAX_ACTIONS, MAX_PANELS, MAX_SETTINGS, MAX_SPEC_BYTES, MAX_TIME_US, ParseError, ParseErrorKind, REVISION,
+    RunSpec, is_panel_id,
 };
 pub use run_stats::{AvailabilityStats, LatencyHistogram, MessageStats, RunStats, WINDOW_US};
 pub use search::{

@@ -1,7 +1,7 @@
 //! Parses and formats run specs, the textual form of a run.
 //!
 //! ```text
-//! raft:basic;r1;s42;servers=5;@153200+1crash.n2;@400000restart.n2;t213;plog.lanes;ln1.500.250;f0123456789abcdef
+//! raft:basic;r1;s42;servers=5;@153200+1crash.n2;@400000restart.n2;t213;plog.lanes;f0123456789abcdef
 //! ```
 //!
 //! A spec is a lab and a variant followed by semicolon-separated fields. No character needs escaping in a URL
@@ -13,7 +13,7 @@
 //! | `s42` | The seed. |
 //! | `t213` | The cursor's step. |
 //! | `plog.lanes` | The open panels, which are opaque to this crate. |
-//! | `ln1.500.250` | Dragged nodes, in thousandths of the diagram's width and height. |
+//! | `ln1.500.250` | The positions of nodes, which older links have. They are ignored. |
 //! | `f…` | The fingerprint after loading the spec, as 16 hexadecimal digits. |
 //! | `manual` | Manual scheduling. |
 //! | `key=value` | A setting. Multiple words are joined by `+`. |
@@ -36,10 +36,6 @@ pub const MAX_ACTIONS: usize = 10_000;
 pub const MAX_TIME_US: u64 = 864_000_000_000;
 /// The maximum number of panels in a run spec.
 pub const MAX_PANELS: usize = 16;
-/// The maximum number of node positions in a run spec.
-pub const MAX_POSITIONS: usize = 64;
-/// The syntax of node positions, for error messages.
-const POSITIONS_SYNTAX: &str = "ln1.X.Y.n2.X.Y…, X, Y: 0..1000";
 /// The maximum number of settings in a run spec.
 pub const MAX_SETTINGS: usize = 64;
 const MAX_WORD_LEN: usize = 48;
@@ -80,14 +76,9 @@ pub struct RunSpec {
     pub cursor: Option<u64>,
     /// The ids of the open panels, as defined by the web app.
     pub panels: Vec<String>,
-    /// The positions of nodes that the user has dragged.
-    pub positions: Vec<NodePosition>,
     /// The fingerprint expected after loading the spec, recorded when the spec was written.
     pub fingerprint: Option<u64>,
 }
-
-/// A node and its x and y coordinates in thousandths of the diagram's width and height, 0 to 1000.
-pub type NodePosition = (NodeId, u16, u16);
 
 /// An error from parsing a run spec.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -173,7 +164,6 @@ impl RunSpec {
             actions: Vec::new(),
             cursor: None,
             panels: Vec::new(),
-            positions: Vec::new(),
             fingerprint: None,
         }
     }
@@ -273,11 +263,7 @@ fn parse_field(spec: &mut RunSpec, seen: &mut SeenFields, field: &str) -> Result
             spec.panels = parse_panels(digits).ok_or_else(unknown)??;
             Ok(())
         }
-        "l" => {
-            ensure_first(!spec.positions.is_empty())?;
-            spec.positions = parse_positions(digits).ok_or(ParseErrorKind::BadArguments(POSITIONS_SYNTAX))?;
-            Ok(())
-        }
+        "l" if is_position_list(digits) => Ok(()),
         "f" => {
             ensure_first(spec.fingerprint.is_some())?;
             spec.fingerprint = Some(parse_fingerprint(digits)?);
@@ -301,20 +287,12 @@ pub fn is_panel_id(word: &str) -> bool {
     is_word(word)
 }
 
-/// Parses node positions. Returns `None` if they are malformed or a node is repeated.
-fn parse_positions(text: &str) -> Option<Vec<NodePosition>> {
-    let words: Vec<&str> = text.split('.').take(3 * MAX_POSITIONS + 1).collect();
-    let mut positions: Vec<NodePosition> = Vec::with_capacity(words.len() / 3);
-    let permille = |word: &str| parse_number::<u16>(word).ok().filter(|&permille| permille <= 1000);
-    for part in words.chunks(3) {
-        let &[node, x, y] = part else { return None };
-        let node: NodeId = node.parse().ok()?;
-        if positions.len() == MAX_POSITIONS || positions.iter().any(|(existing, ..)| *existing == node) {
-            return None;
-        }
-        positions.push((node, permille(x)?, permille(y)?));
-    }
-    Some(positions)
+/// Returns whether `text` lists nodes with two coordinates each, as in `n1.500.250.n2.0.1000`.
+fn is_position_list(text: &str) -> bool {
+    let is_coordinate = |word| parse_number::<u16>(word).is_ok();
+    Vec::from_iter(text.split('.')).chunks(3).all(|words| {
+        matches!(*words, [node, x, y] if node.parse::<NodeId>().is_ok() && is_coordinate(x) && is_coordinate(y))
+    })
 }
 
 /// Parses exactly 16 lower-case hexadecimal digits, so that equal runs have equal specs.
@@ -384,9 +362,6 @@ impl Display for RunSpec {
         if !self.panels.is_empty() {
             write!(f, ";p{}", self.panels.join("."))?;
         }
-        for (index, (node, x, y)) in self.positions.iter().enumerate() {
-            write!(f, "{}{node}.{x}.{y}", if index == 0 { ";l" } else { "." })?;
-        }
         match self.fingerprint {
             Some(fingerprint) => write!(f, ";f{fingerprint:016x}"),
             None => Ok(()),
@@ -444,24 +419,10 @@ mod tests {
             error(&format!("raft:basic{settings}")).kind,
             ParseErrorKind::TooManySettings(MAX_SETTINGS)
         );
-        for bad in
-            ["ln1", "ln1.5", "ln1.5.1001", "ln1.5.-5", "ln1.5.5.n1.6.6", "ln0.5.5", "l5.5.n1", "ln1.5.5."]
-        {
-            assert_eq!(
-                error(&format!("raft:basic;{bad}")).kind,
-                ParseErrorKind::BadArguments(POSITIONS_SYNTAX),
-                "{bad}"
-            );
+        assert_eq!("raft:basic;ln1.500.250.c1.0.1000".parse(), Ok(RunSpec::new("raft", "basic")));
+        for bad in ["ln1", "ln1.5", "ln1.5.-5", "ln0.5.5", "l5.5.n1", "ln1.5.5."] {
+            assert_eq!(error(&format!("raft:basic;{bad}")).offset, 11, "{bad}");
         }
-        assert_eq!(
-            error("raft:basic;ln1.5.5;ln2.5.5").kind,
-            ParseErrorKind::DuplicateField("ln2.5.5".into())
-        );
-        let positions: String = (1..=MAX_POSITIONS + 1).map(|number| format!(".n{number}.0.1000")).collect();
-        assert_eq!(
-            error(&format!("raft:basic;l{}", &positions[1..])).kind,
-            ParseErrorKind::BadArguments(POSITIONS_SYNTAX)
-        );
         for bad in ["f", "fabc", "f0123456789ABCDEF", "f+123456789abcdef", "f0123456789abcdef0"] {
             assert_eq!(error(&format!("raft:basic;{bad}")).offset, 11, "{bad}");
         }

@@ -1,10 +1,10 @@
-//! The diagram's canvas and the state kept outside Yew: its size, the current scene, and any drag or gesture
-//! in progress.
+//! The diagram's canvas and the state kept outside Yew: its size, the current scene, and any gesture in
+//! progress.
 
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::intent::Tool;
 use faultscope_controller::view::diagram::geometry::{
-    center_of, draw_partition_line, node_centers, owning_subject, target_at, with_drag,
+    center_of, draw_partition_line, node_centers, owning_subject, target_at,
 };
 use faultscope_controller::view::diagram::gesture::{Gesture, GestureEvent};
 use faultscope_controller::view::diagram::hotspots::HotspotGesture;
@@ -13,7 +13,6 @@ use faultscope_framework::run::session::CursorPosition;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::interaction::Hotspot;
 use faultscope_scene::{HitTarget, Point, Scene, SvgOptions, svg};
-use faultscope_sim::NodePosition;
 use serde_json::json;
 use wasm_bindgen::JsValue;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
@@ -80,7 +79,6 @@ pub(crate) struct DiagramCanvas {
     drawn_partitions: RefCell<Vec<[Point; 2]>>,
     theme: Cell<Theme>,
     lang: Cell<Lang>,
-    dragged: Cell<Option<NodePosition>>,
     /// The item under the pointer.
     pub(super) hovered: Cell<Selection>,
     pub(crate) popover: Popover,
@@ -168,9 +166,8 @@ impl DiagramCanvas {
     /// Paints the scene at `position`, with any movements under way, and keeps it for hit testing.
     pub(crate) fn present(&self, scene: Scene, position: CursorPosition, options: &PaintOptions) {
         let before_us = self.motion_time_us.replace(options.motion_time_us);
-        // A dragged node follows the pointer at once.
-        let now_us = options.motion_time_us.filter(|_| self.dragged.get().is_none());
-        let elapsed_us = now_us.map(|now_us| now_us.saturating_sub(before_us.unwrap_or(now_us)));
+        let elapsed_us =
+            options.motion_time_us.map(|now_us| now_us.saturating_sub(before_us.unwrap_or(now_us)));
         let mut picture = self.motion.borrow_mut().advance(&scene, position, elapsed_us);
         if let Some(overlay) = &self.overlay {
             overlay(picture.to_mut());
@@ -225,7 +222,6 @@ impl DiagramCanvas {
             masked_nodes: options.masked_nodes.clone(),
             masked_parts: options.masked_parts.clone(),
             is_dashboard: options.is_dashboard,
-            dragged: with_drag(session.node_positions(), self.dragged.get()),
             drawn_partitions: self.drawn_partitions.borrow().clone(),
         }
     }
@@ -291,27 +287,20 @@ impl DiagramCanvas {
             return;
         }
         let subject = owning_subject(self.subject_at(x, y, is_touch));
-        let center = match subject {
-            HitTarget::Node(code) => self.position_of(HitTarget::Node(code)),
-            _ => None,
-        };
-        *self.gesture.borrow_mut() = Gesture::press(self.to_scene_point(x, y), subject, center, tool);
+        *self.gesture.borrow_mut() = Gesture::press(self.to_scene_point(x, y), subject, tool);
     }
 
-    /// Updates the gesture and any dragged node.
+    /// Updates the gesture.
     pub(crate) fn on_move(&self, x: f64, y: f64, is_touch: bool) -> GestureEvent {
         let (at, mut hotspots) = (self.to_scene_point(x, y), self.hotspot_gesture.borrow_mut());
         let hovered = hotspots.hovered;
         if let Some(intent) = hotspots.on_move(at, is_touch) {
             return GestureEvent::Hotspot(intent);
         }
-        let outcome = self.gesture.borrow_mut().on_move(at);
-        match outcome {
-            GestureEvent::Move(code, to) => self.drag(code, to),
-            GestureEvent::Nothing if hotspots.hovered != hovered => return GestureEvent::Repaint,
-            _ => {}
+        match self.gesture.borrow_mut().on_move(at) {
+            GestureEvent::Nothing if hotspots.hovered != hovered => GestureEvent::Repaint,
+            outcome => outcome,
         }
-        outcome
     }
 
     /// Ends the gesture.
@@ -331,42 +320,15 @@ impl DiagramCanvas {
         outcome
     }
 
-    /// Takes the dragged node and its final position.
-    pub(crate) fn take_dragged(&self) -> Option<NodePosition> {
-        self.dragged.take()
-    }
-
     /// Abandons the gesture, for example when the browser starts scrolling.
     pub(crate) fn on_cancel(&self) -> GestureEvent {
-        self.dragged.set(None);
         *self.gesture.borrow_mut() = Gesture::Idle;
         self.hotspot_gesture.borrow_mut().on_cancel().map_or(GestureEvent::Repaint, GestureEvent::Hotspot)
-    }
-
-    fn drag(&self, code: u16, to: Point) {
-        self.dragged.set(NodeId::from_code(code).map(|node| self.to_stored_position(node, to)));
-    }
-
-    /// Converts a scene position to the per-mille coordinates stored in URLs.
-    fn to_stored_position(&self, node: NodeId, at: Point) -> NodePosition {
-        let (width, height) = self.size.get();
-        let permille =
-            |part: f64, whole: f64| (part / whole.max(1.0) * 1_000.0).round().clamp(0.0, 1000.0) as u16;
-        (node, permille(at.x, width), permille(at.y, height))
-    }
-
-    /// Returns a node's position offset by `by`, or `None` if the node is not drawn.
-    pub(crate) fn nudged(&self, node: NodeId, by: Point) -> Option<NodePosition> {
-        self.position_of(HitTarget::Node(node.code())).map(|at| self.to_stored_position(node, at + by))
     }
 
     /// Returns the centre of every node in the scene.
     pub(crate) fn node_positions(&self) -> Vec<(NodeId, Point)> {
         self.scene.borrow().as_ref().map(node_centers).unwrap_or_default()
-    }
-
-    fn position_of(&self, subject: HitTarget) -> Option<Point> {
-        self.scene.borrow().as_ref().and_then(|scene| center_of(scene, subject))
     }
 
     /// Returns a JSON object from the name of each node, message and hotspot to its centre in viewport pixels, such as

@@ -152,10 +152,9 @@ fn on_touch(
         let Some(event) = event.dyn_ref::<TouchEvent>() else { return };
         let Some(touch) = event.touches().get(0).filter(|_| event.touches().length() == 1) else { return };
         let (x, y) = (f64::from(touch.client_x()), f64::from(touch.client_y()));
-        let is_on_node = matches!(selection_of(canvas.subject_at(x, y, true)), Some(Selection::Node(_)));
         let is_draggable =
             canvas.hotspot_at(x, y, true).is_some_and(|hotspot| hotspot.drag_selection.is_some());
-        if is_on_node || is_draggable || tool() == Some(Tool::Cut) {
+        if is_draggable || tool() == Some(Tool::Cut) {
             event.prevent_default();
         }
     })

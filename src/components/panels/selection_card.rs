@@ -68,7 +68,6 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
             if actions.is_empty() && props.rules.is_some() { { no_move_note(props) } }
             <ul class="context-actions">
                 { for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }
-                { reset_buttons(session, id, props) }
                 <li class="narrow">
                     <button type="button" class="context-action" onclick={inspect}>
                         { icon(Icon::Search) }<span>{ strings::INSPECT.get(props.lang) }</span>
@@ -82,30 +81,6 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
 
 fn no_move_note(props: &PanelProps) -> Html {
     html! { <p class="no-move">{ strings::NO_MOVE_HERE.get(props.lang) }</p> }
-}
-
-/// Renders buttons that reset a dragged node's position.
-fn reset_buttons(session: &Session, id: NodeId, props: &PanelProps) -> Html {
-    if session.node_positions().iter().all(|(other, ..)| *other != id) {
-        return Html::default();
-    }
-    let button = |text: LocalizedText, key: &'static str, node: Option<NodeId>| {
-        let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::ResetPosition(node));
-        html! {
-            <li>
-                <button type="button" class="context-action reset-position" {onclick} aria-keyshortcuts={key}>
-                    { icon(Icon::Undo) }<span>{ text.get(props.lang) }</span>
-                </button>
-            </li>
-        }
-    };
-    let has_more = session.node_positions().len() > 1;
-    html! {
-        <>
-            { button(strings::RESET_POSITION, "L", Some(id)) }
-            if has_more { { button(strings::RESET_ALL_POSITIONS, "Shift+L", None) } }
-        </>
-    }
 }
 
 fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelProps) -> (String, Html) {

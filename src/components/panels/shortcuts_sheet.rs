@@ -39,8 +39,6 @@ const SHORTCUT_GROUPS: [ShortcutGroup; 4] = [
             (&["A"], strings::KEY_ACTIONS),
             (&["C"], strings::KEY_CRASH),
             (&["P"], strings::KEY_PAUSE),
-            (&["⇧ ←↑→↓"], strings::KEY_MOVE),
-            (&["L", "⇧ L"], strings::KEY_RESET_POSITION),
             (&["D"], strings::KEY_DROP),
             (&["X"], strings::KEY_CUT),
             (&["V"], strings::KEY_SELECT_TOOL),

@@ -122,7 +122,7 @@ impl LabPage {
         let Some(Diagram { canvas, .. }) = diagram else { return false };
         let input = match event {
             GestureEvent::Nothing => None,
-            GestureEvent::Repaint | GestureEvent::Move(..) => {
+            GestureEvent::Repaint => {
                 self.paint(ctx);
                 None
             }
@@ -131,7 +131,6 @@ impl LabPage {
                 self.paint(ctx);
                 None
             }
-            GestureEvent::Dropped => canvas.take_dragged().map(Input::NodeDropped),
             GestureEvent::Tap(subject) => match selection_of(subject).unwrap_or_default() {
                 // The runs share nodes, but their message ids may differ.
                 Selection::Message(_) if !is_main => None,

@@ -71,11 +71,6 @@ impl LabPage {
                 Effect::TogglePane(pane) => split_panes::toggle(pane),
                 Effect::HighlightSpacetime(highlight) => self.timeline.spacetime.set_highlight(highlight),
                 Effect::MarkSteps(steps, run) => self.timeline.spacetime.mark_steps(steps, *run),
-                Effect::Nudge(node, offset) => {
-                    if let Some(position) = self.diagrams.main.canvas.nudged(node, offset) {
-                        should_render |= self.send(ctx, Input::NodeNudged(position));
-                    }
-                }
             }
         }
         should_render

@@ -1,15 +1,12 @@
-//! Taps, hotspots, partition lines and node movements on the diagram. Positions are stored in the URL and can be undone.
+//! Taps, hotspots and partition lines on the diagram.
 
-use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_lab::interaction::Interaction;
-use faultscope_sim::{Action, NodePosition};
+use faultscope_sim::Action;
 
 use super::Controller;
-use crate::effect::Effect;
 use crate::intent::{Intent, Overlay, Selection};
-use crate::view::diagram::geometry::with_drag;
 use crate::{actions, reopen, strings};
 
 impl Controller {
@@ -73,26 +70,5 @@ impl Controller {
     fn apply_tool(&mut self, action: Action) {
         self.selection.tool = None;
         self.on_intent(Intent::Act(action));
-    }
-
-    /// Stores a node's position. Consecutive moves of one node by keyboard form one undo step.
-    pub(super) fn move_node(&mut self, position: NodePosition, is_nudge: bool) {
-        let nudged = is_nudge.then_some(position.0);
-        let merges_undo = std::mem::replace(&mut self.selection.nudged, nudged) == nudged && is_nudge;
-        self.run.edit(|session| {
-            let positions = with_drag(session.node_positions(), Some(position));
-            session.set_node_positions(positions, merges_undo);
-        });
-        // The next key may arrive before the page renders, and must start from the new position.
-        self.effects.push(Effect::Paint);
-    }
-
-    /// Resets one node, or all nodes, to the default position.
-    pub(super) fn reset_position(&mut self, node: Option<NodeId>) {
-        self.run.edit(|session| {
-            let others = session.node_positions().iter().copied();
-            let remaining = others.filter(|(other, ..)| node.is_some_and(|node| node != *other)).collect();
-            session.set_node_positions(remaining, false);
-        });
     }
 }

@@ -16,7 +16,6 @@ impl Controller {
     /// Applies an intent to the run or the page.
     pub(super) fn on_intent(&mut self, intent: Intent) {
         let lang = self.environment.lang;
-        self.selection.nudged = None;
         if self.refuses(&intent) || self.interrupt_animation(&intent) {
             return;
         }
@@ -128,7 +127,6 @@ impl Controller {
             Intent::Select(item) => self.selection.select(item, true),
             Intent::SelectWithoutPopover(item) => self.selection.select(item, false),
             Intent::Tool(tool) => self.selection.tool = tool,
-            Intent::ResetPosition(node) => self.reset_position(node),
             Intent::Highlight(highlight) if highlight == self.selection.highlight => {}
             Intent::Highlight(highlight) => {
                 self.selection.highlight = highlight;

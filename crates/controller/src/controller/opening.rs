@@ -31,7 +31,6 @@ impl Controller {
             self.player.is_continuous()
                 && *opening == session.spec_without_cursor()
                 && session.panels().is_empty()
-                && session.node_positions().is_empty()
                 && session.comparison().is_none()
         });
         self.opening.take_if(|_| !is_untouched);

@@ -1,19 +1,14 @@
 //! Translates keyboard shortcuts into intents.
 
 use faultscope_framework::run::session::Breakpoint;
-use faultscope_scene::Point;
 use faultscope_sim::Action;
 
 use super::Controller;
-use crate::effect::Effect;
 use crate::intent::{Intent, LessonIntent, Overlay, Selection, Tab, Tool};
 use crate::lesson::LessonState;
 use crate::shortcuts::Shortcut;
 use crate::view_mode::ViewMode;
 use crate::{actions, speed};
-
-/// The distance that one key press moves a node, in CSS pixels.
-const NUDGE_PX: f64 = 16.0;
 
 impl Controller {
     pub(super) fn on_shortcut(&mut self, shortcut: Shortcut) {
@@ -46,9 +41,7 @@ impl Controller {
         {
             return;
         }
-        if let (Shortcut::Move(right, down), Some(node)) = (shortcut, self.selection.node()) {
-            self.effects.push(Effect::Nudge(node, Point::new(f64::from(right), f64::from(down)) * NUDGE_PX));
-        } else if let Some(intent) = self.intent_of(shortcut) {
+        if let Some(intent) = self.intent_of(shortcut) {
             self.on_intent(intent);
         }
     }
@@ -85,9 +78,6 @@ impl Controller {
             Shortcut::PreviousMessage => self.select_adjacent_message(false),
             Shortcut::Actions if self.selection.item == Selection::Nothing => return None,
             Shortcut::Actions => self.toggle_overlay(Overlay::Actions),
-            Shortcut::Move(..) => return None,
-            Shortcut::ResetPosition => Intent::ResetPosition(self.selection.node()),
-            Shortcut::ResetAllPositions => Intent::ResetPosition(None),
             Shortcut::Presentation => Intent::SetViewMode(match self.layout.view_mode {
                 ViewMode::Presentation => self.layout.view_before_presentation,
                 _ => ViewMode::Presentation,

@@ -56,20 +56,6 @@ fn replacing_the_actions_is_one_undo_step() {
 }
 
 #[test]
-fn consecutive_nudges_are_one_undo_step_but_drags_are_not() {
-    let node = NodeId::server(1);
-    let mut page = Page::open(&link_at(raft(), 60));
-    for input in [Input::NodeDropped, Input::NodeDropped, Input::NodeNudged, Input::NodeNudged] {
-        let x = page.session().node_positions().first().map_or(100, |(_, x, _)| x + 100);
-        page.input(input((node, x, 500)));
-    }
-    for expected in [&[(node, 200, 500)][..], &[(node, 100, 500)], &[]] {
-        page.key("u");
-        assert_eq!(page.session().node_positions(), expected);
-    }
-}
-
-#[test]
 fn direct_control_is_one_undo_step() {
     let mut page = Page::open(&link_at(raft(), 60));
     let crash = |number| Action::Crash { node: NodeId::server(number), keep: 0 };

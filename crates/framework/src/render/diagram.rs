@@ -1,10 +1,8 @@
-//! Renders the main diagram. The lab draws its nodes and data with [`faultscope_lab::diagram`]; this module moves
-//! dragged nodes, adds links and partitions, applies a lesson's focus, adds its note, the messages and the selection,
-//! and scales the result.
+//! Renders the main diagram. The lab draws its nodes and data with [`faultscope_lab::diagram`]; this module adds links
+//! and partitions, applies a lesson's focus, adds its note, the messages and the selection, and scales the result.
 
 mod crack;
 mod dimming;
-mod drag;
 mod enclosure;
 mod labels;
 mod legend;
@@ -130,7 +128,6 @@ pub fn render_with_hotspots(
     let mut barriers = Vec::new();
     if !options.is_dashboard {
         diagram.add_missing_names();
-        drag::apply(&mut diagram);
         links::draw(&mut diagram, world);
         barriers = partitions::draw(&mut diagram, world);
     }

@@ -10,9 +10,8 @@
 //! slightly shorter than with DEFLATE, and the page saves the 16 KB of the usual DEFLATE crate. The header
 //! holds the text length as a LEB128 varint and a two-byte checksum.
 //!
-//! The `f` field of a run spec is a fingerprint, which lets the page report a run that replays differently. Node
-//! positions, in the `l` field, do not affect it. A link is opened incrementally, and its cursor is limited to step
-//! 2,000,000.
+//! The `f` field of a run spec is a fingerprint, which lets the page report a run that replays differently.
+//! A link is opened incrementally, and its cursor is limited to step 2,000,000.
 //!
 //! # The five encodings
 //!

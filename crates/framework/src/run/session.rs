@@ -31,7 +31,7 @@ use faultscope_lab::schema::{Setting, Settings};
 use faultscope_lab::units::format_seconds;
 use faultscope_lab::{Lab, SLOW_STEP_COST, Variant, VariantTraits};
 use faultscope_sim::{
-    MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
+    MAX_PANELS, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
 pub(crate) use moves::join_moves;
 pub(crate) use node_names::push_name;
@@ -96,7 +96,6 @@ pub struct Session {
     user_lesson: Option<Arc<str>>,
     custom_names: Vec<NodeName>,
     focus: Focus,
-    node_positions: Vec<NodePosition>,
     comparison: Option<ComparisonSpec>,
     loading: Option<PendingLoad>,
     has_changed_behavior: bool,
@@ -247,7 +246,6 @@ impl Session {
             user_lesson: None,
             custom_names: Vec::new(),
             focus: Focus::default(),
-            node_positions: spec.positions.clone(),
             comparison: None,
             loading: Some(PendingLoad {
                 cursor,
@@ -418,7 +416,6 @@ impl Session {
     pub fn spec(&self) -> RunSpec {
         RunSpec {
             panels: self.panels.clone(),
-            positions: self.node_positions.clone(),
             fingerprint: if self.is_loading() { None } else { Some(self.end_fingerprint()) },
             ..self.spec_at_cursor()
         }
@@ -508,11 +505,6 @@ impl Session {
     /// Replaces the focus. It affects pacing and the diagram, but not the run.
     pub fn set_focus(&mut self, focus: Focus) {
         self.focus = focus;
-    }
-
-    /// Returns the positions of dragged nodes.
-    pub fn node_positions(&self) -> &[NodePosition] {
-        &self.node_positions
     }
 
     /// Returns the keys of the settings that the run spec gave, even if it gave their default values.

@@ -26,21 +26,16 @@ impl RecentOutcomes {
 
 impl Diagram<'_> {
     /// Sets the path of the link and the messages between two nodes, as the control points of a cubic Bézier curve
-    /// from `from` to `to`. The opposite direction shares it, unless that has its own. If either node has been
-    /// dragged, the renderer chooses the path instead.
+    /// from `from` to `to`. The opposite direction shares it, unless that has its own.
     pub fn route(&mut self, from: NodeId, to: NodeId, mut points: [Point; 4]) {
         if from > to {
             points.reverse();
         }
-        if !self.options.dragged.iter().any(|(id, ..)| [from, to].contains(id)) {
-            self.routes.push(((from, to), points));
-        }
+        self.routes.push(((from, to), points));
     }
 
     /// Joins two nodes by a stream that is `width` pixels wide.
     pub fn stream(&mut self, from: NodeId, to: NodeId, width: f32, color: ColorToken) {
-        // A route to a dragged node may run along the edge of the view, where a wide stream would be clipped.
-        let width = if self.options.dragged.is_empty() { width } else { width.min(5.0) };
         self.styled_link(from, to, Style::stroke(color, width));
     }
 

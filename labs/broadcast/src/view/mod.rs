@@ -61,7 +61,7 @@ impl LabView for BroadcastModel {
             for (left, peer) in world.servers().enumerate().take(index) {
                 diagram.route(peer.id, node.id, layout.link(left, index));
             }
-            if index > 0 && diagram.options.dragged.is_empty() {
+            if index > 0 {
                 let gap = Rect::from_corners(layout.phone(index - 1).at(1.0, 0.0), phone.at(0.0, 1.0));
                 diagram.part("swaps", |diagram| phone::draw_swap(diagram, gap, node.id, &left_rows, &rows));
             }

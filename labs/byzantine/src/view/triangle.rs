@@ -186,9 +186,6 @@ fn draw_wire(diagram: &mut Diagram<'_>, layout: &Layout, situation: Situation<'_
     } else if situation.sent(from, to).is_none() {
         return;
     }
-    if diagram.options.dragged.iter().any(|(id, ..)| [from, to].contains(id)) {
-        return diagram.styled_link(from, to, Style::stroke(color, width));
-    }
     let [start, out, back, end] = points;
     let curve = vec![Segment::Move(start), Segment::Cubic(out, back, end.towards(back, 8.0))];
     let mut widgets = diagram.widgets(None).behind();

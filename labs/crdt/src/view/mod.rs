@@ -110,11 +110,8 @@ fn draw_verdicts(diagram: &mut Diagram<'_>, layout: &Layout, frame: &Frame<'_>) 
             verdict::draw_preview(&mut diagram.widgets(None).exact(), layout.preview, frame);
         });
     }
-    if diagram.options.dragged.is_empty() {
-        for left in 0..2 {
-            let gap =
-                Rect::from_corners(layout.device(left).at(1.0, 0.52), layout.device(left + 1).at(0.0, 1.0));
-            verdict::draw_comparison(&mut diagram.widgets(None), gap, frame, left);
-        }
+    for left in 0..2 {
+        let gap = Rect::from_corners(layout.device(left).at(1.0, 0.52), layout.device(left + 1).at(0.0, 1.0));
+        verdict::draw_comparison(&mut diagram.widgets(None), gap, frame, left);
     }
 }

@@ -307,7 +307,7 @@ fn draw_replication(world: World<'_>, diagram: &mut Diagram<'_>, mut wan: Rect) 
         true => (strings::ASYNCHRONOUS, ColorToken::InkSoft),
     };
     let sender = query::active_site(world).and_then(|(id, _)| Some((id, diagram.placement(id)?.bounds)));
-    if let Some((id, bounds)) = sender.filter(|_| is_connected && diagram.options.dragged.is_empty()) {
+    if let Some((id, bounds)) = sender.filter(|_| is_connected) {
         let x = if id == one { wan.right() + 7.0 } else { wan.x - 7.0 };
         let tip = Point::new(x, bounds.center().y);
         diagram.widgets(None).behind().pen().arrowhead(

@@ -60,8 +60,6 @@ fn draw_words(diagram: &mut Diagram<'_>, rect: Rect, card: (&str, u16), chips: &
 
 /// Draws the background of a card, which selects `worker` when clicked, and returns its content area.
 fn draw_card(diagram: &mut Diagram<'_>, rect: Rect, style: Style, worker: Option<NodeId>) -> Rect {
-    // The card stays in its column when the worker is dragged.
-    let worker = worker.filter(|worker| diagram.options.dragged.iter().all(|(id, ..)| id != worker));
     let mut widgets = diagram.widgets(None).behind();
     widgets
         .pen()

@@ -2,7 +2,6 @@
 
 use faultscope_core::NodeId;
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, TextStyle};
-use faultscope_sim::NodePosition;
 
 use crate::actions;
 use crate::intent::Selection;
@@ -35,13 +34,6 @@ pub fn target_at(scene: &Scene, at: Point, is_touch: bool) -> HitTarget {
         }
     }
     nearest.0
-}
-
-/// Returns the custom node positions, with the drag in progress applied last.
-pub fn with_drag(stored: &[NodePosition], drag: Option<NodePosition>) -> Vec<NodePosition> {
-    let others =
-        stored.iter().copied().filter(|(node, ..)| drag.is_none_or(|(dragged, ..)| dragged != *node));
-    others.chain(drag).collect()
 }
 
 /// Maps a part of a node to the node itself.
@@ -157,14 +149,6 @@ mod tests {
             let at = Point::new(x, 50.0);
             assert_eq!([false, true].map(|is_touch| target_at(&scene, at, is_touch)), [mouse, touch], "{x}");
         }
-    }
-
-    #[test]
-    fn drag_overrides_stored_position() {
-        let (one, other) = ((NodeId::server(1), 100, 200), (NodeId::server(2), 300, 400));
-        assert_eq!(with_drag(&[one, other], None), [one, other]);
-        let moved = (NodeId::server(1), 500, 600);
-        assert_eq!(with_drag(&[one, other], Some(moved)), [other, moved]);
     }
 
     #[test]

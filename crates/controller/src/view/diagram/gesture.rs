@@ -1,4 +1,4 @@
-//! A browser-independent state machine for taps, node drags and partition lines on the diagram.
+//! A browser-independent state machine for taps and partition lines on the diagram.
 
 use faultscope_scene::{HitTarget, Point};
 
@@ -21,17 +21,8 @@ pub enum Gesture {
         from: Point,
         /// The item under the pointer.
         subject: HitTarget,
-        /// The code of the pressed node, if any, and the pointer's offset from its centre.
-        grab_offset: Option<(u16, Point)>,
         /// Whether dragging draws a partition line.
         draws_line: bool,
-    },
-    /// Dragging a node.
-    Drag {
-        /// The node's code.
-        node: u16,
-        /// The pointer's offset from the node's centre.
-        grab_offset: Point,
     },
     /// Drawing a partition line.
     Line {
@@ -51,10 +42,6 @@ pub enum GestureEvent {
     Nothing,
     /// The partition line or the hovered hotspot changed.
     Repaint,
-    /// The node with this code was dragged to a position.
-    Move(u16, Point),
-    /// A node drag ended.
-    Dropped,
     /// A subject was clicked or tapped.
     Tap(HitTarget),
     /// The hovered subject changed.
@@ -66,13 +53,9 @@ pub enum GestureEvent {
 }
 
 impl Gesture {
-    /// Starts a gesture on `subject`. `center` is its centre if it is a node.
-    pub fn press(at: Point, subject: HitTarget, center: Option<Point>, tool: Option<Tool>) -> Self {
-        let grab_offset = match subject {
-            HitTarget::Node(node) => center.map(|center| (node, at - center)),
-            _ => None,
-        };
-        Self::Press { from: at, subject, grab_offset, draws_line: tool == Some(Tool::Cut) }
+    /// Starts a gesture on `subject`.
+    pub fn press(at: Point, subject: HitTarget, tool: Option<Tool>) -> Self {
+        Self::Press { from: at, subject, draws_line: tool == Some(Tool::Cut) }
     }
 
     /// Handles a pointer move.
@@ -82,15 +65,11 @@ impl Gesture {
                 return GestureEvent::Nothing;
             }
             Self::Press { from, draws_line: true, .. } => *self = Self::Line { from, to: at },
-            Self::Press { grab_offset: Some((node, grab_offset)), .. } => {
-                *self = Self::Drag { node, grab_offset }
-            }
             Self::Press { .. } => *self = Self::Abandoned,
             Self::Line { from, .. } => *self = Self::Line { from, to: at },
-            Self::Idle | Self::Drag { .. } | Self::Abandoned => {}
+            Self::Idle | Self::Abandoned => {}
         }
         match *self {
-            Self::Drag { node, grab_offset } => GestureEvent::Move(node, at - grab_offset),
             Self::Line { .. } => GestureEvent::Repaint,
             _ => GestureEvent::Nothing,
         }
@@ -102,7 +81,6 @@ impl Gesture {
             Self::Press { subject, .. } => GestureEvent::Tap(subject),
             Self::Line { from, to } if from.distance(to) >= MIN_LINE_LENGTH_PX => GestureEvent::Cut(from, to),
             Self::Line { .. } => GestureEvent::Repaint,
-            Self::Drag { .. } => GestureEvent::Dropped,
             Self::Idle | Self::Abandoned => GestureEvent::Nothing,
         }
     }
@@ -128,7 +106,7 @@ mod tests {
 
     #[test]
     fn press_within_threshold_is_tap() {
-        let mut gesture = Gesture::press(at(10.0, 10.0), NODE, Some(at(12.0, 12.0)), None);
+        let mut gesture = Gesture::press(at(10.0, 10.0), NODE, None);
         assert_eq!(gesture.on_move(at(13.0, 12.0)), GestureEvent::Nothing);
         assert_eq!(gesture.on_release(), GestureEvent::Tap(NODE));
         assert_eq!(gesture, Gesture::Idle);
@@ -136,17 +114,9 @@ mod tests {
     }
 
     #[test]
-    fn drag_preserves_grab_offset() {
-        let mut gesture = Gesture::press(at(10.0, 10.0), NODE, Some(at(12.0, 14.0)), None);
-        assert_eq!(gesture.on_move(at(50.0, 10.0)), GestureEvent::Move(3, at(52.0, 14.0)));
-        assert_eq!(gesture.on_move(at(51.0, 20.0)), GestureEvent::Move(3, at(53.0, 24.0)));
-        assert_eq!(gesture.on_release(), GestureEvent::Dropped, "a drag should not end in a tap");
-    }
-
-    #[test]
     fn cut_tool_draws_line_from_any_subject() {
         for subject in [NODE, HitTarget::None, HitTarget::Link(1, 2)] {
-            let mut gesture = Gesture::press(at(10.0, 10.0), subject, Some(at(12.0, 12.0)), Some(Tool::Cut));
+            let mut gesture = Gesture::press(at(10.0, 10.0), subject, Some(Tool::Cut));
             assert_eq!(gesture.on_move(at(10.0, 40.0)), GestureEvent::Repaint);
             assert_eq!(gesture.line(), Some((at(10.0, 10.0), at(10.0, 40.0))));
             gesture.on_move(at(10.0, 90.0));
@@ -157,14 +127,14 @@ mod tests {
 
     #[test]
     fn short_line_is_discarded() {
-        let mut gesture = Gesture::press(at(10.0, 10.0), HitTarget::None, None, Some(Tool::Cut));
+        let mut gesture = Gesture::press(at(10.0, 10.0), HitTarget::None, Some(Tool::Cut));
         gesture.on_move(at(30.0, 10.0));
         assert_eq!(gesture.on_release(), GestureEvent::Repaint, "the line should be discarded");
     }
 
     #[test]
-    fn dragging_non_node_does_nothing() {
-        let mut gesture = Gesture::press(at(10.0, 10.0), HitTarget::Message(4), None, None);
+    fn drag_without_a_tool_does_nothing() {
+        let mut gesture = Gesture::press(at(10.0, 10.0), NODE, None);
         assert_eq!(gesture.on_move(at(60.0, 10.0)), GestureEvent::Nothing);
         assert_eq!(gesture.on_move(at(10.0, 10.0)), GestureEvent::Nothing);
         assert_eq!(gesture.on_release(), GestureEvent::Nothing);

@@ -21,10 +21,10 @@ pub(super) struct Crack {
 }
 
 impl Crack {
-    /// Breaks `side` off the diagram's disc. Returns `None` if there is no disc, if a node has been dragged, or if the
+    /// Breaks `side` off the diagram's disc. Returns `None` if there is no disc, or if the
     /// nodes of `side` are not neighbours. Clients stand outside the disc, and count only if `side` has one.
     pub(super) fn around(diagram: &Diagram<'_>, side: &[NodePlacement]) -> Option<Self> {
-        let disc = diagram.backdrop.filter(|_| diagram.options.dragged.is_empty())?;
+        let disc = diagram.backdrop?;
         let at = |unit: Point| disc.at(0.5 + unit.x / 2.0, 0.5 + unit.y / 2.0);
         let [first, last] = gaps(diagram, disc, side, false)?.map(|[before, after]| {
             let (from, to) = (turn_of(disc, &before), turn_of(disc, &after));

@@ -1,6 +1,6 @@
 //! Tests of the renderer on the example labs, with up to a thousand nodes.
 
-use faultscope_scene::{Rect, out_of_view, overlaps};
+use faultscope_scene::{out_of_view, overlaps};
 
 use super::*;
 use crate::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, cluster_with_size};
@@ -148,22 +148,4 @@ fn partition_lies_where_the_user_drew_it() {
     assert!(line(Vec::new()).distance(below_n1) > 0.0);
     assert_eq!(line(vec![level(below_n1.y)]).distance(below_n1), 0.0);
     assert_eq!(line(vec![level(1.0)]), line(Vec::new()), "a line between other sides should be ignored");
-}
-
-#[test]
-fn dragged_node_moves_without_covering_another() {
-    let session = open("ball:again;r1;s1;t20").unwrap();
-    let bodies = |dragged| -> [Rect; 2] {
-        let scene = render(
-            &session,
-            &RenderOptions { width: 1_000.0, height: 500.0, dragged, ..RenderOptions::default() },
-        );
-        [1, 2].map(|node| scene.body_of(HitTarget::Node(node)).unwrap())
-    };
-    let [moved, _] = bodies(vec![(NodeId::server(1), 100, 800)]);
-    assert!(moved.center().distance(Point::new(100.0, 400.0)) < 1e-6);
-    let [_, other] = bodies(Vec::new());
-    let [moved, unmoved] =
-        bodies(vec![(NodeId::server(1), other.center().x as u16, 2 * other.center().y as u16)]);
-    assert!(unmoved == other && !moved.intersects(other));
 }

@@ -238,9 +238,7 @@ impl Player {
         if (RunSpec { actions: checkpoint.run.actions.clone(), ..spec }) == checkpoint.run {
             session.switch_to_actions(&checkpoint.run.actions, !is_lesson_run);
         } else {
-            let written = self.position().map_or(&self.lesson.run, |index| self.lesson.run_at(index));
-            let run = RunSpec { positions: written.positions.clone(), ..checkpoint.run.clone() };
-            *session = open_run(session.lab(), &self.lesson, &run, self.lesson.run_line)?;
+            *session = open_run(session.lab(), &self.lesson, &checkpoint.run, self.lesson.run_line)?;
         }
         session.set_custom_names(self.lesson.node_names.clone());
         session.set_focus(checkpoint.focus.clone());

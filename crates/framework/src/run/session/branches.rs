@@ -5,7 +5,7 @@
 //! current branch and later steps are simulated again, so ten consecutive actions create one branch rather
 //! than ten.
 //!
-//! Actions, forks, deletions and node drags share one undo stack across branches. The point at which two
+//! Actions, forks and deletions share one undo stack across branches. The point at which two
 //! branches diverge is computed from their actions and never stored.
 //!
 //! Branches share the snapshots from before their fork. A session keeps at most 32 branches, and evicts the oldest
@@ -19,8 +19,7 @@ use faultscope_lab::liveness_timeout_us;
 use faultscope_lab::obligation::stalled_since_us;
 use faultscope_lab::units::format_scaled;
 use faultscope_sim::{
-    Action, MAX_POSITIONS, MonitorStatus, NodePosition, Property, PropertyKind, Run, RunSpec,
-    ScheduledAction, StepKind,
+    Action, MonitorStatus, Property, PropertyKind, Run, RunSpec, ScheduledAction, StepKind,
 };
 pub use rewrite::SavedBranch;
 
@@ -141,8 +140,6 @@ struct Branch {
 /// An entry in the undo or redo stack.
 #[derive(Clone)]
 enum Edit {
-    /// A node drag, with the positions to restore.
-    MovedNodes(Vec<NodePosition>),
     /// An action that extended a branch, with the version to restore.
     Extended { branch: BranchId, other: BranchVersion },
     /// An action from before the run was reopened, with the actions and the time in microseconds to return to.
@@ -161,7 +158,6 @@ enum Edit {
 impl Edit {
     fn affects(&self, id: BranchId) -> bool {
         match self {
-            Self::MovedNodes(_) => false,
             Self::Extended { branch, .. } | Self::Inherited { branch, .. } | Self::Deleted { branch, .. } => {
                 *branch == id
             }
@@ -288,17 +284,6 @@ impl Session {
         count
     }
 
-    /// Sets the positions of dragged nodes, keeping the last 64. Other nodes follow the lab's layout. If
-    /// `continues_drag` is set, the change joins the previous drag's undo entry.
-    pub fn set_node_positions(&mut self, positions: Vec<NodePosition>, continues_drag: bool) {
-        let before = std::mem::replace(&mut self.node_positions, positions);
-        self.node_positions.drain(..self.node_positions.len().saturating_sub(MAX_POSITIONS));
-        let is_merged = continues_drag && matches!(self.tree.undo.last(), Some(Edit::MovedNodes(_)));
-        if self.node_positions != before && !is_merged {
-            self.tree.record_edit(Edit::MovedNodes(before));
-        }
-    }
-
     /// Forks if necessary and returns the undo entry for the action about to be applied.
     fn begin_edit(&mut self) -> Edit {
         self.loading = None;
@@ -386,12 +371,11 @@ impl Session {
         }
     }
 
-    /// Undoes the last action, fork, deletion or drag. Returns whether there was one.
+    /// Undoes the last action, fork or deletion. Returns whether there was one.
     pub fn undo(&mut self) -> bool {
         self.loading = None;
         let Some(edit) = self.tree.undo.pop() else { return false };
         let redo = match edit {
-            Edit::MovedNodes(before) => Edit::MovedNodes(std::mem::replace(&mut self.node_positions, before)),
             Edit::Extended { branch, other } => self.swap_version(branch, other),
             Edit::Inherited { branch, actions, now_us } => self.revert_inherited(branch, actions, now_us),
             Edit::Forked { from, position, branch, .. } => {
@@ -421,7 +405,6 @@ impl Session {
         self.loading = None;
         let Some(edit) = self.tree.redo.pop() else { return false };
         let undo = match edit {
-            Edit::MovedNodes(after) => Edit::MovedNodes(std::mem::replace(&mut self.node_positions, after)),
             Edit::Extended { branch, other } => self.swap_version(branch, other),
             Edit::Inherited { branch, actions, now_us } => self.revert_inherited(branch, actions, now_us),
             Edit::Forked { from, position, branch, detached } => {

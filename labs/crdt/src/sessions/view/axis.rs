@@ -211,7 +211,7 @@ fn draw_markers(diagram: &mut Diagram<'_>, axis: &Axis<'_>, held: [Versions; 3],
             let offset = Point::new((rank - (count(&held) - 1.0) / 2.0) * pitch, -MARKER_RADIUS - 2.0);
             axis.cell(axis.line, column).at(0.5, 0.0) + offset
         };
-        if let Some(placement) = diagram.placement(id).filter(|_| diagram.options.dragged.is_empty()) {
+        if let Some(placement) = diagram.placement(id) {
             let (from, bend) =
                 (placement.bounds.at(0.5, 1.0), Point::new(at.x, at.y.min(axis.line.y - 10.0)));
             let middle = f64::midpoint(from.y, bend.y - MARKER_RADIUS);

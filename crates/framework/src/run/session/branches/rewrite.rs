@@ -68,10 +68,6 @@ impl Session {
         let mut edited = previous.tree.current;
         for edit in previous.tree.undo.iter().rev() {
             let (actions, now_us) = match edit {
-                Edit::MovedNodes(_) => {
-                    self.tree.undo.push(edit.clone());
-                    continue;
-                }
                 Edit::Extended { branch, other } if *branch == edited => {
                     (&other.actions[..], other.position.now_us)
                 }
