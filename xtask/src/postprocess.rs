@@ -138,9 +138,16 @@ fn finish_generated_page(site: &Path, path: &str, source: &str, mode: BuildMode)
     csp::with_policy(&page, Deployment::Chapter)
 }
 
+/// Returns whether `code` is the reload script of `trunk serve`. Its server fills in the address only in HTML, and only
+/// where the placeholder is in single quotes or backquotes, which a minifier replaces.
+fn is_trunk_script(code: &str) -> bool {
+    code.contains("{{__TRUNK_ADDRESS__}}")
+}
+
 /// Minifies the inline scripts and style sheets, except the start-up module.
 fn minify_inline_code(page: &str) -> Result<String> {
     html::edit_inline_code(page, |kind, code| match kind {
+        InlineCode::Script if is_trunk_script(&code) => Ok(code),
         InlineCode::Script => minify::script(&code),
         InlineCode::Style => minify::style_sheet(&code),
         InlineCode::Module => Ok(code),
@@ -253,6 +260,12 @@ mod tests {
         let bundle: serde_json::Value = bundle.parse().unwrap();
         assert_eq!(bundle["one"].as_str(), Some("say \"one\"\n"));
         assert_eq!(bundle["two"].as_str(), Some("二"));
+    }
+
+    #[test]
+    fn trunk_script_keeps_its_quotes() {
+        let page = "<script>console.log('{{__TRUNK_ADDRESS__}}');</script>";
+        assert_eq!(minify_inline_code(page).unwrap(), page);
     }
 
     #[test]

@@ -30,7 +30,7 @@ struct Body;
 pub(super) fn write_scripts(site: &Path, home: &str) -> Result<String> {
     let code = html::inline_code(home)?;
     for (name, wanted) in [("embed.js", InlineCode::Script), ("embed-start.js", InlineCode::Module)] {
-        let scripts = code.iter().filter(|(kind, _)| *kind == wanted);
+        let scripts = code.iter().filter(|(kind, script)| *kind == wanted && !super::is_trunk_script(script));
         fs::write(site.join(name), scripts.flat_map(|(_, script)| [script, "\n"]).collect::<String>())?;
     }
     let page = html::remove(home, "script:not([src])")?;
