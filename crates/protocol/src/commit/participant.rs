@@ -345,6 +345,9 @@ impl Participant {
                 self.apply_received_abort(from, transaction, is_acknowledged, fx);
             }
             Some(State::Aborted) => self.forget_heuristic(transaction),
+            // The acknowledgement lets the acceptors forget the transaction. Only the low-water mark then keeps a late
+            // PREPARE from starting it again, so the mark must survive a crash.
+            None if self.is_closed(transaction) && is_acknowledged => self.persist_forced(fx),
             None if self.is_closed(transaction) => {}
             // ABORT overtook PREPARE. Record it so that the late PREPARE takes no locks.
             None => {
