@@ -25,6 +25,8 @@ pub struct Participant {
     pub locks: VecMap<u32, TransactionId>,
     /// Whether the user has requested that the next vote be NO.
     pub refuse_next: bool,
+    /// In Paxos Commit, `disk` as it was before a low-water mark rose. Until the log grows, a crash returns to it.
+    written: Option<ParticipantDisk>,
 }
 
 /// A participant's state for one transaction.
@@ -72,7 +74,8 @@ impl Participant {
 
     pub(super) fn boot(disk: ParticipantDisk, fx: &mut NodeEffects<'_>) -> Self {
         let transactions = replay_log(&disk);
-        let mut participant = Self { disk, transactions, locks: VecMap::new(), refuse_next: false };
+        let mut participant =
+            Self { disk, transactions, locks: VecMap::new(), refuse_next: false, written: None };
         participant.recover(fx);
         participant
     }
@@ -99,12 +102,12 @@ impl Participant {
         match body {
             Message::Prepare { transaction, open_from, changes, participants }
             | Message::CanCommit { transaction, open_from, changes, participants } => {
-                self.forget_closed(transaction.client, open_from);
+                self.forget_closed(transaction.client, open_from, fx.params());
                 let txn = ParticipantTransaction::working(from, participants, changes);
                 self.on_prepare(from, transaction, txn, fx);
             }
             Message::Execute { transaction, open_from, changes } => {
-                self.forget_closed(transaction.client, open_from);
+                self.forget_closed(transaction.client, open_from, fx.params());
                 if !self.transactions.contains_key(&transaction) && !self.is_closed(transaction) {
                     let txn = ParticipantTransaction::working(from, VecSet::new(), changes);
                     self.start_work(transaction, txn, fx);
@@ -157,7 +160,7 @@ impl Participant {
     fn on_begin(&mut self, begin: Message, fx: &mut NodeEffects<'_>) {
         let Message::Begin { transaction, open_from, ref parts, .. } = begin else { return };
         let Some(coordinator) = coordinator_id(fx.node_config()) else { return };
-        self.forget_closed(transaction.client, open_from);
+        self.forget_closed(transaction.client, open_from, fx.params());
         let outcome = |decision| Message::Outcome { transaction, decision, incarnation: 0 };
         match self.transactions.get(&transaction).map(|txn| txn.state) {
             Some(State::Committed) => fx.send(transaction.client, outcome(Decision::Commit)),
@@ -345,9 +348,11 @@ impl Participant {
                 self.apply_received_abort(from, transaction, is_acknowledged, fx);
             }
             Some(State::Aborted) => self.forget_heuristic(transaction),
-            // The acknowledgement lets the acceptors forget the transaction. Only the low-water mark then keeps a late
-            // PREPARE from starting it again, so the mark must survive a crash.
-            None if self.is_closed(transaction) && is_acknowledged => self.persist_forced(fx),
+            // The acknowledgement lets the acceptors forget the transaction, so no later PREPARE may start it.
+            None if self.is_closed(transaction) && self.would_reopen(transaction) => {
+                self.written = None;
+                self.persist_forced(fx);
+            }
             None if self.is_closed(transaction) => {}
             // ABORT overtook PREPARE. Record it so that the late PREPARE takes no locks.
             None => {
@@ -519,9 +524,25 @@ impl Participant {
         transaction.serial < self.disk.open_from.get(&transaction.client).copied().unwrap_or(0)
     }
 
+    /// Returns the disk as it was last written, if a low-water mark may have risen since.
+    fn written_disk(&self) -> Option<&ParticipantDisk> {
+        self.written.as_ref().filter(|written| written.log.last_lsn() == self.disk.log.last_lsn())
+    }
+
+    /// Returns whether a crash would leave neither a record of a closed transaction nor the mark that closes it.
+    fn would_reopen(&self, transaction: TransactionId) -> bool {
+        self.written_disk().is_some_and(|written| {
+            let open_from = written.open_from.get(&transaction.client).copied().unwrap_or(0);
+            transaction.serial >= open_from && !replay_log(written).contains_key(&transaction)
+        })
+    }
+
     /// Discards the decided transactions of `client` below `serial`, keeping undecided and heuristic ones. The next write
     /// persists this together with the low-water mark that prevents their revival.
-    fn forget_closed(&mut self, client: NodeId, serial: u32) {
+    fn forget_closed(&mut self, client: NodeId, serial: u32, params: &Params) {
+        if params.variant == Variant::PaxosCommit && self.written_disk().is_none() {
+            self.written = Some(self.disk.clone());
+        }
         let low_water_mark = self.disk.open_from.entry(client).or_default();
         *low_water_mark = serial.max(*low_water_mark);
         let closed: VecSet<TransactionId> = self

@@ -311,6 +311,11 @@ impl<R: Record> Log<R> {
         self.records.range((Bound::Excluded(lsn), Bound::Unbounded)).map(|(&lsn, record)| (lsn, record))
     }
 
+    /// Returns the LSN of the latest record, even if that has been removed, or 0 if there has been none.
+    pub(super) const fn last_lsn(&self) -> u64 {
+        self.last_lsn
+    }
+
     /// Returns the LSN of the newest retained record, or 0 if there is none.
     pub fn last_retained_lsn(&self) -> u64 {
         self.records.last_key_value().map_or(0, |(&lsn, _)| lsn)
