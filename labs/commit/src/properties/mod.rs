@@ -5,7 +5,7 @@ mod transaction_tracker;
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
-    Commit, Decision, Note, Params, Participant, Rule, Stable, TransactionId, Variant,
+    Commit, Decision, Message, Note, Params, Participant, Rule, Stable, TransactionId, Variant,
 };
 use faultscope_sim::TypedMonitor;
 use serde::Serialize;
@@ -277,6 +277,21 @@ struct MoneyConservation {
     partial_changes: VecMap<TransactionId, i128>,
 }
 
+/// Returns whether no undecided participant can still commit. In one-phase commit, a crash loses a participant's changes
+/// without any decision.
+fn is_abandoned(world: World<'_>, transaction: TransactionId, history: &TransactionHistory) -> bool {
+    let has_lost_changes = |id: &NodeId| {
+        let participant = world.node(*id).and_then(|node| node.machine()?.as_participant());
+        participant.is_none_or(|participant| !participant.transactions.contains_key(&transaction))
+    };
+    let restores_changes = |message: &Message| {
+        matches!(message, Message::Execute { .. }) && message.transaction() == transaction
+    };
+    world.params().is_some_and(|params| params.variant == Variant::OnePhase)
+        && history.parts.keys().filter(|id| !history.decided.contains_key(id)).all(has_lost_changes)
+        && !world.messages_in_flight().any(|flight| restores_changes(flight.body))
+}
+
 fn money_conserved(money: &mut MoneyConservation, world: World<'_>, step: Step<'_>) -> Observation {
     let events = money.tracker.observe(world, step);
     if step.changes_disk
@@ -301,6 +316,13 @@ fn money_conserved(money: &mut MoneyConservation, world: World<'_>, step: Step<'
             money.partial_changes.remove(transaction);
             settled = Some(*transaction);
         }
+    }
+    let is_abandoned = |transaction: &TransactionId| {
+        money.tracker.history(*transaction).is_some_and(|history| is_abandoned(world, *transaction, history))
+    };
+    for transaction in Vec::from_iter(money.partial_changes.keys().copied().filter(is_abandoned)) {
+        money.partial_changes.remove(&transaction);
+        settled = Some(transaction);
     }
     let Some(transaction) = settled else { return Observation::NotApplicable };
     let partial_change: i128 = money.partial_changes.values().sum();

@@ -327,10 +327,10 @@ impl DiskOracle {
 #[ignore = "slow"]
 fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
-    // Limit the workload so that the run ends quiescent.
+    // Limit the workload, and play beyond the faults, so that the run ends quiescent.
     for trial in oracle_trials(&LAB, &[("transfers", "60")], 8, 14_000_000) {
         let spec = trial.spec().to_string();
-        let (oracle, violations) = DiskOracle::from_run(&spec, 14_000_000);
+        let (oracle, violations) = DiskOracle::from_run(&spec, 30_000_000);
         let from_monitors =
             violations.iter().copied().filter(|id| ["ac1", "ac2", "ac3"].contains(id)).collect();
         assert_eq!(oracle.violations(), from_monitors, "{spec}");
