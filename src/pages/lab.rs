@@ -284,5 +284,6 @@ fn environment(
         prefers_reduced_motion: listeners::prefers_reduced_motion(),
         lane_params: spacetime.url_params(),
         completed_lessons: progress::completed_lessons(),
+        met_challenges: progress::met_challenges(),
     }
 }

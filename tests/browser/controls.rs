@@ -48,10 +48,9 @@ fn narrator_follows_a_move_and_its_challenge_is_remembered() {
     page.wait_for("document.querySelectorAll('.challenges li:not(.met)').length === 3");
     page.click(".direct-controls .suggested");
     page.wait_for(&format!("{SENTENCE_JS}.startsWith('You crashed the leader')"));
-    page.fast_forward_until(&format!("{SENTENCE_JS}.includes('elected')"));
-    assert_eq!(text_content(&mut page, ".narrator .emphasis"), "now crash that leader too");
-    assert_eq!(page.eval("document.querySelectorAll('.narrator .node-name').length"), 2);
-    page.wait_for("localStorage['faultscope.challenges'] === 'raft/replace-leader'");
+    page.fast_forward_until(&format!("{SENTENCE_JS}.includes('wins term')"));
+    page.wait_for("document.querySelector('.narrator .earlier-sentence .node-name')");
+    page.fast_forward_until("localStorage['faultscope.challenges'] === 'raft/replace-leader'");
     reload(&mut page, "raft");
     page.wait_for("document.querySelector('.challenges .count')?.textContent === '1 of 3'");
     page.finish();

@@ -1,14 +1,19 @@
-//! Diagram interaction: popover placement, partitioning by touch, and rendering a thousand nodes.
+//! Diagram interaction: popover placement, partitions by swiping and dragging, and rendering a thousand nodes.
 
 use super::lab_page::{
-    Point, click_targets, node_positions, partition_line, select_message, step_to_clickable_message,
+    Point, click_targets, final_hash, first_server, node_positions, partition_line, select_message,
+    step_to_clickable_message,
 };
+use super::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
 
 checks![
     EveryLab(popover_does_not_cover_selection),
     Once(popover_follows_moving_message),
     SampleLabs(swipe_creates_partition),
+    Once(dragged_node_is_isolated_and_returns_to_its_place),
+    Once(only_a_sideways_swipe_partitions_without_a_tool),
+    Once(menu_offers_a_timeout_and_unfolds_the_rest),
     Once(animates_1000_nodes_and_2000_messages)
 ];
 
@@ -98,6 +103,58 @@ fn swipe_creates_partition(lab: &'static Lab) {
     page.swipe(from, to);
     wait_for_url(&mut page, "cut.", true);
     page.finish();
+}
+
+/// Opens Raft in *Play*, paused.
+fn open_play(view: View) -> Page {
+    let mut page = Page::open_with_script(&format!("#{};t300", raft().opening), view, FIRST_VISIT_JS);
+    page.wait_for("document.querySelector('.narrator .narration')");
+    page.settle();
+    page
+}
+
+fn dragged_node_is_isolated_and_returns_to_its_place() {
+    for view in [View::DESKTOP, View::PHONE] {
+        let mut page = open_play(view);
+        let (node, from) = first_server(&mut page);
+        let to = (from.0 + 20.0, from.1 + 90.0);
+        if view.width == View::PHONE.width {
+            page.swipe(from, to);
+        } else {
+            page.drag(from, to);
+        }
+        page.wait_for(&format!(
+            "document.querySelector('.narrator').textContent.startsWith('You cut off {node}.')"
+        ));
+        assert!(distance(first_server(&mut page).1, from) < 1.0);
+        page.finish();
+    }
+}
+
+fn only_a_sideways_swipe_partitions_without_a_tool() {
+    let mut page = open_play(View::PHONE);
+    let heights = Vec::from_iter(node_positions(&mut page).into_iter().map(|(_, at)| at.1));
+    let (top, bottom) =
+        heights.iter().fold((f64::MAX, 0.0_f64), |(top, bottom), y| (top.min(*y), bottom.max(*y)));
+    let middle = top.midpoint(bottom);
+    page.swipe((4.0, middle + 60.0), (60.0, middle - 60.0));
+    assert!(!final_hash(&mut page).contains("cut."), "a steep swipe should be left to scrolling");
+    page.swipe((4.0, middle), (300.0, middle + 4.0));
+    wait_for_url(&mut page, "cut.", true);
+    page.finish();
+}
+
+fn menu_offers_a_timeout_and_unfolds_the_rest() {
+    const SHOWN_JS: &str = "[...document.querySelectorAll('button.context-action')].filter(it => it.checkVisibility()).map(it => it.textContent).join()";
+    for view in [View::DESKTOP, View::PHONE] {
+        let mut page = open_play(view);
+        let (_, at) = first_server(&mut page);
+        page.click_at(at.0, at.1);
+        page.wait_for(&format!("{SHOWN_JS}.includes('Fire ') && !{SHOWN_JS}.includes('clock')"));
+        page.click(".more-actions summary");
+        page.wait_for(&format!("{SHOWN_JS}.includes('clock')"));
+        page.finish();
+    }
 }
 
 /// Prints the frame times of the largest diagram. They depend on the machine, so they are not asserted.

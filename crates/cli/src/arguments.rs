@@ -454,11 +454,14 @@ pub(crate) struct NarratorArgs {
     /// Check only this variant (may be repeated).
     #[arg(long, value_name = "ID")]
     pub(crate) variant: Vec<String>,
-    /// Only narrate these moves, such as "press Heal; until time >= 2s; do crash.n1".
+    /// Only narrate these moves, such as "press Heal; wait; until time >= 2s; do crash.n1".
     #[arg(long, value_name = "MOVES")]
     pub(crate) moves: Option<String>,
+    /// Only narrate games of ten random moves, one for each seed in FIRST..END (END is exclusive).
+    #[arg(long, value_name = "RANGE", value_parser = parse_seed_range, conflicts_with = "moves")]
+    pub(crate) random: Option<Range<u64>>,
     /// Only check the file, without printing sentences.
-    #[arg(long, conflicts_with = "moves")]
+    #[arg(long, conflicts_with_all = ["moves", "random"])]
     pub(crate) quiet: bool,
     /// Output language.
     #[arg(long, value_enum, default_value_t = LangArg::En)]

@@ -1,7 +1,7 @@
 //! `faultscope narrator`: checks a lab's narrator file, and prints what it says about many moves.
 
-use faultscope_framework::run::lesson::narrator::Script;
 use faultscope_framework::run::lesson::narrator::check::{self, Report};
+use faultscope_framework::run::lesson::narrator::{RemarkKind, Script};
 use faultscope_lab::cli_tool::unknown_name_message;
 
 use crate::arguments::NarratorArgs;
@@ -20,27 +20,31 @@ pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOut
         return Err(CliError::Input(unknown_name_message("variant", unknown, &known)));
     }
     let (mut problems, mut reports) = (check::text_problems(lab, &script), Vec::new());
+    let (is_survey, lang) = (args.moves.is_none() && args.random.is_none(), args.lang.into());
     for variant in
         known.into_iter().filter(|id| args.variant.is_empty() || args.variant.iter().any(|it| it == id))
     {
-        if args.moves.is_none() {
+        if is_survey {
             let found = check::variant_problems(lab, &script, variant);
             problems.extend(found.iter().map(|problem| format!("{variant}: {problem}")));
         }
         if args.quiet {
             continue;
         }
-        let found = match &args.moves {
-            Some(moves) => check::try_moves(lab, &script, variant, moves, args.lang.into()),
-            None => check::survey(lab, &script, variant, args.lang.into()),
+        let games = match (&args.moves, &args.random) {
+            (Some(moves), _) => check::try_moves(lab, &script, variant, moves, lang).map(|game| vec![game]),
+            (_, Some(seeds)) => check::random_games(lab, &script, variant, seeds.clone(), lang),
+            _ => check::survey(lab, &script, variant, lang),
         };
-        writeln!(out, "{}:{variant}", lab.id)?;
-        for report in found.map_err(|message| to_error(format!("{variant}: {message}")))? {
-            if args.moves.is_some() || !reports.iter().any(|earlier| is_repetition(&report, earlier)) {
-                print_report(&report, out)?;
-            }
-            reports.push(report);
+        for game in games.map_err(|message| to_error(format!("{variant}: {message}")))? {
+            writeln!(out, "{}:{variant}", lab.id)?;
+            game.iter().try_for_each(|report| print_report(report, out))?;
+            reports.extend(game);
         }
+    }
+    if args.random.is_some() {
+        let general = reports.iter().filter(|report| report.is_general()).count();
+        writeln!(out, "moves without a sentence of the lab's own: {general} of {}", reports.len())?;
     }
     let unused: Vec<String> =
         check::unused_lines(&script, &reports).iter().map(ToString::to_string).collect();
@@ -54,20 +58,20 @@ pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOut
     Ok(if problems.is_empty() { CliOutcome::Passed } else { CliOutcome::Failed })
 }
 
-/// Returns whether a report tells the author nothing new.
-fn is_repetition(report: &Report, earlier: &Report) -> bool {
-    let last_move = |report: &Report| report.moves.rsplit("; ").next().map(str::to_owned);
-    report.sentence == earlier.sentence
-        && report.met == earlier.met
-        && last_move(report) == last_move(earlier)
-}
-
 fn print_report(report: &Report, out: &mut dyn Write) -> std::io::Result<()> {
     writeln!(out, "  {}", if report.moves.is_empty() { "(opening)" } else { report.moves.as_str() })?;
-    if let Some((sentence, steps)) = &report.interim {
-        writeln!(out, "    for {steps} steps: {sentence}")?;
+    for remark in &report.remarks {
+        let kind = match remark.kind {
+            RemarkKind::Opening => "opening",
+            RemarkKind::Move => "move",
+            RemarkKind::Event(_) => "event",
+            RemarkKind::Situation => "situation",
+            RemarkKind::Suggestion => "try",
+            RemarkKind::Refusal => "unavailable",
+        };
+        let line = remark.line.map_or_else(|| "general".to_owned(), |line| line.to_string());
+        writeln!(out, "    {kind} ({line}): {}", remark.text())?;
     }
-    writeln!(out, "    {}{}", if report.is_general { "general: " } else { "" }, report.sentence)?;
     if !report.met.is_empty() {
         writeln!(out, "    meets: {}", report.met.join(" "))?;
     }

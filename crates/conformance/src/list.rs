@@ -110,7 +110,8 @@ macro_rules! tests {
             }
             narrator {
                 slow any every_variant_has_three_challenges,
-                slow any every_move_gets_a_complete_sentence,
+                slow any random_moves_get_the_labs_own_sentences,
+                slow any hard_challenges_are_not_met_by_chance,
             }
             opening {
                 fast built_in opening_is_correct_and_alive,

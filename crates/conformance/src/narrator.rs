@@ -1,6 +1,6 @@
 //! Tests of each lab's narrator and challenges.
 
-use faultscope_framework::run::lesson::narrator::{Script, check};
+use faultscope_framework::run::lesson::narrator::{RemarkKind, Script, check};
 
 use crate::prelude::*;
 
@@ -22,20 +22,49 @@ pub fn every_variant_has_three_challenges(lab: &'static Lab) {
     assert!(problems.is_empty(), "in lessons/{}.narrator:\n{}", lab.id, problems.join("\n"));
 }
 
-pub fn every_move_gets_a_complete_sentence(lab: &'static Lab) {
-    let opening: RunSpec = lab.opening.parse().expect("the opening should be valid");
-    let reports =
-        check::survey(lab, &script(lab), &opening.variant, Lang::En).expect("the opening should open");
-    assert!(reports.len() > 6 && reports.iter().skip(1).any(|report| !report.is_general), "{reports:#?}");
-    for report in &reports {
-        for sentence in report.interim.iter().map(|(sentence, _)| sentence).chain([&report.sentence]) {
-            let is_filled =
-                ["{n", "{c", "{action", "{what", "{move", "  "].iter().all(|part| !sentence.contains(part));
-            assert!(
-                is_filled && sentence.ends_with('.') && sentence.contains("; "),
-                "{}: {sentence}",
-                report.moves
-            );
+/// At least 95% of the moves that act are followed by a sentence of the lab's own, and every sentence is complete.
+pub fn random_moves_get_the_labs_own_sentences(lab: &'static Lab) {
+    let (script, mut reports) = (script(lab), Vec::new());
+    for (index, variant) in variants(lab).enumerate() {
+        let (seeds, lang) = (0..by_tier(2, 20), Lang::ALL[index % Lang::ALL.len()]);
+        let games = check::random_games(lab, &script, variant.info().id, seeds, lang);
+        reports.extend(games.unwrap_or_else(|error| panic!("{}: {error}", variant.info().id)).concat());
+    }
+    for (report, remark) in
+        reports.iter().flat_map(|report| report.remarks.iter().map(move |it| (report, it)))
+    {
+        let text = remark.text();
+        let is_complete =
+            ["{n", "{c", "{NODE", "{FROM", "{TO", "*", "  "].iter().all(|part| !text.contains(part));
+        assert!(is_complete && text.ends_with(['.', '。']), "{}: {text}", report.moves);
+    }
+    reports.retain(|report| report.remarks.iter().all(|remark| remark.kind != RemarkKind::Refusal));
+    let general: Vec<&str> =
+        reports.iter().filter(|it| it.is_general()).map(|it| it.moves.as_str()).collect();
+    assert!(20 * general.len() <= reports.len(), "of {} moves, these have none: {general:#?}", reports.len());
+}
+
+/// Ten random moves meet a hard challenge in fewer than a tenth of the games.
+pub fn hard_challenges_are_not_met_by_chance(lab: &'static Lab) {
+    const GAMES: u64 = 50;
+    let script = script(lab);
+    let mut checked = Vec::new();
+    for variant in variants(lab).map(|variant| variant.info().id) {
+        let session =
+            script.open_start(lab, variant, None).unwrap_or_else(|error| panic!("{variant}: {error}"));
+        let hard = script.challenges(&session).filter(|challenge| challenge.is_hard);
+        let ids: Vec<&str> = hard.map(|challenge| challenge.id.as_str()).collect();
+        // Variants that share their challenges are all checked only at the exhaustive tier.
+        if ids.is_empty() || by_tier(checked.contains(&ids), false) {
+            continue;
         }
+        let games =
+            check::random_games(lab, &script, variant, 0..GAMES, Lang::En).expect("the start should open");
+        for id in &ids {
+            let won =
+                games.iter().filter(|game| game.iter().flat_map(|it| &it.met).any(|met| met == id)).count();
+            assert!(10 * won < games.len(), "{variant}: {won} of {GAMES} random games meet {id}");
+        }
+        checked.push(ids);
     }
 }

@@ -32,6 +32,14 @@ fn drop_message(world: &World, message: u64) -> Option<Action> {
     world.message_in_flight(message).map(|flight| Action::Drop(flight.message_id()))
 }
 
+/// Returns the action that cuts a node off from all others, or `None` if it is cut off already.
+pub(crate) fn isolate(world: &World, id: NodeId) -> Option<Action> {
+    let mut others = world.nodes().map(|node| node.id).filter(|&other| other != id);
+    let is_connected =
+        others.any(|other| !world.is_partitioned(id, other) || !world.is_partitioned(other, id));
+    is_connected.then(|| Action::Partition { from: vec![id], to: Vec::new(), one_way: false })
+}
+
 /// Returns the action that `tool` performs on the target, if it applies.
 pub(crate) fn tool_action(tool: Tool, world: &World, target: Selection) -> Option<Action> {
     match (tool, target) {

@@ -171,7 +171,7 @@ impl ComparisonRun {
 
 fn open_counterpart(main: &Session, versus: &ComparisonSpec) -> Result<ReopenedRun, OpenError> {
     match versus {
-        ComparisonSpec::Variant(id) => reopen::with_variant(main, id),
+        ComparisonSpec::Variant(id) => reopen::with_variant(main, id, None),
         ComparisonSpec::Setting(key, value) => reopen::with_setting(main, key, value),
         ComparisonSpec::Run(spec) => {
             Ok(ReopenedRun { session: faultscope_catalogue::open_spec(spec)?, omitted: Vec::new() })

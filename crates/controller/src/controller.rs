@@ -29,7 +29,7 @@ use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use lessons::CurrentLesson;
-use moves::UserMoves;
+use moves::{LabNarrator, PendingStart, UserMoves};
 use player::{AfterLoading, Player};
 use publish::Cause;
 
@@ -56,6 +56,7 @@ pub struct Controller {
     player: Player,
     lesson: CurrentLesson,
     moves: UserMoves,
+    narrator: LabNarrator,
     selection: SelectionState,
     layout: Layout,
     /// The part of the run that an embed plays, or `None` on the full page.
@@ -130,6 +131,7 @@ impl Controller {
             player: Player::default(),
             lesson: CurrentLesson::default(),
             moves: UserMoves::default(),
+            narrator: LabNarrator::default(),
             selection: SelectionState::default(),
             layout: Layout::new(view_mode),
             clip,
@@ -164,6 +166,10 @@ impl Controller {
         if std::mem::take(&mut self.resumes_playback) {
             self.play();
         }
+        // A link that names only a lab or a variant has no run of its own.
+        let is_named = self.environment.is_lab_link || views::is_default_run(&self.run.read());
+        self.moves.pending_start = is_named.then_some(PendingStart::Replace);
+        self.prepare_play();
         self.publish(&before, Cause::Load);
         self.take_effects()
     }
@@ -182,15 +188,16 @@ impl Controller {
             Input::Shortcut(shortcut) => self.on_shortcut(shortcut),
             Input::Tap(target) => self.on_tap(target),
             Input::Cut(partition) => self.on_cut(partition),
+            Input::TapPartition(id) => self.on_partition_tap(id),
+            Input::DragNode { node, is_far } => self.on_node_drag(node, is_far),
+            Input::NarratorLoaded(lab, text) => self.on_narrator_loaded(lab, text.as_deref()),
             Input::DismissNotice => self.notice = None,
             Input::Frame(now_ms) => cause = self.on_frame(now_ms),
             Input::VisibilityChanged | Input::RefreshPanels => {}
             Input::LessonLoaded(id, text) => self.on_lesson_loaded(id, text),
             Input::ScriptApiFailed(message) => self.lesson.state = LessonState::Failed(message),
         }
-        if self.update_moves(matches!(cause, Cause::Frame { .. })) {
-            cause = Cause::Request;
-        }
+        self.prepare_play();
         self.cancel_interrupted_loading();
         self.publish(&before, cause);
     }
@@ -210,7 +217,7 @@ impl Controller {
         (self.comparison, self.opening) = (None, None);
         self.player.stop();
         self.player.playback.reset_end_detection();
-        self.moves.reset();
+        self.reset_moves();
         self.live_region.reset();
     }
 

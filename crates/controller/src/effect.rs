@@ -6,6 +6,7 @@ use faultscope_sim::RunSpec;
 use crate::highlight::ResolvedHighlight;
 use crate::intent::Intent;
 use crate::panes::Pane;
+use crate::progress::CompletedLessons;
 use crate::session_handle::SessionHandle;
 use crate::url::HistoryEntry;
 
@@ -36,6 +37,10 @@ pub enum Effect {
     /// Fetches a lesson, given the lab's id and its own, and answers with
     /// [`Input::LessonLoaded`](crate::Input::LessonLoaded).
     FetchLesson(&'static str, &'static str),
+    /// Fetches the narrator of the lab with this id, and answers with [`Input::NarratorLoaded`](crate::Input::NarratorLoaded).
+    FetchNarrator(&'static str),
+    /// Records these challenges as met.
+    StoreMetChallenges(CompletedLessons),
     /// Records the lab's lesson with this id as completed.
     StoreCompletedLesson(&'static Lab, &'static str),
     /// Records whether labs should open with the *Inspect* drawer.

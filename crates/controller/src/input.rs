@@ -1,5 +1,6 @@
 //! What the controller learns from outside: events, and facts about the browser.
 
+use faultscope_core::NodeId;
 use faultscope_lab::i18n::Lang;
 use faultscope_sim::Action;
 
@@ -18,6 +19,15 @@ pub enum Input {
     Tap(Selection),
     /// A line drawn across the diagram, with the partition that it makes, if any.
     Cut(Option<Action>),
+    /// A click or tap on the line of the partition with this id.
+    TapPartition(u32),
+    /// The end of a node's drag.
+    DragNode {
+        /// The dragged node.
+        node: NodeId,
+        /// Whether it was taken far enough from its place to be isolated.
+        is_far: bool,
+    },
     /// The user closed the notice.
     DismissNotice,
     /// An animation frame, with its timestamp in milliseconds. This is the controller's only source of time.
@@ -29,6 +39,8 @@ pub enum Input {
     RefreshPanels,
     /// The id of a lesson and its text, or the path of the file that could not be fetched.
     LessonLoaded(&'static str, Result<String, String>),
+    /// The id of a lab and the text of its narrator's file, or `None` if that could not be fetched.
+    NarratorLoaded(&'static str, Option<String>),
     /// The code of an embed's script API failed to load, with this message.
     ScriptApiFailed(String),
 }
@@ -54,4 +66,6 @@ pub struct Environment {
     pub lane_params: Vec<String>,
     /// The lessons that the user has completed on this device.
     pub completed_lessons: CompletedLessons,
+    /// The challenges that the user has met on this device.
+    pub met_challenges: CompletedLessons,
 }

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::lesson::narrator::OutcomeTiming;
 use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomFaults};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::Interaction;
@@ -78,10 +77,8 @@ pub enum Intent {
     ActAndPlay(Vec<Action>),
     /// Starts another attempt at the exercise with this move.
     RetryWith(Action),
-    /// Presses the button with this index among the lab's controls. If it cannot act yet, playback skips ahead until it can.
+    /// Presses the button with this index among the lab's controls. If it cannot act yet, the cursor skips ahead until it can.
     Press(usize),
-    /// Tells playback how long the narrator's sentences about the latest move take to read.
-    SetOutcomeTiming(OutcomeTiming),
     /// Uses a hotspot of the diagram or a switch.
     Interact {
         /// The effect.

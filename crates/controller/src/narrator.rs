@@ -1,15 +1,12 @@
-//! The content of the panel in *Play*: the narrator's sentence and the lab's challenges.
-//!
-//! The [`Controller`](crate::Controller) only records the user's moves. The panel owns a [`Narrator`], which works out
-//! what to say when it is rendered. So this code loads with the panel, and costs nothing while that is hidden.
+//! The content of the panel in *Play*: the narrator's sentences and the lab's challenges.
 
 use std::rc::Rc;
 
 use faultscope_framework::run::lesson::LessonError;
-use faultscope_framework::run::lesson::narrator::{Commentary, Moment, OutcomeTiming, Script, Stage};
-use faultscope_framework::run::lesson::sentence::Sentence;
+use faultscope_framework::run::lesson::narrator::{Remark, Script, Story, StoryKey, Traffic};
 use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::VariantInfo;
 use faultscope_lab::i18n::{Lang, fill};
 
 use crate::notice::{NoticeAction, counterexample_actions};
@@ -21,49 +18,57 @@ pub fn script_path(lab: &str) -> String {
     format!("lessons/{lab}-narrator.txt")
 }
 
-/// The controller's part of the panel's state.
-#[derive(Clone)]
-pub struct PlayState {
-    pub(crate) log: Rc<MoveLog>,
-    pub(crate) is_playing: bool,
-    /// Whether the first sentence about the latest move has yet to be read.
-    pub(crate) is_sentence_new: bool,
-    /// The index of the lab's control whose press is waiting, if any.
-    pub queued_control: Option<usize>,
-}
-
-impl PartialEq for PlayState {
-    fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.log, &other.log)
-            && (self.is_playing, self.is_sentence_new, self.queued_control)
-                == (other.is_playing, other.is_sentence_new, other.queued_control)
-    }
-}
-
 /// What the panel shows.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NarratorView {
-    /// What the user did, what came of it, and what to try next.
-    pub sentence: Sentence,
-    /// The timing of the sentences, which the panel passes on with [`Intent::SetOutcomeTiming`](crate::intent::Intent).
-    pub timing: Option<OutcomeTiming>,
-    /// The index of the lab's control that the sentence suggests, if any.
+    /// What the user did, the events so far, and the situation, oldest first.
+    pub remarks: Vec<Remark>,
+    /// The sentence that announces the challenge that the latest move has met, if any.
+    pub achievement: Option<String>,
+    /// The sentence about the next move, which follows it.
+    pub advice: Option<Advice>,
+    /// The index of the lab's control that the advice suggests, if any.
     pub suggested_control: Option<usize>,
+    /// The switch for background traffic, if the variant has one.
+    pub traffic: Option<Traffic>,
     /// The button that plays a flawed variant's counterexample.
     pub failure: Option<NoticeAction>,
-    /// The title of each challenge, and whether it has been met.
+    /// The title of each challenge on offer, and whether it has been met.
     pub challenges: Vec<(String, bool)>,
+    /// Whether those are the hard ones.
+    pub are_challenges_hard: bool,
+    /// The id and the title of the variant to try next, once every challenge has been met.
+    pub next_variant: Option<(&'static str, &'static str)>,
     /// Why the lab's own sentences and challenges are missing, if they are.
     pub error: Option<String>,
 }
 
+/// A sentence about the user's next move.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Advice {
+    /// Proposes one.
+    Suggestion(String),
+    /// Says why the one that was just tried is impossible.
+    Refusal(String),
+}
+
+/// A move that was impossible.
+#[derive(Clone, Debug)]
+pub(crate) enum Refusal {
+    /// A press of the lab's control with this index. Its reason is shown for as long as the control cannot act.
+    Press(usize),
+    /// A gesture, with its reason.
+    Gesture(String),
+}
+
 /// The narrator of one lab.
-pub struct Narrator {
-    script: Script,
+pub(crate) struct Narrator {
+    pub(crate) script: Script,
     error: Option<ScriptError>,
-    met: CompletedLessons,
-    /// The commentary on the latest move, and what it was made for.
-    commentary: Option<(Rc<MoveLog>, Moment, Commentary)>,
+    /// The challenges that the user has met, in any lab.
+    pub(crate) met: CompletedLessons,
+    story: Option<(StoryKey, Story)>,
+    pub(crate) view: Rc<NarratorView>,
 }
 
 enum ScriptError {
@@ -74,57 +79,86 @@ enum ScriptError {
 impl Narrator {
     /// Creates a narrator from the lab's file, which is `None` if it could not be fetched, and the challenges that the
     /// user has met before. Without a valid file, it uses the general sentences.
-    pub fn new(text: Option<&str>, met: CompletedLessons) -> Self {
+    pub(crate) fn new(text: Option<&str>, met: CompletedLessons) -> Self {
         let script = text
             .ok_or(ScriptError::NotFetched)
             .and_then(|it| Script::parse(it).map_err(ScriptError::Invalid));
         let (script, error) =
             script.map_or_else(|error| (Script::default(), Some(error)), |script| (script, None));
-        Self { script, error, met, commentary: None }
+        Self { script, error, met, story: None, view: Rc::default() }
     }
 
-    /// Returns the challenges that the user has met, in any lab.
-    pub const fn met_challenges(&self) -> &CompletedLessons {
-        &self.met
+    /// Returns the story that the view tells, if there is one.
+    pub(crate) fn story(&self) -> Option<&Story> {
+        self.story.as_ref().map(|(_, story)| story)
     }
 
-    /// Returns the panel's content at the session's cursor, and notes the challenges that have been met by then. Only
-    /// the first call after a move simulates.
-    pub fn view(&mut self, session: &Session, state: &PlayState, lang: Lang) -> NarratorView {
-        let (lab, moment) = (session.lab(), Moment::new(&state.log, session));
-        self.commentary.take_if(|(log, made_at, _)| !Rc::ptr_eq(log, &state.log) || *made_at != moment);
-        let (.., commentary) = self.commentary.get_or_insert_with(|| {
-            let is_met = |id: &str| self.met.contains(lab, id);
-            (state.log.clone(), moment, Commentary::new(&self.script, &state.log, session, &is_met))
-        });
-        let stage = match commentary
-            .outcome_step()
-            .filter(|step| session.step() < *step || state.is_sentence_new)
-        {
-            Some(_) if state.is_playing && state.queued_control.is_some() => Stage::PlayingBeforeQueuedMove,
-            Some(_) if state.is_playing => Stage::Playing,
-            Some(_) => Stage::Paused,
-            None if state.queued_control.is_some() => Stage::NextMoveQueued,
-            None => Stage::Outcome,
-        };
-        for id in commentary.met_challenges(session.step()) {
+    /// Forgets the story, because the run or the move log has changed.
+    pub(crate) fn forget_story(&mut self) {
+        self.story = None;
+    }
+
+    /// Brings the view to the session's cursor, and notes the challenges that have been met by then. Returns whether the view
+    /// has changed. Only the first call after a move simulates.
+    pub(crate) fn update(
+        &mut self,
+        session: &Session,
+        log: &MoveLog,
+        refusal: Option<&Refusal>,
+        is_playing: bool,
+        lang: Lang,
+    ) -> bool {
+        let (lab, script, key) = (session.lab(), &self.script, StoryKey::new(log, session));
+        self.story.take_if(|(known, _)| *known != key);
+        let (_, story) = self
+            .story
+            .get_or_insert_with(|| (key, Story::new(script, log, session, &|id| self.met.contains(lab, id))));
+        for id in story.met_challenges(session.step()) {
             self.met.insert(lab, id);
         }
-        let challenges = self.script.challenges(session);
-        NarratorView {
-            sentence: commentary.sentence(stage, session, lang),
-            timing: commentary.timing(lang),
-            suggested_control: commentary.suggested_control(session).filter(|_| stage == Stage::Outcome),
+        let is_met = |id: &str| self.met.contains(lab, id);
+        let refusal = refusal.and_then(|refusal| match refusal {
+            Refusal::Press(index) => Some(script.refusal(session, *index, lang)?.text()),
+            Refusal::Gesture(reason) => Some(reason.clone()),
+        });
+        let suggestion = story.suggestion(script, session, &is_met, lang).filter(|_| refusal.is_none());
+        let is_waiting = !is_playing && story.next_stop(session).is_some();
+        let advice = suggestion.as_ref().map(|(remark, _)| remark.text());
+        let advice = advice.or_else(|| is_waiting.then(|| strings::RESUME_TO_SEE.get(lang).to_owned()));
+        // The list may be out of view, or already show the harder challenges.
+        let just_met = story.met_challenges(session.step()).last();
+        let achievement =
+            script.challenges(session).find(|challenge| Some(challenge.id.as_str()) == just_met);
+        let challenges = script.offered_challenges(session, &is_met);
+        let is_finished = !challenges.is_empty() && challenges.iter().all(|challenge| is_met(&challenge.id));
+        let view = NarratorView {
+            remarks: story.remarks(script, session, lang),
+            advice: refusal.map(Advice::Refusal).or(advice.map(Advice::Suggestion)),
+            achievement: achievement
+                .map(|it| fill!(strings::CHALLENGE_MET, lang, title = it.title.get(lang))),
+            suggested_control: suggestion.and_then(|(_, control)| control),
+            traffic: script.traffic(session),
             failure: counterexample_actions(session).into_iter().next(),
-            challenges: challenges
-                .map(|it| (it.title.get(lang).to_owned(), self.met.contains(lab, &it.id)))
-                .collect(),
+            challenges: challenges.iter().map(|it| (it.title.get(lang).to_owned(), is_met(&it.id))).collect(),
+            are_challenges_hard: challenges.iter().any(|challenge| challenge.is_hard),
+            next_variant: next_variant(session).filter(|_| is_finished).map(|it| (it.id, it.title.get(lang))),
             error: self.error.as_ref().map(|error| match error {
                 ScriptError::NotFetched => {
                     fill!(strings::CHALLENGES_NOT_FETCHED, lang, path = script_path(lab.id))
                 }
                 ScriptError::Invalid(error) => format!("{}: {}", script_path(lab.id), error.message(lang)),
             }),
+        };
+        let has_changed = *self.view != view;
+        if has_changed {
+            self.view = Rc::new(view);
         }
+        has_changed
     }
+}
+
+/// Returns the variant that the lab lists after the session's, if any.
+fn next_variant(session: &Session) -> Option<&'static VariantInfo> {
+    let variants = session.lab().variants.iter().map(|variant| variant.info());
+    variants.skip_while(|info| info.id != session.variant().info().id).nth(1)
 }

@@ -1,5 +1,6 @@
 //! Reopens a run with another variant, setting or seed, keeping the actions that still apply.
 
+use faultscope_framework::run::lesson::narrator::Script;
 use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
 use faultscope_framework::run::{link_recovery, opening};
 use faultscope_lab::open_error::OpenError;
@@ -13,9 +14,17 @@ pub struct ReopenedRun {
     pub(crate) omitted: Vec<String>,
 }
 
-/// Reopens the run with another variant of the same lab.
-pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedRun, OpenError> {
-    let mut spec = opening::with_variant(session.lab(), session.spec_without_cursor(), variant);
+/// Reopens the run with another variant of the same lab. With a `script`, the run is one of *Play*.
+pub(crate) fn with_variant(
+    session: &Session,
+    variant: &str,
+    script: Option<&Script>,
+) -> Result<ReopenedRun, OpenError> {
+    let (lab, spec) = (session.lab(), session.spec_without_cursor());
+    let mut spec = match script {
+        Some(script) => script.with_variant(lab, spec, variant),
+        None => opening::with_variant(lab, spec, variant),
+    };
     // Each variant has its own code, but only the user knows which variants a file suits.
     let settings = session.settings();
     spec.settings.retain(|(key, _)| {
@@ -101,7 +110,7 @@ mod tests {
     fn changing_variant_keeps_applicable_actions() {
         for session in sessions() {
             for variant in session.lab().variants {
-                let reopened = with_variant(&session, variant.info().id).unwrap();
+                let reopened = with_variant(&session, variant.info().id, None).unwrap();
                 assert_eq!(reopened.session.variant().info().id, variant.info().id);
                 assert_eq!(reopened.session.seed(), session.seed());
                 let actions = reopened.session.run().actions().len();
@@ -114,7 +123,8 @@ mod tests {
     fn opening_settings_do_not_spoil_a_variant() {
         let session =
             faultscope_catalogue::open(faultscope_catalogue::lab("quorum").unwrap().opening).unwrap();
-        let settings = |id: &str| with_variant(&session, id).unwrap().session.spec_without_cursor().settings;
+        let settings =
+            |id: &str| with_variant(&session, id, None).unwrap().session.spec_without_cursor().settings;
         assert_eq!(settings("abd"), session.spec_without_cursor().settings);
         assert!(settings("weak").is_empty());
     }
@@ -123,7 +133,7 @@ mod tests {
     fn opening_settings_do_not_hide_a_flaw() {
         let session = faultscope_catalogue::open(faultscope_catalogue::lab("ring").unwrap().opening).unwrap();
         for (variant, flaw) in [("next-points", "distinct-replicas"), ("unmixed", "within-bound")] {
-            let mut flawed = with_variant(&session, variant).unwrap().session;
+            let mut flawed = with_variant(&session, variant, None).unwrap().session;
             flawed.seek_time(100_000);
             assert!(
                 flawed.state().properties.iter().any(|it| it.id == flaw && it.is_violated()),

@@ -4,9 +4,9 @@
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::intent::Tool;
 use faultscope_controller::view::diagram::geometry::{
-    center_of, draw_partition_line, node_centers, owning_subject, target_at,
+    center_of, dragged_node, draw_node_drag, draw_partition_line, node_centers, owning_subject, target_at,
 };
-use faultscope_controller::view::diagram::gesture::{Gesture, GestureEvent};
+use faultscope_controller::view::diagram::gesture::{DragKind, Gesture, GestureEvent, is_isolating};
 use faultscope_controller::view::diagram::hotspots::HotspotGesture;
 use faultscope_framework::render::diagram::{Frame, Motion, render_with_hotspots};
 use faultscope_framework::run::session::CursorPosition;
@@ -79,6 +79,8 @@ pub(crate) struct DiagramCanvas {
     drawn_partitions: RefCell<Vec<[Point; 2]>>,
     theme: Cell<Theme>,
     lang: Cell<Lang>,
+    /// Whether drags act without a tool.
+    pub(crate) accepts_drags: Cell<bool>,
     /// The item under the pointer.
     pub(super) hovered: Cell<Selection>,
     pub(crate) popover: Popover,
@@ -138,9 +140,20 @@ impl DiagramCanvas {
         let frame = self.frame(session, options);
         let mut scene = self.build_scene(session.into(), &frame);
         options.highlight.outline(&mut scene, session);
-        if let Some((from, to)) = self.gesture.borrow().line() {
-            let positions = node_centers(&scene);
-            draw_partition_line(&mut scene, from, to, &positions, &|id| session.display_id(id));
+        match *self.gesture.borrow() {
+            Gesture::Line { from, to } => {
+                let positions = node_centers(&scene);
+                draw_partition_line(&mut scene, from, to, &positions, &|id| {
+                    session.node_name(id, options.lang)
+                });
+            }
+            Gesture::Drag { node, from, to } => {
+                let label = || {
+                    fill!(strings::DRAG_ISOLATES, options.lang, node = session.node_name(node, options.lang))
+                };
+                draw_node_drag(&mut scene, from, to, is_isolating(from, to).then(label));
+            }
+            _ => {}
         }
         self.present(scene, session.cursor_position(), options);
     }
@@ -281,23 +294,46 @@ impl DiagramCanvas {
         })
     }
 
-    /// Starts a gesture.
-    pub(crate) fn on_press(&self, x: f64, y: f64, is_touch: bool, tool: Option<Tool>) {
-        if tool.is_none() && self.hotspot_gesture.borrow_mut().on_press(self.to_scene_point(x, y), is_touch) {
+    /// Returns the node that a drag from a viewport position would pull, and its centre.
+    pub(super) fn dragged_node(&self, x: f64, y: f64, is_touch: bool) -> Option<(NodeId, Point)> {
+        let scene = self.scene.borrow();
+        dragged_node(
+            scene.as_ref().filter(|_| self.accepts_drags.get())?,
+            self.to_scene_point(x, y),
+            is_touch,
+        )
+    }
+
+    /// Returns whether a line is being drawn or a node dragged.
+    pub(super) fn is_dragging(&self) -> bool {
+        self.gesture.borrow().is_dragging()
+    }
+
+    /// Starts a gesture at a time in milliseconds.
+    pub(crate) fn on_press(&self, x: f64, y: f64, is_touch: bool, now_ms: f64, tool: Option<Tool>) {
+        let from = self.to_scene_point(x, y);
+        if tool.is_none() && self.hotspot_gesture.borrow_mut().on_press(from, is_touch) {
             return;
         }
+        let kind = match (tool, self.dragged_node(x, y, is_touch)) {
+            (Some(Tool::Cut), _) => DragKind::Line,
+            _ if tool.is_some() || !self.accepts_drags.get() => DragKind::None,
+            (_, Some((node, center))) => DragKind::Node(node, center),
+            _ if is_touch => DragKind::Swipe(now_ms),
+            _ => DragKind::Line,
+        };
         let subject = owning_subject(self.subject_at(x, y, is_touch));
-        *self.gesture.borrow_mut() = Gesture::press(self.to_scene_point(x, y), subject, tool);
+        *self.gesture.borrow_mut() = Gesture::Press { from, subject, kind };
     }
 
     /// Updates the gesture.
-    pub(crate) fn on_move(&self, x: f64, y: f64, is_touch: bool) -> GestureEvent {
+    pub(crate) fn on_move(&self, x: f64, y: f64, is_touch: bool, now_ms: f64) -> GestureEvent {
         let (at, mut hotspots) = (self.to_scene_point(x, y), self.hotspot_gesture.borrow_mut());
         let hovered = hotspots.hovered;
         if let Some(intent) = hotspots.on_move(at, is_touch) {
             return GestureEvent::Hotspot(intent);
         }
-        match self.gesture.borrow_mut().on_move(at) {
+        match self.gesture.borrow_mut().on_move(at, now_ms) {
             GestureEvent::Nothing if hotspots.hovered != hovered => GestureEvent::Repaint,
             outcome => outcome,
         }

@@ -5,6 +5,7 @@
 use faultscope_controller::intent::Tool;
 use faultscope_controller::view::diagram::geometry::selection_of;
 use faultscope_controller::view::diagram::gesture::GestureEvent;
+use faultscope_scene::HitTarget;
 use gloo::events::{EventListener, EventListenerOptions};
 use web_sys::{Event, MouseEvent, PointerEvent, TouchEvent};
 use yew::Callback;
@@ -30,6 +31,7 @@ pub(crate) fn listen(
         on_up(&element, canvas.clone(), on_gesture.clone()),
         on_cancel(&element, canvas.clone(), on_gesture.clone()),
         on_touch(&element, canvas.clone(), tool),
+        on_touch_move(&element, canvas.clone()),
         on_context_menu(&element, canvas.clone(), on_gesture.clone()),
     ];
     Some(PointerListeners { _all: all })
@@ -57,7 +59,7 @@ fn on_down(
     EventListener::new(element, "pointerdown", move |event| {
         if let Some(event) = primary_pointer(event) {
             let (x, y) = client_position(event);
-            canvas.on_press(x, y, is_touch(event), tool());
+            canvas.on_press(x, y, is_touch(event), event.time_stamp(), tool());
             // Capturing fails only if the pointer is already gone.
             let _ = target.set_pointer_capture(event.pointer_id());
         }
@@ -73,8 +75,13 @@ fn on_move(
     EventListener::new(element, "pointermove", move |event| {
         let Some(event) = primary_pointer(event) else { return };
         let (x, y) = client_position(event);
+        let is_on_partition =
+            canvas.accepts_drags.get() && matches!(canvas.subject_at(x, y, false), HitTarget::Partition(_));
         // Toggling an attribute with a valid name cannot fail.
-        let _ = target.toggle_attribute_with_force("data-hotspot", canvas.hotspot_at(x, y, false).is_some());
+        let _ = target.toggle_attribute_with_force(
+            "data-hotspot",
+            canvas.hotspot_at(x, y, false).is_some() || is_on_partition,
+        );
         if event.buttons() == 0 {
             let subject = canvas.subject_at(x, y, is_touch(event));
             let hovered = selection_of(subject).unwrap_or_default();
@@ -83,7 +90,7 @@ fn on_move(
                 on_gesture.emit(GestureEvent::Hover(subject));
             }
         }
-        match canvas.on_move(x, y, is_touch(event)) {
+        match canvas.on_move(x, y, is_touch(event), event.time_stamp()) {
             GestureEvent::Nothing => {}
             outcome => on_gesture.emit(outcome),
         }
@@ -154,7 +161,17 @@ fn on_touch(
         let (x, y) = (f64::from(touch.client_x()), f64::from(touch.client_y()));
         let is_draggable =
             canvas.hotspot_at(x, y, true).is_some_and(|hotspot| hotspot.drag_selection.is_some());
-        if is_draggable || tool() == Some(Tool::Cut) {
+        if is_draggable || canvas.dragged_node(x, y, true).is_some() || tool() == Some(Tool::Cut) {
+            event.prevent_default();
+        }
+    })
+}
+
+/// Prevents scrolling once a touch has begun to draw a partition. The pointer event of the same movement comes first.
+fn on_touch_move(element: &Element, canvas: Rc<DiagramCanvas>) -> EventListener {
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::new_with_options(element, "touchmove", options, move |event| {
+        if canvas.is_dragging() && event.cancelable() {
             event.prevent_default();
         }
     })

@@ -15,9 +15,6 @@ pub(crate) struct DirectControlsProps {
     /// The keys of the only sliders and text fields to show, in a lesson step that hands them over.
     #[prop_or_default]
     pub only: Option<Vec<String>>,
-    /// The index of the button whose press is waiting.
-    #[prop_or_default]
-    pub queued: Option<usize>,
     /// The index of the button that the narrator suggests.
     #[prop_or_default]
     pub suggested: Option<usize>,
@@ -53,14 +50,9 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
     }
 }
 
-/// Renders a button. It is never disabled: a press that comes too early waits, and one that is pointless is explained.
+/// Renders a button. It is never disabled: a press that comes too early skips ahead, and one that is pointless is explained.
 fn button(label: &'static str, index: usize, props: &DirectControlsProps) -> Html {
-    let is_queued = props.queued == Some(index);
-    let class = classes!(
-        "btn",
-        is_queued.then_some("queued"),
-        (props.suggested == Some(index)).then_some("suggested")
-    );
+    let class = classes!("btn", (props.suggested == Some(index)).then_some("suggested"));
     let onclick = props.panel.on_intent.reform(move |_: MouseEvent| Intent::Press(index));
     html! { <button type="button" {class} {onclick}>{ label }</button> }
 }

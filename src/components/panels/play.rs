@@ -1,82 +1,116 @@
 //! The side panel of *Play*: the narrator, the lab's main actions and its challenges.
 
-use faultscope_controller::narrator::{Narrator, NarratorView, PlayState, script_path};
+use faultscope_controller::narrator::{Advice, NarratorView};
+use faultscope_controller::url;
+use faultscope_framework::run::lesson::narrator::{Remark, Traffic};
 
 use super::PanelProps;
+use super::copy_field::copy_to_clipboard;
 use super::direct_controls::DirectControls;
 use crate::components::icons::icon;
 use crate::components::sentence::SentenceView;
 use crate::prelude::*;
-use crate::state::progress;
 
 /// Properties of [`PlayPanel`].
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct PlayProps {
     pub panel: PanelProps,
-    pub state: PlayState,
+    pub view: Rc<NarratorView>,
 }
 
 /// The side panel of *Play*.
 #[component]
-pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
-    let (panel, lang) = (&props.panel, props.panel.lang);
-    let view = use_narrator(props);
-    let failure = view.failure.map(|(label, intent)| {
+pub(crate) fn PlayPanel(PlayProps { panel, view }: &PlayProps) -> Html {
+    let lang = panel.lang;
+    let sentences = Remark::sentences(&view.remarks, &panel.handle.read(), lang);
+    let count = sentences.len();
+    // The key keeps a sentence's element, so that a screen reader says only what is new.
+    let sentences = sentences.into_iter().enumerate().map(|(index, sentence)| {
+        let class = if index + 1 == count { "narration" } else { "earlier-sentence" };
+        html! {
+            <div key={format!("{index} {}", sentence.text())}>
+                <SentenceView {sentence} {class} handle={panel.handle.clone()} {lang} on_intent={panel.on_intent.clone()} />
+            </div>
+        }
+    });
+    let (advice, is_refusal) = match &view.advice {
+        Some(Advice::Suggestion(text)) => (text.as_str(), false),
+        Some(Advice::Refusal(text)) => (text.as_str(), true),
+        None => ("", false),
+    };
+    let failure = view.failure.clone().map(|(label, intent)| {
         let onclick = panel.on_intent.reform(move |_: MouseEvent| intent.clone());
         html! { <button type="button" class="btn watch-failure" {onclick}>{ label.get(lang) }</button> }
     });
     html! {
         <section class="play-panel" aria-label={strings::VIEW_PLAY.get(lang)}>
-            <div class="narrator" aria-live="polite" aria-atomic="true">
-                <SentenceView sentence={view.sentence} handle={panel.handle.clone()} {lang} on_intent={panel.on_intent.clone()} />
-            </div>
-            <DirectControls panel={panel.clone()} queued={props.state.queued_control} suggested={view.suggested_control} />
+            <div class="narrator" aria-live="polite">{ for sentences }</div>
+            <p class={classes!("advice", is_refusal.then_some("refusal"))} aria-live="polite">
+                if let Some(achievement) = &view.achievement { <b class="achievement">{ achievement }{ " " }</b> }
+                <span>{ advice }</span>
+            </p>
+            <DirectControls panel={panel.clone()} suggested={view.suggested_control} />
             <div class="play-hints">
-                <p class="click-hint">{ strings::CLICK_HINT.get(lang) }</p>
+                { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
+                <CopyLink ..panel.clone() />
                 { failure }
+                <p class="click-hint">{ strings::CLICK_HINT.get(lang) }</p>
             </div>
-            if let Some(error) = view.error {
+            if let Some(error) = &view.error {
                 <p class="note" role="alert">{ error }</p>
             }
-            { challenge_list(&view.challenges, lang) }
+            { challenge_list(view, panel) }
         </section>
     }
 }
 
-/// Fetches the lab's narrator and returns its view, which is empty until then. Stores the challenges that are met, and
-/// tells playback how long the sentences take to read.
-#[hook]
-fn use_narrator(props: &PlayProps) -> NarratorView {
-    let lab = props.panel.handle.read().lab().id;
-    let slot = use_memo(lab, |_| RefCell::new(None::<Narrator>));
-    let (loading, refresh) = (slot.clone(), use_force_update());
-    use_effect_with(lab, move |_| {
-        spawn_local(async move {
-            let text = host::fetch_text(&script_path(lab)).await.ok().and_then(|text| text.as_string());
-            loading.replace(Some(Narrator::new(text.as_deref(), progress::met_challenges())));
-            refresh.force_update();
-        });
-    });
-    let mut narrator = slot.borrow_mut();
-    let view =
-        narrator.as_mut().map(|it| it.view(&props.panel.handle.read(), &props.state, props.panel.lang));
-    let met = narrator.as_ref().map(|it| it.met_challenges().clone());
-    drop(narrator);
-    use_effect_with(met, |met| met.iter().for_each(progress::add_met_challenges));
-    let (view, on_intent) = (view.unwrap_or_default(), props.panel.on_intent.clone());
-    // A move that is undone and made again has the same timing, but another state.
-    use_effect_with((view.timing, props.state.clone()), move |(timing, _)| {
-        if let Some(timing) = timing {
-            on_intent.emit(Intent::SetOutcomeTiming(*timing));
-        }
-    });
-    view
+fn traffic_switch(traffic: &Traffic, panel: &PanelProps) -> Html {
+    let intent = Intent::AdjustSetting(traffic.key, traffic.other_value.clone());
+    let onchange = panel.on_intent.reform(move |_: Event| intent.clone());
+    html! {
+        <label class="traffic">
+            <input type="checkbox" checked={traffic.is_on} {onchange} />{ strings::TRAFFIC.get(panel.lang) }
+        </label>
+    }
 }
 
-fn challenge_list(challenges: &[(String, bool)], lang: Lang) -> Html {
+/// A button that copies the run's link, or opens the sheet for sharing if the browser refuses.
+#[component]
+fn CopyLink(panel: &PanelProps) -> Html {
+    // The run whose link was last copied.
+    let copied = use_state(|| None);
+    let spec = panel.handle.read().spec_without_cursor();
+    let is_done = copied.as_ref() == Some(&spec);
+    let onclick = callback!([panel = panel.clone(), set_copied = copied.setter()], move |_: MouseEvent| {
+        let (panel, set_copied, spec) = (panel.clone(), set_copied.clone(), spec.clone());
+        let link = route::base_url() + &url::fragment(&panel.handle.read().link());
+        spawn_local(async move {
+            if copy_to_clipboard(&link).await {
+                set_copied.set(Some(spec));
+            } else {
+                panel.on_intent.emit(Intent::Overlay(Some(Overlay::Share)));
+            }
+        });
+    });
+    let (glyph, label) =
+        if is_done { (Icon::Check, strings::COPIED) } else { (Icon::Copy, strings::COPY_LINK) };
+    html! {
+        <button type="button" class="copy-link" {onclick}>
+            { icon(glyph) }<span aria-live="polite">{ label.get(panel.lang) }</span>
+        </button>
+    }
+}
+
+fn challenge_list(view: &NarratorView, panel: &PanelProps) -> Html {
+    let (challenges, lang) = (&view.challenges, panel.lang);
     if challenges.is_empty() {
         return Html::default();
     }
+    let title = if view.are_challenges_hard { strings::HARD_CHALLENGES } else { strings::PLAY_CHALLENGES };
+    let next_variant = view.next_variant.map(|(id, title)| {
+        let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::Variant(id));
+        html! { <button type="button" class="btn next-variant" {onclick}>{ fill!(strings::TRY_VARIANT, lang, title) }</button> }
+    });
     let met = challenges.iter().filter(|(_, is_met)| *is_met).count();
     let item = |(title, is_met): &(String, bool)| {
         html! {
@@ -90,10 +124,11 @@ fn challenge_list(challenges: &[(String, bool)], lang: Lang) -> Html {
     html! {
         <div class="challenges">
             <h2>
-                <span>{ strings::PLAY_CHALLENGES.get(lang) }</span>
+                <span>{ title.get(lang) }</span>
                 <span class="count" aria-live="polite">{ fill!(strings::CHALLENGES_MET, lang, met, total = challenges.len()) }</span>
             </h2>
             <ul>{ for challenges.iter().map(item) }</ul>
+            { next_variant }
         </div>
     }
 }

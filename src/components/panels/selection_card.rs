@@ -62,12 +62,23 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
         on_intent.emit(Intent::Tab(Tab::Inspect));
         on_intent.emit(Intent::Overlay(None::<Overlay>));
     });
+    let (advanced, usual): (Vec<_>, Vec<_>) = actions.iter().partition(|action| action.is_advanced);
+    let button = |action| context_actions::button(session, action, props.lang, &props.on_intent);
     let content = html! {
         <>
             { inspector::node_header(session, node, &name, props.lang) }
             if actions.is_empty() && props.rules.is_some() { { no_move_note(props) } }
             <ul class="context-actions">
-                { for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }
+                { for usual.into_iter().map(button) }
+                if !advanced.is_empty() {
+                    // The style sheet shows the advanced actions while this is open, wherever they are folded away.
+                    <li class="more-actions">
+                        <details><summary class="context-action">
+                            { icon(Icon::More) }<span>{ strings::MORE_ACTIONS.get(props.lang) }</span>
+                        </summary></details>
+                    </li>
+                }
+                { for advanced.into_iter().map(button) }
                 <li class="narrow">
                     <button type="button" class="context-action" onclick={inspect}>
                         { icon(Icon::Search) }<span>{ strings::INSPECT.get(props.lang) }</span>

@@ -37,6 +37,7 @@ impl Diagrams {
     /// Adopts the controller's tool, and adds or removes the comparison's diagram.
     pub(super) fn follow(&mut self, controller: &Controller) {
         self.tool.set(controller.selection().tool);
+        self.main.canvas.accepts_drags.set(controller.accepts_drags());
         let comparison = self.comparison.take();
         self.comparison = controller.comparison().map(|_| comparison.unwrap_or_default());
     }
@@ -88,6 +89,8 @@ impl Diagrams {
         // A node that the lesson selected for the inspector is already outlined, so omit the selection marker.
         let is_outlined = !selection.shows_popover
             && matches!(selection.item, Selection::Node(node) if selection.lesson_nodes.contains(&node));
+        // In *Play*, the marker goes with the menu.
+        let is_unmarked = is_outlined || (!selection.shows_popover && controller.shows_play_panel());
         let options = PaintOptions {
             lang: controller.environment.lang,
             theme,
@@ -100,7 +103,7 @@ impl Diagrams {
             masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
             exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
             masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
-            selection: if is_outlined { Selection::Nothing } else { selection.item },
+            selection: if is_unmarked { Selection::Nothing } else { selection.item },
             picture_selection: selection.in_picture.clone(),
             highlight: match selection.highlight {
                 _ if is_dashboard => ResolvedHighlight::default(),
@@ -131,6 +134,8 @@ impl LabPage {
                 self.paint(ctx);
                 None
             }
+            GestureEvent::Dropped(node, is_far) => Some(Input::DragNode { node, is_far }),
+            GestureEvent::Tap(HitTarget::Partition(id)) if is_main => Some(Input::TapPartition(id)),
             GestureEvent::Tap(subject) => match selection_of(subject).unwrap_or_default() {
                 // The runs share nodes, but their message ids may differ.
                 Selection::Message(_) if !is_main => None,

@@ -1,6 +1,7 @@
 //! Performs the controller's effects in the browser.
 
 use faultscope_catalogue as catalogue;
+use faultscope_controller::narrator::script_path;
 use faultscope_controller::{Effect, Input};
 use gloo::render::request_animation_frame;
 use gloo::timers::callback::Timeout;
@@ -63,6 +64,12 @@ impl LabPage {
                     }
                     send(Input::LessonLoaded(id, text));
                 }),
+                Effect::FetchNarrator(lab) => spawn_local(async move {
+                    let text =
+                        host::fetch_text(&script_path(lab)).await.ok().and_then(|text| text.as_string());
+                    send(Input::NarratorLoaded(lab, text));
+                }),
+                Effect::StoreMetChallenges(met) => progress::add_met_challenges(&met),
                 Effect::StoreCompletedLesson(lab, id) => progress::mark_completed(lab, id),
                 Effect::StorePrefersInspect(prefers_inspect) => {
                     progress::set_prefers_inspect(prefers_inspect);

@@ -114,7 +114,7 @@ impl LabPage {
     fn view_direct_controls(&self, panel: PanelProps) -> Html {
         match self.controller.lesson_state().active().map(LessonProgress::controls) {
             None if self.controller.shows_tools() && !self.controller.shows_play_panel() => {
-                html! { <DirectControls key="free" {panel} queued={self.controller.queued_control()} /> }
+                html! { <DirectControls key="free" {panel} /> }
             }
             None | Some([]) => Html::default(),
             Some(keys) => html! { <DirectControls key="step" {panel} only={keys.to_vec()} /> },
@@ -261,10 +261,8 @@ impl LabPage {
     /// Renders the side panel, and either the tools or the few controls that stand in for them.
     fn view_compact(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let panel = self.panel_props(lang, on_intent);
-        let (undo, can_undo) = (
-            on_intent.reform(|_: MouseEvent| Intent::Undo),
-            panel.handle.read().can_undo() || self.controller.queued_control().is_some(),
-        );
+        let (undo, can_undo) =
+            (on_intent.reform(|_: MouseEvent| Intent::Undo), panel.handle.read().can_undo());
         html! {
             <>
                 <div class="lesson-pane">{ self.view_lesson(panel) }</div>
@@ -420,7 +418,7 @@ impl LabPage {
 
     fn view_lesson(&self, panel: PanelProps) -> Html {
         let view = if self.controller.shows_play_panel() {
-            LazyView::Play(PlayProps { panel, state: self.controller.play_state() })
+            LazyView::Play(PlayProps { panel, view: self.controller.narrator_view() })
         } else if self.controller.layout().is_recording
             && *self.controller.lesson_state() == LessonState::About
         {

@@ -40,7 +40,7 @@ impl Controller {
                 // The popover would cover the effects, and a phone's sheet the narrator.
                 if self.shows_play_panel() {
                     self.selection.shows_popover = false;
-                    self.layout.overlay.take_if(|it| self.environment.is_phone && *it == Overlay::Actions);
+                    self.layout.overlay.take_if(|it| *it == Overlay::Actions);
                 }
             }
             Err(error) => self.report_rejection(&error),
@@ -90,7 +90,7 @@ impl Controller {
 
     pub(super) fn undo(&mut self) {
         let before = self.run.read().run().actions().to_vec();
-        if !self.cancel_press() && self.run.edit(Session::undo) {
+        if self.run.edit(Session::undo) {
             self.comparison.iter_mut().for_each(ComparisonRun::undo);
             self.notice = None;
             let kind = MoveKind::undo(&before, &self.run.read(), &self.moves.log);
@@ -191,8 +191,6 @@ impl Controller {
         self.hide_future();
         self.live_region.reset();
         self.open_comparison();
-        // A waiting press would act at once in the new run, before anything is said about the change.
-        self.cancel_press();
         self.after_edit(Some(change));
     }
 
@@ -201,13 +199,15 @@ impl Controller {
     pub(super) fn reopen(&mut self, reopened: Result<ReopenedRun, OpenError>, key: Option<&'static str>) {
         if let Some(session) = self.adopt_reopened(reopened) {
             self.moves.carry_over(key.map(|key| MoveKind::change(key, &self.run.read())), &session);
-            self.resumes_playback = self.player.is_continuous() && self.lesson.state.active().is_none();
+            let replays_moves = self.shows_play_panel() && self.player.is_idle;
+            self.resumes_playback =
+                (self.player.is_continuous() || replays_moves) && self.lesson.state.active().is_none();
             self.effects.push(Effect::ShowRun(SessionHandle::new(session)));
         }
     }
 
     /// Gives a reopened run the displayed run's branches, undo history and comparison, and reports errors and omissions.
-    fn adopt_reopened(&mut self, reopened: Result<ReopenedRun, OpenError>) -> Option<Session> {
+    pub(super) fn adopt_reopened(&mut self, reopened: Result<ReopenedRun, OpenError>) -> Option<Session> {
         let ReopenedRun { mut session, mut omitted } =
             reopened.inspect_err(|error| self.report_rejection(error)).ok()?;
         omitted.extend(session.restore_branches(self.run.read().saved_branches()));

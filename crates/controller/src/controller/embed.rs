@@ -134,7 +134,7 @@ impl Controller {
             Ok(mut session) => {
                 clip.rewind(&mut session);
                 self.run.edit(|current| *current = session);
-                self.moves.reset();
+                self.reset_moves();
                 None
             }
             Err(error) => Some(error.message(self.environment.lang).into()),

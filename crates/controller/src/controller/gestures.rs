@@ -1,5 +1,6 @@
-//! Taps, hotspots and partition lines on the diagram.
+//! Taps, hotspots, dragged nodes and partition lines on the diagram.
 
+use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_lab::interaction::Interaction;
@@ -7,7 +8,9 @@ use faultscope_sim::Action;
 
 use super::Controller;
 use crate::intent::{Intent, Overlay, Selection};
-use crate::{actions, reopen, strings};
+use crate::lesson::LessonState;
+use crate::view_mode::ViewMode;
+use crate::{actions, strings};
 
 impl Controller {
     pub(super) fn on_tap(&mut self, target: Selection) {
@@ -52,7 +55,7 @@ impl Controller {
             Interaction::Set(key, value) => self.on_intent(Intent::AdjustSetting(key, value)),
             Interaction::Variant(id) => {
                 self.skip_animation();
-                let reopened = reopen::with_variant(&self.run.read(), id);
+                let reopened = self.with_variant(id);
                 self.reopen_at_same_time(reopened, VARIANT_KEY);
             }
             Interaction::Select(selection) => self.selection.in_picture = selection,
@@ -62,8 +65,39 @@ impl Controller {
     pub(super) fn on_cut(&mut self, partition: Option<Action>) {
         match partition {
             Some(action) => self.apply_tool(action),
-            None => self.notice = Some(strings::EMPTY_CUT.get(self.environment.lang).to_owned().into()),
+            None => self.refuse_gesture(strings::EMPTY_CUT.get(self.environment.lang).to_owned()),
         }
+    }
+
+    /// Returns whether drags on the diagram act without a tool: a swipe partitions, and a dragged node is isolated. That is so
+    /// wherever the user plays freely.
+    pub fn accepts_drags(&self) -> bool {
+        let is_inspecting =
+            self.visible_mode() == ViewMode::Inspect && self.lesson.state == LessonState::About;
+        is_inspecting || self.shows_play_panel()
+    }
+
+    pub(super) fn on_partition_tap(&mut self, id: u32) {
+        if self.accepts_drags() && self.selection.tool.is_none() {
+            self.on_intent(Intent::Act(Action::HealPartition(id)));
+        } else {
+            self.on_tap(Selection::Nothing);
+        }
+    }
+
+    pub(super) fn on_node_drag(&mut self, node: NodeId, is_far: bool) {
+        let (lang, session) = (self.environment.lang, self.run.read());
+        let reason = match actions::isolate(session.world(), node) {
+            Some(action) if is_far => {
+                drop(session);
+                return self.on_intent(Intent::Act(action));
+            }
+            Some(_) => strings::DRAG_FURTHER,
+            None => strings::ALREADY_ISOLATED,
+        };
+        let reason = reason.fill(lang, &[("node", &session.node_name(node, lang))]);
+        drop(session);
+        self.refuse_gesture(reason);
     }
 
     /// Applies the tool's action and deselects it, since a tool applies only once.

@@ -1,7 +1,6 @@
 //! Dispatches intents, and handles those that move the cursor or change the view.
 
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::Session;
 
@@ -79,7 +78,7 @@ impl Controller {
             }
             Intent::CancelDrag => {
                 self.selection.in_picture.clear();
-                self.notice = Some(strings::DRAG_MISSED.get(lang).to_owned().into());
+                self.refuse_gesture(strings::DRAG_MISSED.get(lang).to_owned());
             }
             Intent::ReplaceActions(actions) => self.replace_actions(actions),
             Intent::RandomFaults(faults) => self.inject_random_faults(&faults),
@@ -88,16 +87,13 @@ impl Controller {
             Intent::Redo => self.redo(),
             Intent::StartOver => {
                 self.replace_actions(Vec::new());
-                self.moves.reset();
+                self.reset_moves();
                 self.run.edit(|session| session.seek_step(session.boot_steps()));
                 self.on_cursor_moved(None);
             }
             Intent::Restart => self.restart_embed(),
 
-            Intent::Variant(id) => {
-                let reopened = reopen::with_variant(&self.run.read(), id);
-                self.reopen(reopened, Some(VARIANT_KEY));
-            }
+            Intent::Variant(id) => self.switch_variant(id),
             Intent::Setting(key, value) => {
                 let reopened = reopen::with_setting(&self.run.read(), key, &value);
                 self.reopen(reopened, Some(key));
@@ -135,7 +131,6 @@ impl Controller {
                     &self.run.read(),
                 )));
             }
-            Intent::SetOutcomeTiming(timing) => self.moves.set_timing(timing),
             Intent::MarkSteps(steps) => {
                 self.effects.push(Effect::MarkSteps(steps, Box::new(self.run.read().spec_without_cursor())));
             }
@@ -178,7 +173,6 @@ impl Controller {
             | Intent::Notify(_)
             | Intent::Title(_)
             | Intent::MarkSteps(_)
-            | Intent::SetOutcomeTiming(_)
             | Intent::NodeNames(_)
             | Intent::Lang(_)
             | Intent::Theme(_)

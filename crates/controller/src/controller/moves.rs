@@ -1,241 +1,260 @@
-//! Records the user's moves for the narrator, makes time to read its sentences, and queues the press of a button that cannot act yet.
+//! *Play*: starts its quiet run, records the user's moves, and keeps the narrator and playback in step.
 
 use std::rc::Rc;
 
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::lesson::narrator::OutcomeTiming;
-use faultscope_framework::run::move_log::{MoveKind, MoveLog};
-use faultscope_framework::run::pacing::FastForward;
+use faultscope_framework::run::lesson::narrator::Script;
+use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
+use faultscope_framework::run::pacing::{CursorTransition, FastForward};
 use faultscope_framework::run::session::Session;
-use faultscope_lab::i18n::{LocalizedText, fill};
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::SettingValue;
+use faultscope_sim::RunSpec;
 
 use super::Controller;
-use crate::narrator::PlayState;
-use crate::notice::Notice;
-use crate::strings;
+use crate::effect::Effect;
+use crate::intent::{Overlay, Selection};
+use crate::narrator::{Narrator, NarratorView, Refusal};
+use crate::reopen::{self, ReopenedRun};
 
-/// The real time in which playback skips ahead to the step at which a queued press acts, in seconds.
-const QUEUE_WAIT_S: u64 = 2;
-/// The real time after a move from which playback speeds up towards its outcome, in microseconds.
-const SPEEDUP_DELAY_US: u64 = 10_000_000;
-/// The factor by which it then plays faster.
-const SPEEDUP_FACTOR: u64 = 5;
-/// The number of steps before an outcome that always play at the normal speed.
-const FINAL_STEPS: u64 = 24;
+/// The least and the most real time from a move to its first consequence, in microseconds.
+const FIRST_STOP_US: (u64, u64) = (800_000, 2_700_000);
+/// The least and the most real time from one event to the next, or to the situation, in microseconds.
+const LATER_STOP_US: (u64, u64) = (1_500_000, 4_000_000);
 
 /// What the user has done to the displayed run.
 #[derive(Default)]
 pub(super) struct UserMoves {
-    /// Replaced whenever the run is edited, which tells the narrator to look again.
-    pub(super) log: Rc<MoveLog>,
+    pub(super) log: MoveLog,
     /// The log of the next run to open, if that repeats the displayed run's actions.
     next_log: Option<MoveLog>,
-    queued: Option<QueuedPress>,
-    /// What remains of the times for reading about the latest move.
-    timing: Option<OutcomeTiming>,
-    /// The real time that has been played since the latest move, in microseconds.
-    waited_us: u64,
-    /// The notice that stands in for the narrator until it has finished with the latest move.
-    refusal: Option<Notice>,
+    /// The latest attempt, if it was impossible.
+    refusal: Option<Refusal>,
+    /// How the displayed run gives way to the lab's start, once the narrator's file has arrived.
+    pub(super) pending_start: Option<PendingStart>,
+    /// The step, and whether playback ran, when the narrator last spoke. Nothing else changes its words within a frame.
+    narrated: Option<(u64, bool)>,
 }
 
-/// A press that waits for its button to have actions.
-#[derive(Clone, Copy)]
-struct QueuedPress {
-    /// The button's index among the lab's controls.
-    index: usize,
-    label: LocalizedText,
-    /// The cursor's step when the wait was planned.
-    from_step: u64,
-    /// The step after which the button acts.
-    ready_step: u64,
-    /// The speed of playback until then, in virtual microseconds per real second.
-    rate: u64,
+/// What becomes of the history entry of a run that is not the user's own.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum PendingStart {
+    /// *Back* returns to it.
+    Push,
+    /// It is replaced, because its link would lead to the start again.
+    Replace,
+}
+
+/// The narrator, and the id of the lab for which its file was requested.
+#[derive(Default)]
+pub(super) struct LabNarrator {
+    lab: Option<&'static str>,
+    narrator: Option<Narrator>,
 }
 
 impl UserMoves {
-    /// Forgets the moves when another run is displayed.
-    pub(super) fn reset(&mut self) {
-        *self = Self { log: Rc::new(self.next_log.take().unwrap_or_default()), ..Self::default() };
-    }
-
     /// Keeps the moves for `next`, which is about to be displayed and repeats their actions from the start.
     pub(super) fn carry_over(&mut self, change: Option<MoveKind>, next: &Session) {
         self.next_log = Some(self.log.restarted(change, next));
     }
+}
 
-    /// Starts the times for reading about the latest move. The panel may repeat them, which restarts nothing.
-    pub(super) fn set_timing(&mut self, timing: OutcomeTiming) {
-        self.timing = self.timing.filter(|known| known.step == timing.step).or(Some(timing));
-    }
-
-    /// Accounts for a frame that took `real_us`, and before which the cursor is at `step`.
-    pub(super) const fn tick(&mut self, real_us: u64, step: u64) {
-        let Some(timing) = &mut self.timing else { return };
-        self.waited_us = self.waited_us.saturating_add(real_us);
-        if timing.interim_us > 0 {
-            timing.interim_us = timing.interim_us.saturating_sub(real_us);
-        } else if step >= timing.step {
-            timing.hold_us = timing.hold_us.saturating_sub(real_us);
-        }
-    }
-
-    /// Returns whether the outcome of the latest move has yet to be shown and read.
-    fn is_outcome_pending(&self) -> bool {
-        self.timing.is_some_and(|timing| timing.hold_us > 0)
-    }
+/// Returns whether a run is a variant's default or the lab's opening scenario, apart from the user's program.
+pub(super) fn is_stock_run(session: &Session) -> bool {
+    let mut spec = session.spec_without_cursor();
+    spec.settings.retain(|(key, _)| !matches!(session.settings().get(key), Some(SettingValue::Code(_))));
+    let is_within = |stock: RunSpec| {
+        spec.seed == stock.seed
+            && spec.settings.iter().all(|setting| stock.settings.contains(setting))
+            && spec.actions.iter().all(|action| stock.actions.contains(action))
+    };
+    is_within(RunSpec::new(&spec.lab, &spec.variant)) || session.lab().opening.parse().is_ok_and(is_within)
 }
 
 impl Controller {
-    /// Returns what the narrator needs to know, besides the run.
-    pub fn play_state(&self) -> PlayState {
-        let is_playing = self.player.playback.is_playing();
-        let is_sentence_new = is_playing && self.moves.timing.is_some_and(|it| it.interim_us > 0);
-        PlayState {
-            log: self.moves.log.clone(),
-            is_playing,
-            is_sentence_new,
-            queued_control: self.queued_control(),
+    /// Returns the content of the panel in *Play*, which is empty until the lab's narrator has loaded.
+    pub fn narrator_view(&self) -> Rc<NarratorView> {
+        self.narrator().map(|narrator| narrator.view.clone()).unwrap_or_default()
+    }
+
+    fn narrator(&self) -> Option<&Narrator> {
+        self.narrator.narrator.as_ref().filter(|_| self.narrator.lab == Some(self.run.read().lab().id))
+    }
+
+    /// Returns the lab's script while *Play* shows its sentences.
+    fn script(&self) -> Option<&Script> {
+        Some(&self.narrator().filter(|_| self.shows_play_panel())?.script)
+    }
+
+    /// Forgets the moves when another run is displayed.
+    pub(super) fn reset_moves(&mut self) {
+        self.moves =
+            UserMoves { log: self.moves.next_log.take().unwrap_or_default(), ..UserMoves::default() };
+        self.narrator.narrator.iter_mut().for_each(Narrator::forget_story);
+    }
+
+    pub(super) fn on_narrator_loaded(&mut self, lab: &'static str, text: Option<&str>) {
+        if self.narrator.lab == Some(lab) {
+            self.narrator.narrator = Some(Narrator::new(text, self.environment.met_challenges.clone()));
         }
     }
 
-    /// Returns the index of the lab's control whose press is waiting, if any.
-    pub fn queued_control(&self) -> Option<usize> {
-        self.moves.queued.map(|press| press.index)
+    /// Requests the lab's narrator when *Play* first shows, and then replaces a run that is not the user's own by the start.
+    pub(super) fn prepare_play(&mut self) {
+        if !self.shows_play_panel() {
+            self.moves.pending_start = None;
+            return;
+        }
+        let lab = self.run.read().lab();
+        if self.narrator.lab != Some(lab.id) {
+            self.narrator = LabNarrator { lab: Some(lab.id), narrator: None };
+            self.effects.push(Effect::FetchNarrator(lab.id));
+        }
+        let (Some(narrator), Some(pending)) = (&self.narrator.narrator, self.moves.pending_start) else {
+            return;
+        };
+        self.moves.pending_start = None;
+        let session = self.run.read();
+        let variant = session.variant().info().id;
+        // Without its file, the panel has the error. A compiled program suits only the run for which it was opened.
+        if narrator.script.start_spec(variant).is_none() || session.settings().needs_file() {
+            return;
+        }
+        let start = narrator.script.open_start(lab, variant, Some(&session));
+        drop(session);
+        match start {
+            Ok(start) if pending == PendingStart::Push => self.push_run(start),
+            Ok(start) => self.replace_run(start),
+            Err(message) => return self.notice = Some(message.into()),
+        }
+        self.play_start();
     }
 
-    /// Returns the speed at which playback skips ahead for a queued press, in virtual microseconds per real second. It
-    /// neither skips the effects of the move before nor overrides a speed that the user has chosen.
-    pub(super) fn skip_rate(&self) -> Option<u64> {
-        let skips = self.player.is_paced() && !self.moves.is_outcome_pending();
-        self.moves.queued.filter(|_| skips).map(|press| press.rate)
+    fn play_start(&mut self) {
+        if !self.environment.prefers_reduced_motion {
+            self.play();
+        }
     }
 
-    /// Returns the timing of the outcome to which playback adapts, if any. A user who has chosen a speed gets exactly that.
-    fn paced_outcome(&self) -> Option<OutcomeTiming> {
-        let is_automatic = self.player.is_continuous() && self.player.is_paced() && self.shows_play_panel();
-        self.moves.timing.filter(|_| is_automatic && self.moves.is_outcome_pending())
+    /// Reopens the run with another variant. In *Play*, the settings of its start become those of the other's.
+    pub(super) fn with_variant(&self, id: &str) -> Result<ReopenedRun, OpenError> {
+        reopen::with_variant(&self.run.read(), id, self.script())
     }
 
-    /// Returns whether the picture stands still at the outcome of a move, so that it still shows what the narrator says.
-    pub(super) fn holds_outcome(&self) -> bool {
-        self.paced_outcome().is_some_and(|timing| self.run.read().step() >= timing.step)
+    /// Displays another variant. In *Play*, that replays the user's moves, or else is at its start.
+    pub(super) fn switch_variant(&mut self, id: &str) {
+        let reopened = self.with_variant(id);
+        let is_untouched = |script: &Script| {
+            let session = self.run.read();
+            script.start_actions(&session) == session.run().actions().len()
+        };
+        if !self.script().is_some_and(is_untouched) {
+            self.reopen(reopened, Some(VARIANT_KEY));
+        } else if let Some(mut session) = self.adopt_reopened(reopened) {
+            // Under the user's own settings the warm-up may never end, and the run then plays from its beginning.
+            let _ = self.script().map(|script| script.warm_up(&mut session));
+            self.layout.overlay = None;
+            self.push_run(session);
+            self.play_start();
+        }
     }
 
-    /// Returns the factor by which playback speeds up towards an outcome that is slow to come, or else 1.
-    pub(super) fn speedup_factor(&self) -> u64 {
-        let is_far = |timing: OutcomeTiming| self.run.read().step() + FINAL_STEPS < timing.step;
-        let is_slow = self.moves.waited_us > SPEEDUP_DELAY_US && self.paced_outcome().is_some_and(is_far);
-        if is_slow { SPEEDUP_FACTOR } else { 1 }
+    /// Brings the narrator to the cursor, and returns whether its panel has changed.
+    pub(super) fn update_narrator(&mut self, is_frame: bool) -> bool {
+        let is_shown = self.shows_play_panel() && self.narrator().is_some();
+        let Some(narrator) = &mut self.narrator.narrator else { return false };
+        let session = self.run.read();
+        if !is_shown || session.is_loading() {
+            narrator.forget_story();
+            return false;
+        }
+        let (moves, is_playing) = (&mut self.moves, self.player.playback.is_playing());
+        let now = (session.step(), is_playing);
+        if moves.narrated.replace(now) == Some(now) && is_frame && narrator.story().is_some() {
+            return false;
+        }
+        let met = narrator.met.clone();
+        let has_changed =
+            narrator.update(&session, &moves.log, moves.refusal.as_ref(), is_playing, self.environment.lang);
+        if narrator.met != met {
+            self.effects.push(Effect::StoreMetChallenges(narrator.met.clone()));
+        }
+        has_changed
+    }
+
+    /// Makes playback reach the narrator's next sentence soon. A user who has chosen a speed gets exactly that.
+    pub(super) fn plan_next_stop(&mut self) {
+        let session = self.run.read();
+        // The story ignores the later actions of a link.
+        let is_current = session.state().actions_applied() == session.run().actions().len();
+        let is_automatic = self.player.is_continuous() && self.player.is_paced();
+        let story =
+            self.narrator.narrator.as_ref().and_then(Narrator::story).filter(|_| is_automatic && is_current);
+        let Some((story, stop)) = story.and_then(|story| Some((story, story.next_stop(&session)?))) else {
+            return;
+        };
+        if self.player.playback.passage_end(&session) != Some(stop) {
+            let (min_us, max_us) = if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
+            self.player
+                .playback
+                .set_passage(CursorTransition::towards(&session, stop, min_us, max_us), &session);
+        }
+    }
+
+    /// Returns whether playback waits because the menu of a message is open in *Play*.
+    pub(super) fn waits_for_menu(&self) -> bool {
+        let Selection::Message(id) = self.selection.item else { return false };
+        let is_open = self.selection.shows_popover || self.layout.overlay == Some(Overlay::Actions);
+        is_open
+            && self.player.is_continuous()
+            && self.shows_play_panel()
+            && self.run.read().world().message_in_flight(id).is_some()
     }
 
     /// Returns the passage that is playing faster than messages can be followed, if any.
     pub fn fast_forward(&self) -> Option<FastForward> {
-        let is_skipping = self.player.is_continuous() && self.skip_rate().is_some();
-        if is_skipping || self.speedup_factor() > 1 {
-            return Some(FastForward::Idle);
-        }
-        self.player.playback.fast_forward(&self.run.read()).filter(|_| !self.holds_outcome())
+        self.player.playback.fast_forward(&self.run.read()).filter(|_| !self.waits_for_menu())
     }
 
-    /// Notes an edit of the run, with the move that made it, if any. A queued press then waits in the edited run.
+    /// Notes an edit of the run, with the move that made it, if any. In *Play*, a move's effects play unless the user has
+    /// paused.
     pub(super) fn record_move(&mut self, kind: Option<MoveKind>) {
-        let mut log = MoveLog::clone(&self.moves.log);
-        (self.moves.timing, self.moves.waited_us) = (None, 0);
-        log.record(kind, &self.run.read());
-        self.moves.log = Rc::new(log);
-        self.moves.queued = self.moves.queued.and_then(|press| self.plan_press(press.index, press.label));
+        if kind.is_some() && self.player.is_idle && self.shows_play_panel() {
+            self.play();
+        }
+        self.moves.log.record(kind, &self.run.read());
+        (self.moves.refusal, self.moves.pending_start) = (None, None);
+        self.narrator.narrator.iter_mut().for_each(Narrator::forget_story);
     }
 
-    fn plan_press(&self, index: usize, label: LocalizedText) -> Option<QueuedPress> {
-        let session = self.run.read();
-        let ready = buttons::ready_position(&session, index)?;
-        let rate = ready.now_us.saturating_sub(session.now_us()).div_ceil(QUEUE_WAIT_S);
-        Some(QueuedPress { index, label, from_step: session.step(), ready_step: ready.step, rate })
-    }
-
-    /// Presses the button at `index` among the lab's controls. It acts at once, or else as soon as it can.
+    /// Presses the button at `index` among the lab's controls. If it cannot act yet but soon can, the cursor skips to that
+    /// moment.
     pub(super) fn press(&mut self, index: usize) {
-        let session = self.run.read();
+        let (general, session) = (Script::default(), self.run.read());
         let controls = session.variant().controls(session.world(), session.settings());
-        drop(session);
         let Some(label) = controls.get(index).map(|control| control.label) else { return };
-        self.moves.queued.take_if(|press| press.index == index);
-        match self.plan_press(index, label) {
-            Some(press) if press.ready_step == press.from_step => self.apply_press(press),
-            Some(press) => {
-                self.moves.queued = None;
-                // The narrator first finishes with the move before.
-                if !self.moves.is_outcome_pending() {
-                    self.record_move(Some(MoveKind::Queued(label)));
-                }
-                self.moves.queued = Some(press);
-                self.play();
-            }
-            // A second click must not cost the user the outcome of the first.
-            None if self.shows_play_panel() && !self.moves.is_outcome_pending() => {
-                self.record_move(Some(MoveKind::Unavailable(label)));
-            }
-            None => {
-                let lang = self.environment.lang;
-                self.notice = Some(fill!(strings::BUTTON_UNAVAILABLE, lang, label = label.get(lang)).into());
-                self.moves.refusal = self.notice.clone().filter(|_| self.shows_play_panel());
-            }
-        }
-    }
-
-    fn apply_press(&mut self, press: QueuedPress) {
-        let session = self.run.read();
-        let actions = buttons::actions(&session, session.state(), press.index);
-        drop(session);
-        self.act_and_play(&actions, Some(press.label));
-    }
-
-    /// Withdraws the queued press. Returns whether there was one.
-    pub(super) fn cancel_press(&mut self) -> bool {
-        let was_queued = self.moves.queued.take().is_some();
-        if was_queued {
-            self.record_move(None);
-        }
-        was_queued
-    }
-
-    /// Follows the cursor after an input: the queued press acts once playback reaches its step, and is withdrawn if the
-    /// user has moved elsewhere. Returns whether it acted.
-    pub(super) fn update_moves(&mut self, is_frame: bool) -> bool {
-        let step = self.run.read().step();
-        // A user who has paused has had time to read.
-        if let Some(timing) = self.moves.timing.as_mut().filter(|_| !self.player.playback.is_playing()) {
-            timing.interim_us = 0;
-            timing.hold_us = if step >= timing.step { 0 } else { timing.hold_us };
-        }
-        // On a phone, the notice covers the buttons.
-        if !self.moves.is_outcome_pending()
-            && let Some(refusal) = self.moves.refusal.take()
-        {
-            self.notice.take_if(|notice| *notice == refusal);
-        }
-        let Some(press) = self.moves.queued.filter(|it| !(it.from_step..it.ready_step).contains(&step))
-        else {
-            return false;
+        let script = self.script().unwrap_or(&general);
+        let Some(ready) = script.press_position(&session, index) else {
+            let reason = script.refusal(&session, index, self.environment.lang);
+            drop(session);
+            return match self.script() {
+                Some(_) => self.moves.refusal = Some(Refusal::Press(index)),
+                None => self.notice = reason.map(|reason| reason.text().into()),
+            };
         };
-        if self.holds_outcome() {
-            return false;
+        drop(session);
+        let actions = self.run.edit(|session| {
+            session.go_to(ready, u64::MAX);
+            buttons::actions(session, session.state(), index)
+        });
+        self.act_and_play(&actions, Some(label));
+    }
+
+    /// Says why a gesture was impossible: in the narrator's panel if that is shown, and otherwise in a notice.
+    pub(super) fn refuse_gesture(&mut self, reason: String) {
+        match self.script() {
+            Some(_) => self.moves.refusal = Some(Refusal::Gesture(reason)),
+            None => self.notice = Some(reason.into()),
         }
-        let has_passed = is_frame && self.player.is_continuous() && step > press.ready_step;
-        if step != press.ready_step && !has_passed {
-            self.cancel_press();
-            return false;
-        }
-        self.moves.queued = None;
-        if press.ready_step > press.from_step {
-            // A frame ends at an arbitrary time, which must not affect the run.
-            self.run.edit(|session| session.seek_step(press.ready_step));
-        }
-        // The user may have opened a node's menu while the press was waiting.
-        let menu = (self.selection.shows_popover, self.layout.overlay);
-        self.apply_press(press);
-        (self.selection.shows_popover, self.layout.overlay) = menu;
-        true
     }
 }

@@ -28,6 +28,8 @@ pub(super) struct Player {
     pub(super) speed: i32,
     /// Whether the user has set the speed. Until then, playback is paced.
     pub(super) is_speed_chosen: bool,
+    /// Whether playback stopped only because no events remained, so that a move in *Play* starts it again.
+    pub(super) is_idle: bool,
     after_loading: AfterLoading,
     pub(super) clock: FrameClock,
     pub(super) motion: MotionClock,
@@ -42,6 +44,7 @@ impl Default for Player {
             pending_search: None,
             speed: speed::DEFAULT_SPEED,
             is_speed_chosen: false,
+            is_idle: false,
             after_loading: AfterLoading::Stay,
             clock: FrameClock::default(),
             motion: MotionClock::default(),
@@ -54,6 +57,7 @@ impl Player {
     pub(super) fn stop(&mut self) {
         self.playback.set_target(PlaybackTarget::Paused);
         self.clock.reset();
+        self.is_idle = false;
     }
 
     pub(super) const fn is_continuous(&self) -> bool {
@@ -121,6 +125,7 @@ impl Controller {
 
     pub(super) fn start_playback(&mut self, target: PlaybackTarget) {
         self.player.playback.set_target(target);
+        self.player.is_idle = false;
         self.selection.lesson_nodes.clear();
         self.live_region.on_playback_start(self.run.read().step());
     }
@@ -174,16 +179,13 @@ impl Controller {
         let real_us = self.player.clock.tick(now_ms);
         let is_moving = self.player.playback.is_playing() && !self.environment.prefers_reduced_motion;
         self.player.motion.tick(real_us, is_moving);
-        self.moves.tick(real_us, self.run.read().step());
         if self.is_planning() && !self.player.playback.is_moving() {
             self.plan_attempt(real_us);
             return Cause::Frame { is_refresh_due: !self.is_planning() };
         }
-        let outcome = if self.holds_outcome() {
-            TickOutcome::Advanced
-        } else {
-            self.advance_playback(real_us * self.speedup_factor())
-        };
+        self.plan_next_stop();
+        let outcome =
+            if self.waits_for_menu() { TickOutcome::Advanced } else { self.advance_playback(real_us) };
         let is_refresh_due = match outcome {
             TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
             // The steps that a search simulates may be discarded, so do not show them.
@@ -191,8 +193,8 @@ impl Controller {
             TickOutcome::Advanced => self.player.clock.should_refresh_panels(now_ms),
             TickOutcome::Idle => return Cause::IdleFrame,
         };
-        // Playback that the user did not start must not talk over a screen reader, nor may any over a beat's sentence.
-        let is_silent = self.opening.is_some() || self.are_beats_playing();
+        // Playback that the user did not start must not talk over a screen reader, nor may any over a beat or the narrator.
+        let is_silent = self.opening.is_some() || self.are_beats_playing() || self.shows_play_panel();
         if is_refresh_due && self.player.playback.is_playing() && !is_silent {
             self.live_region.announce_throttled(&self.run.read(), now_ms, self.environment.lang);
         }
@@ -212,9 +214,8 @@ impl Controller {
         let is_lesson = was_in_beat_clip || (was_animating && self.lesson.state.active().is_some());
         let follows_speed = is_lesson && is_speed_chosen && !self.player.playback.is_reading();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
-        let skip_rate = self.skip_rate();
-        self.player.playback.set_paced(self.player.is_paced() && skip_rate.is_none());
-        let rate = speed::rate(speed).max(skip_rate.unwrap_or_default());
+        self.player.playback.set_paced(self.player.is_paced());
+        let rate = speed::rate(speed);
         let clip_end_us = self.upcoming_clip_end_us();
         let watched_from =
             (self.player.is_continuous() && self.stops_at_failures()).then(|| self.run.read().step());
@@ -252,7 +253,10 @@ impl Controller {
                 }
             }
             TickOutcome::RunEnded => {
-                self.announce_summary();
+                self.player.is_idle = true;
+                if !self.shows_play_panel() {
+                    self.announce_summary();
+                }
                 // Outside manual mode, running out of events is a normal ending, and a notice would cover the
                 // result. A lesson explains manual mode itself.
                 if self.run.read().world().is_manual() && self.lesson.state.active().is_none() {

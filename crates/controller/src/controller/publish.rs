@@ -50,8 +50,9 @@ struct LinkedPanels {
 impl Controller {
     pub(super) fn cause_of(&self, input: &Input) -> Cause {
         match input {
-            Input::Intent(Intent::Title(_) | Intent::MarkSteps(_) | Intent::SetOutcomeTiming(_))
-            | Input::VisibilityChanged => Cause::Invisible,
+            Input::Intent(Intent::Title(_) | Intent::MarkSteps(_)) | Input::VisibilityChanged => {
+                Cause::Invisible
+            }
             Input::Intent(Intent::Highlight(item)) if *item == self.selection.highlight => Cause::Invisible,
             Input::Intent(Intent::TogglePane(_)) | Input::RefreshPanels => Cause::Refresh,
             Input::Intent(Intent::SeekTime(_) | Intent::SeekClip(_)) => Cause::Scrub,
@@ -83,7 +84,8 @@ impl Controller {
         // A link may point anywhere.
         let was_stopped =
             cause != Cause::Load && !before.is_loading_link && self.stop_at_question(before.cursor);
-        let has_new_sentence = self.follow_beats() || self.follow_beat_clip();
+        let has_new_remark = self.update_narrator(matches!(cause, Cause::Frame { .. } | Cause::IdleFrame));
+        let has_new_sentence = self.follow_beats() || self.follow_beat_clip() || has_new_remark;
         let is_edited = std::mem::take(&mut self.run.is_edited) || self.linked_panels() != before.panels;
         // Movements outlast playback only if it ends by itself.
         let is_interrupted = before.is_moving || self.run.read().cursor_position() != before.cursor;

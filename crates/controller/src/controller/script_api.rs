@@ -24,7 +24,6 @@ use crate::strings;
 pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String>, Vec<Effect>) {
     let before = controller.snapshot();
     let result = run(controller, command);
-    controller.update_moves(false);
     controller.publish(&before, Cause::Request);
     (result, controller.take_effects())
 }

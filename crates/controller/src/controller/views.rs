@@ -5,6 +5,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 
 use super::Controller;
+use super::moves::{self, PendingStart};
 use crate::effect::Effect;
 use crate::input::Environment;
 use crate::intent::{Intent, LessonIntent, Tab};
@@ -24,8 +25,8 @@ pub(super) fn initial_mode(session: &Session, requests_lesson: bool, environment
     {
         return ViewMode::Inspect;
     }
-    let default_run = RunSpec::new(session.lab().id, session.lab().variants[0].info().id);
-    let is_untouched = session.spec_without_cursor() == default_run && session.step() <= session.boot_steps();
+    let is_untouched =
+        is_default_run(session) && session.variant().info().id == session.lab().variants[0].info().id;
     // The editor and the recorder take the place of the lesson.
     let is_editing = session.traits().has_editor || panels.iter().any(|panel| panel == RECORDER_PARAM);
     if is_lesson || is_editing || is_untouched || environment.is_lab_link {
@@ -33,6 +34,12 @@ pub(super) fn initial_mode(session: &Session, requests_lesson: bool, environment
     } else {
         ViewMode::Play
     }
+}
+
+/// Returns whether a run is at the beginning of its variant's default, as after a link such as `ring:range`.
+pub(super) fn is_default_run(session: &Session) -> bool {
+    let default_run = RunSpec::new(session.lab().id, session.variant().info().id);
+    session.spec_without_cursor() == default_run && session.step() <= session.boot_steps()
 }
 
 /// Returns whether a run's link names a panel other than the lesson and the recorder.
@@ -107,6 +114,13 @@ impl Controller {
         }
         if self.layout.view_mode != ViewMode::Presentation {
             self.layout.view_before_presentation = self.layout.view_mode;
+        }
+        if view_mode == ViewMode::Play {
+            // The drawer and the projector view show the run that *Play* had, unless the lab has just been opened.
+            let is_from_learn = self.layout.view_mode == ViewMode::Learn || self.environment.is_lab_link;
+            let is_stock = is_from_learn && moves::is_stock_run(&self.run.read());
+            let has_lesson = self.lesson.state != LessonState::About;
+            self.moves.pending_start = (is_stock || has_lesson).then_some(PendingStart::Push);
         }
         self.layout.view_mode = view_mode;
         if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {

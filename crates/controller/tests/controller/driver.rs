@@ -127,7 +127,7 @@ impl Page {
     }
 
     pub(crate) fn perform(&mut self, effects: Vec<Effect>) {
-        let mut next_run = None;
+        let (mut next_run, mut narrated_lab) = (None, None);
         for effect in effects {
             match effect {
                 Effect::RequestFrame => self.is_frame_requested = true,
@@ -139,10 +139,16 @@ impl Page {
                 Effect::StoreCompletedLesson(lab, id) => {
                     _ = self.controller.environment.completed_lessons.insert(lab, id);
                 }
+                Effect::StoreMetChallenges(met) => self.controller.environment.met_challenges = met,
+                Effect::FetchNarrator(lab) => narrated_lab = Some(lab),
                 Effect::FetchLesson(_, id) => panic!("a native build should contain the lesson {id}"),
                 // The others change only what is drawn.
                 _ => {}
             }
+        }
+        if let Some(lab) = narrated_lab {
+            let path = format!("{}/../../labs/{lab}/lessons/{lab}.narrator", env!("CARGO_MANIFEST_DIR"));
+            self.input(Input::NarratorLoaded(lab, Some(std::fs::read_to_string(path).unwrap())));
         }
         if let Some(run) = next_run {
             let previous = HistoryEntry::new(&self.session());

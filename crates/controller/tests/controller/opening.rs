@@ -18,8 +18,11 @@ fn lab_link_plays_the_opening_scenario_and_keeps_its_url() {
             assert_eq!(page.controller.live_region().text(), "");
         }
         assert!(page.session().now_us() > start_us);
-        page.send(Intent::SetViewMode(ViewMode::Play));
         assert!(page.is_playing() && page.url() == lab.id, "{}", page.url());
+        page.send(Intent::SetViewMode(ViewMode::Play));
+        assert_ne!(page.url(), lab.id, "*Play* should have a run of its own");
+        page.go_back();
+        assert_eq!(page.url().split(':').next(), Some(lab.id));
     }
 }
 

@@ -6,7 +6,7 @@ use faultscope_scene::{HitTarget, Layer, Mark, Scene, Shape, Style};
 
 use crate::render::diagram::{self, PREVIEW_LAYOUT_SIZE};
 use crate::run::lesson::PlayedBeat;
-use crate::run::lesson::narrator::{Commentary, Stage};
+use crate::run::lesson::narrator::Remark;
 use crate::run::lesson::sentence::{MarkedText, Role, Sentence, Span, SpanKind};
 use crate::run::lesson_progress::LessonProgress;
 use crate::run::session::Session;
@@ -50,15 +50,12 @@ impl PlayedBeat {
     }
 }
 
-impl Commentary {
-    /// Returns the narrator's sentence for a stage, with names as in [`LessonProgress::sentences`].
-    pub fn sentence(&self, stage: Stage, session: &Session, lang: Lang) -> Sentence {
-        color_names(
-            &self.text(stage, session, lang),
-            &mut None,
-            session,
-            RenderOptions { lang, ..RenderOptions::default() },
-        )
+impl Remark {
+    /// Returns the narrator's sentences, with names as in [`LessonProgress::sentences`]. They share one rendering.
+    pub fn sentences(remarks: &[Self], session: &Session, lang: Lang) -> Vec<Sentence> {
+        let mut scene = None;
+        let options = || RenderOptions { lang, ..RenderOptions::default() };
+        remarks.iter().map(|remark| color_names(&remark.text, &mut scene, session, options())).collect()
     }
 }
 

@@ -1,7 +1,7 @@
 //! When a lab's button can act.
 //!
-//! A button often lacks its actions for a moment: the client is busy, or there is no leader to crash. A press then waits
-//! for the first step after which it has some. They become ordinary actions of the run, so a link does not depend on
+//! A button often lacks its actions for a moment: the client is busy, or there is no leader to crash. A press then skips
+//! to the first step after which it has some. They become ordinary actions of the run, so a link does not depend on
 //! when the press was made.
 
 use faultscope_lab::control::{Control, ControlKind};
@@ -10,7 +10,7 @@ use faultscope_sim::{Action, SimState};
 
 use crate::run::session::{CursorPosition, Session};
 
-/// The maximum number of steps for which a press waits.
+/// The maximum number of steps that a press skips.
 const MAX_WAIT_STEPS: u64 = 2_000;
 
 /// Returns the actions of the control at `index` in a state of the session's run. There are none if it is no button.

@@ -26,10 +26,6 @@ pub enum MoveKind {
     Reschedule,
     /// Took back an edit of the actions, which removed these, with the label of the button that applied them, if any.
     Undo(Vec<ScheduledAction>, Option<LocalizedText>),
-    /// Pressed a button that must wait before it can act.
-    Queued(LocalizedText),
-    /// Pressed a button that has nothing to act on.
-    Unavailable(LocalizedText),
 }
 
 impl MoveKind {

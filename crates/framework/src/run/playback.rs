@@ -98,6 +98,17 @@ impl Playback {
         self.passage.take_if(|_| !is_paced);
     }
 
+    /// Makes paced continuous playback follow `passage`, which starts at the session's cursor, instead of planning its own.
+    pub fn set_passage(&mut self, passage: CursorTransition, session: &Session) {
+        (self.passage, self.elapsed_us) = (Some((passage, session.cursor_position())), 0);
+    }
+
+    /// Returns where the passage that is playing at the session's cursor ends, if there is one.
+    pub fn passage_end(&self, session: &Session) -> Option<CursorPosition> {
+        let (passage, left_at) = self.passage.as_ref()?;
+        (*left_at == session.cursor_position()).then(|| passage.end())
+    }
+
     /// Pauses or resumes the current transition. Returns whether there is one.
     pub const fn toggle_transition(&mut self) -> bool {
         let is_transition = matches!(self.target, PlaybackTarget::Transition(_));

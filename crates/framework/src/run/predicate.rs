@@ -40,7 +40,7 @@ use faultscope_lab::{Lab, Variant, liveness_timeout_us, obligation};
 use faultscope_sim::{MonitorStatus, Node, Payload, PropertyKind, SimState, Status, Step, StepKind, World};
 use serde_json::{Map, Value};
 
-pub(crate) use self::query::Query;
+pub(crate) use self::query::{BodyTest, Query};
 use crate::strings;
 
 /// The word that selects the lab's summary instead of a node.

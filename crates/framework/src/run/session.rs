@@ -578,6 +578,12 @@ impl Session {
         self.active.position()
     }
 
+    /// Returns the position just after a simulated step.
+    pub(crate) fn position_after(&self, step: u64) -> CursorPosition {
+        let entry = (step as usize).checked_sub(1).and_then(|index| self.run().index().get(index));
+        CursorPosition { step, now_us: entry.map_or(0, |entry| entry.at_us) }
+    }
+
     /// Moves the cursor to `position`, simulating at most `max_steps` new steps. Returns `false` if that
     /// limit stopped it.
     pub fn go_to(&mut self, position: CursorPosition, max_steps: u64) -> bool {

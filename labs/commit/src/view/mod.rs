@@ -10,8 +10,8 @@ mod money;
 use faultscope_lab::prelude::*;
 use faultscope_lab::units::format_time;
 use faultscope_protocol::commit::{
-    ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
-    TransactionId, Variant, Vote,
+    ACCEPTOR, COORDINATOR, Commit, Coordinator, CoordinatorTransaction, Decision, Message, PARTICIPANT,
+    Phase, Reply, State, TransactionId, Variant, Vote,
 };
 
 use self::history::{Transfer, TransferHistory, followed_client};
@@ -220,7 +220,8 @@ impl LabView for CommitModel {
     }
 
     /// Returns the banks' `total` and the amount `missing` from it, in dollars, and the numbers of banks that are
-    /// `blocked` or have `committed` or `aborted` the transfer in focus.
+    /// `blocked` or have `committed` or `aborted` the transfer in focus. `in_doubt` counts those with an undecided
+    /// YES on disk. `missing_votes` and `missing_acks` list the nodes that the coordinator has not heard from, if any.
     fn summary(
         &self,
         world: World<'_>,
@@ -241,6 +242,13 @@ impl LabView for CommitModel {
         put("blocked", blocked_count(world).into());
         put("committed", banks_with(Decision::Commit).into());
         put("aborted", banks_with(Decision::Abort).into());
+        let in_doubt = world.servers().filter(|&node| !query::in_doubt_on_disk(node).is_empty());
+        put("in_doubt", (in_doubt.count() as u64).into());
+        let (votes, acks) = missing_responses(world);
+        for (key, nodes) in [("missing_votes", votes), ("missing_acks", acks)] {
+            let ids: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
+            put(key, if ids.is_empty() { Value::Null } else { json!(ids) });
+        }
         figures
     }
 
@@ -296,10 +304,6 @@ impl LabView for CommitModel {
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
-        let will_refuse = |node: &Node<'_>| {
-            node.machine().and_then(Commit::as_participant).is_some_and(|bank| bank.refuse_next)
-        };
-        let second_bank = world.node(NodeId::server(3)).filter(|node| !will_refuse(node)).map(|node| node.id);
         let refuse =
             if self.protocol == Variant::OnePhase { strings::CONTROL_FAIL } else { strings::CONTROL_VOTE_NO };
         // The diagram follows one transfer, and a second one would only find the accounts locked.
@@ -309,14 +313,15 @@ impl LabView for CommitModel {
         };
         let is_unlocking = world.active_faults().is_empty() && world.servers().any(has_locks);
         let is_busy = world.clients().len() == 1 && (is_unlocking || world.live_commands().next().is_some());
+        let command_at = |id: NodeId, command: &str| {
+            world.node(id).filter(|node| node.status == Status::Up).map(|_| Action::command(id, command))
+        };
+        let transfer = command_at(NodeId::client(1), &transfer_command(world)).filter(|_| !is_busy);
+        // A refusal shows only in a transfer, so its button starts one.
+        let refused_transfer = command_at(NodeId::server(3), command_name::REFUSE).zip(transfer.clone());
         vec![
-            Control::command(
-                strings::CONTROL_TRANSFER,
-                &world,
-                (!is_busy).then_some(NodeId::client(1)),
-                &transfer_command(world),
-            ),
-            Control::command(refuse, &world, second_bank, command_name::REFUSE),
+            Control::button(strings::CONTROL_TRANSFER, transfer),
+            Control::button(refuse, refused_transfer.into_iter().flat_map(<[Action; 2]>::from)),
             Control::crash(strings::CONTROL_CRASH, &world, Some(NodeId::server(1))),
             Control::heal(&world),
         ]
@@ -512,6 +517,21 @@ fn headline(
 
 fn blocked_count(world: World<'_>) -> u64 {
     world.servers().filter_map(query::blocked_transaction).count() as u64
+}
+
+/// Returns the banks whose votes the coordinator lacked at its latest decision, and the nodes that have yet to
+/// acknowledge a COMMIT.
+fn missing_responses(world: World<'_>) -> (VecSet<NodeId>, VecSet<NodeId>) {
+    let Some(Commit::Coordinator(coordinator)) = world.servers().next().and_then(Node::machine) else {
+        return (VecSet::new(), VecSet::new());
+    };
+    let latest = coordinator.transactions.values().rfind(|txn| txn.state().is_decided());
+    let votes = latest.into_iter().flat_map(|txn| txn.votes.iter());
+    let committing = coordinator.transactions.values().filter(|txn| txn.phase == Phase::Committing);
+    (
+        votes.filter(|(_, vote)| vote.is_none()).map(|(&bank, _)| bank).collect(),
+        committing.flat_map(CoordinatorTransaction::missing_acks).collect(),
+    )
 }
 
 fn set_tint(appearance: &mut NodeAppearance, transaction: TransactionId) {

@@ -18,7 +18,7 @@ mod tally;
 
 use faultscope_lab::prelude::*;
 use faultscope_lab_shared::raft_diagram;
-use faultscope_protocol::raft::{Message, Raft};
+use faultscope_protocol::raft::{Message, Raft, Role};
 
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
 use self::fields::{state, state_with};
@@ -54,12 +54,18 @@ impl LabView for RaftModel {
     }
 
     /// Returns `has_majority`: whether some running server can exchange messages with a majority of its voters.
+    /// It adds the figures of [`leader_summary`], which are `null` while no leader is running.
     fn summary(&self, world: World<'_>, _: &RaftHistory, _: &Settings) -> Map<String, Value> {
         let has_majority = world.servers().filter(|node| node.status == Status::Up).any(|node| {
             let server = node.machine().and_then(Raft::as_server);
             server.is_some_and(|it| it.config.is_majority(|other| tally::is_reachable(world, node.id, other)))
         });
-        Map::from_iter([("has_majority".to_owned(), has_majority.into())])
+        let leader = leader_summary(world).unwrap_or_else(|| {
+            let keys =
+                ["leader", "term", "reaches_majority", "follows", "cut_off", "uncommitted", "old_leader"];
+            keys.into_iter().map(|key| (key, Value::Null)).collect()
+        });
+        merge_fields([json!({ "has_majority": has_majority }), leader])
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -98,4 +104,31 @@ impl LabView for RaftModel {
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         appearance::terms(world).max().unwrap_or(0)
     }
+}
+
+/// Describes the running `leader` with the highest term, if any: its `term`, whether it `reaches_majority`, whether a
+/// majority that it reaches `follows` it, which running voters are `cut_off` from it, how many of its entries are
+/// `uncommitted`, and any `old_leader`, running or frozen, of an earlier term.
+fn leader_summary(world: World<'_>) -> Option<Value> {
+    let (id, term) = query::leader(world)?;
+    let server = |id: NodeId| world.node(id)?.machine()?.as_server();
+    let leader = server(id)?;
+    let reaches = |other: NodeId| tally::is_reachable(world, id, other);
+    let follows = |other: NodeId| {
+        reaches(other) && server(other).is_some_and(|it| it.current_term == term && it.leader_id == Some(id))
+    };
+    let is_old_leader =
+        |other: &NodeId| server(*other).is_some_and(|it| it.role == Role::Leader && it.current_term < term);
+    let running = world.servers().filter(|node| node.status == Status::Up).map(|node| node.id);
+    let cut_off: Vec<NodeId> =
+        running.filter(|&other| leader.config.voters().contains(other) && !reaches(other)).collect();
+    Some(json!({
+        "leader": id,
+        "term": term,
+        "reaches_majority": leader.config.is_majority(reaches),
+        "follows": leader.config.is_majority(follows),
+        "cut_off": cut_off,
+        "uncommitted": leader.log.last_index().saturating_sub(leader.commit_index),
+        "old_leader": world.servers().map(|node| node.id).find(is_old_leader),
+    }))
 }

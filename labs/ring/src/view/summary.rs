@@ -6,7 +6,89 @@ use faultscope_protocol::ring::key_name;
 use super::cluster::Cluster;
 use crate::strings::setting;
 
-/// Returns the figures of the latest membership change, of the members' loads and of the key being looked up.
+/// What a read of a key by the first client would find.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Access {
+    /// The owner answers.
+    Owner,
+    /// The owner cannot answer, but this replica can.
+    Replica(NodeId),
+    /// A partition separates the client from every running copy.
+    CutOff,
+    /// Every copy is on a server that is down or frozen.
+    Offline,
+    /// Only servers that reads do not ask have a copy.
+    Misplaced,
+    /// No remaining member has a copy.
+    Lost,
+}
+
+impl Access {
+    fn of(cluster: &Cluster<'_>, key: u32) -> Self {
+        let mut copies = cluster.view.read_set(key);
+        copies.retain(|&server| cluster.stores(server, key));
+        match copies.iter().find(|&&server| is_reachable(cluster, server)) {
+            Some(&server) if cluster.view.owner(key) == Some(server) => Self::Owner,
+            Some(&server) => Self::Replica(server),
+            None if copies.iter().any(|&server| is_running(cluster, server)) => Self::CutOff,
+            None if !copies.is_empty() => Self::Offline,
+            None if participants(cluster).any(|server| cluster.stores(server, key)) => Self::Misplaced,
+            None => Self::Lost,
+        }
+    }
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Owner => "owner",
+            Self::Replica(_) => "replica",
+            Self::CutOff => "cut-off",
+            Self::Offline => "offline",
+            Self::Misplaced => "misplaced",
+            Self::Lost => "lost",
+        }
+    }
+}
+
+fn is_running(cluster: &Cluster<'_>, server: NodeId) -> bool {
+    cluster.world.node(server).is_some_and(|node| node.status == Status::Up)
+}
+
+fn is_connected(cluster: &Cluster<'_>, one: NodeId, other: NodeId) -> bool {
+    !cluster.world.is_partitioned(one, other) && !cluster.world.is_partitioned(other, one)
+}
+
+fn is_reachable(cluster: &Cluster<'_>, server: NodeId) -> bool {
+    is_running(cluster, server) && is_connected(cluster, server, NodeId::client(1))
+}
+
+/// Returns the members and the joining server, without those that have been declared dead.
+fn participants(cluster: &Cluster<'_>) -> impl Iterator<Item = NodeId> {
+    let servers = cluster.world.servers().map(|node| node.id);
+    servers.filter(|id| cluster.view.involves(*id) && !cluster.view.dead().contains(id))
+}
+
+/// Returns the figures of the keys that faults affect, and of the servers for which a change would wait.
+fn fault_figures(cluster: &Cluster<'_>) -> [(&'static str, Value); 6] {
+    let has_departures = !cluster.view.dead().is_empty() || !cluster.view.membership().retired.is_empty();
+    // Until then every count is zero, and the keys need not be visited.
+    let is_affected = has_departures || participants(cluster).any(|server| !is_reachable(cluster, server));
+    let keys = if is_affected { cluster.params.key_ids() } else { 0..0 };
+    let accesses: Vec<Access> = keys.map(|key| Access::of(cluster, key)).collect();
+    let count = |test: fn(&Access) -> bool| Value::from(accesses.iter().filter(|it| test(it)).count());
+    let servers = |test: &dyn Fn(NodeId) -> bool| -> Value {
+        participants(cluster).filter(|&server| test(server)).map(|server| server.to_string()).collect()
+    };
+    [
+        ("replica_keys", count(|it| matches!(it, Access::Replica(_)))),
+        ("cut_off_keys", count(|it| *it == Access::CutOff)),
+        ("offline_keys", count(|it| *it == Access::Offline)),
+        ("lost_keys", count(|it| *it == Access::Lost)),
+        ("stopped", servers(&|server| !is_running(cluster, server))),
+        ("cut_off", servers(&|server| !is_connected(cluster, server, NodeId::server(1)))),
+    ]
+}
+
+/// Returns the figures of the latest membership change, of the members' loads, of faults and of the key being looked up.
 pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String, Value> {
     let (table, loads) = (cluster.table, cluster.loads());
     let held = || loads.iter().filter(|load| cluster.members().contains(&load.server)).map(|load| load.held);
@@ -37,6 +119,13 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     put("mean_load", ((keys + members / 2) / members).into());
     put("max_load", held().max().into());
     put("load_bound", cluster.load_bound().into());
+    for (key, value) in fault_figures(cluster) {
+        put(key, value);
+    }
+    let access = lookup.as_ref().and_then(|lookup| lookup.key).map(|key| Access::of(cluster, key));
+    put("lookup_access", access.map(Access::name).into());
+    let replica = if let Some(Access::Replica(server)) = access { Some(server.to_string()) } else { None };
+    put("lookup_replica", replica.into());
     put("lookup_owner", lookup.map(|lookup| lookup.owner.to_string()).into());
     figures
 }

@@ -9,6 +9,8 @@ use crate::intent::Selection;
 /// The hit radius for touch, which gives a 44 px target.
 const TOUCH_HIT_RADIUS_PX: f64 = 22.0;
 const MOUSE_HIT_RADIUS_PX: f64 = 8.0;
+/// The greatest width or height, whichever is less, of a node that can be dragged.
+const MAX_HANDLE_PX: f64 = 130.0;
 
 /// Returns what a pointer at a scene position points at.
 ///
@@ -70,6 +72,31 @@ pub fn node_centers(scene: &Scene) -> Vec<(NodeId, Point)> {
 /// Returns the centre of a node or message.
 pub fn center_of(scene: &Scene, subject: HitTarget) -> Option<Point> {
     scene.body_of(subject).map(Rect::center)
+}
+
+/// Returns the node that a drag from `at` pulls, and its centre. A node that is a large panel is no handle, so that a swipe
+/// can start on it.
+pub fn dragged_node(scene: &Scene, at: Point, is_touch: bool) -> Option<(NodeId, Point)> {
+    let subject = owning_subject(target_at(scene, at, is_touch));
+    let Selection::Node(node) = selection_of(subject)? else { return None };
+    let body = scene.body_of(subject).filter(|body| body.width.min(body.height) <= MAX_HANDLE_PX)?;
+    body.inflated(MOUSE_HIT_RADIUS_PX).contains(at).then(|| (node, body.center()))
+}
+
+/// Draws a node's drag from its centre: a dashed tie and an outline, with `label` once a release would isolate it.
+pub fn draw_node_drag(scene: &mut Scene, from: Point, to: Point, label: Option<String>) {
+    let color = if label.is_some() { ColorToken::Danger } else { ColorToken::InkSoft };
+    let view = scene.viewport();
+    let mut pen = scene.pen(Layer::Selection, HitTarget::None);
+    pen.identify(Identity::EXACT).line(from, to, Style::stroke(color, 1.5).dashed(2.0, 5.0));
+    pen.circle(to, TOUCH_HIT_RADIUS_PX, Style::stroke(color, 2.0).dashed(8.0, 6.0));
+    if let Some(label) = label {
+        let font = TextStyle::sans(13.0).bold().middle();
+        // The label stands clear of a finger.
+        let place =
+            Rect::from_center(to - Point::new(0.0, 36.0), font.width_of(&label), 24.0).moved_into(view);
+        pen.text(place.center(), label, font, Style::fill(color).with_halo(ColorToken::Sheet));
+    }
 }
 
 /// Draws the partition line being dragged, labelled with the nodes that it would isolate.

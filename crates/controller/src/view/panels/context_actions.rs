@@ -8,6 +8,7 @@ use faultscope_lab::units::format_time;
 use faultscope_sim::{Action, ArmedTimer, InFlightMessage, InboxOrder, Node, Status};
 use serde_json::Value;
 
+use crate::actions::isolate;
 use crate::strings;
 use crate::view::icon::Icon;
 use crate::view::panels::exercise::ExerciseRules;
@@ -170,28 +171,21 @@ fn resume_order_actions(node: &Node, lang: Lang) -> impl Iterator<Item = Context
 /// Returns actions that isolate the node in one or both directions, or heal the network.
 fn partition_actions(session: &Session, id: NodeId, lang: Lang) -> Vec<ContextAction> {
     let world = session.world();
-    let cut = |one_way| Action::Partition { from: vec![id], to: Vec::new(), one_way };
-    let mut others = world.nodes().map(|node| node.id).filter(|&other| other != id).peekable();
-    let is_isolated = others.peek().is_some()
-        && others.all(|other| world.is_partitioned(id, other) && world.is_partitioned(other, id));
     let mut actions = Vec::new();
-    if !is_isolated {
-        actions.push(ContextAction::new(Icon::Isolate, strings::ISOLATE.get(lang), cut(false)).fault());
-        actions.push(
-            ContextAction::new(Icon::Cut, strings::BLOCK_OUTGOING.get(lang), cut(true)).fault().advanced(),
-        );
+    if let Some(cut) = isolate(world, id) {
+        let block = Action::Partition { from: vec![id], to: Vec::new(), one_way: true };
+        actions.push(ContextAction::new(Icon::Isolate, strings::ISOLATE.get(lang), cut).fault());
+        actions
+            .push(ContextAction::new(Icon::Cut, strings::BLOCK_OUTGOING.get(lang), block).fault().advanced());
     }
     if !world.partitions().is_empty() {
-        actions.push(
-            ContextAction::new(Icon::Heal, strings::HEAL.get(lang), Action::Heal)
-                .with_shortcut("H")
-                .advanced(),
-        );
+        actions
+            .push(ContextAction::new(Icon::Heal, strings::HEAL.get(lang), Action::Heal).with_shortcut("H"));
     }
     actions
 }
 
-/// Returns an action to fire each timer immediately, earliest deadline first.
+/// Returns an action to fire each timer immediately, earliest deadline first. Only that one is in the short list.
 fn timer_actions(session: &Session, node: &Node, lang: Lang) -> Vec<ContextAction> {
     if node.status != Status::Up {
         return Vec::new();
@@ -207,7 +201,9 @@ fn timer_actions(session: &Session, node: &Node, lang: Lang) -> Vec<ContextActio
         let action = Action::Fire { node: node.id, index: u32::try_from(index).unwrap_or(u32::MAX) };
         ContextAction::new(Icon::FireTimer, text, action).advanced()
     };
-    timers.into_iter().map(item).collect()
+    let mut actions: Vec<ContextAction> = timers.into_iter().map(item).collect();
+    actions.iter_mut().take(1).for_each(|earliest| earliest.is_advanced = false);
+    actions
 }
 
 /// Formats a timer's name and the payload that distinguishes it from others of that name.

@@ -1,40 +1,50 @@
-//! The narrator of *Play*, which says what came of the user's latest move, and judges the lab's challenges.
+//! The narrator of *Play*, which tells what happens after the user's latest move, and judges the lab's challenges.
 //!
-//! A lab's [`Script`] has sentences with conditions; `docs/reference/narrator.md` describes the file. After a move, the
-//! run is simulated on a copy until its effects have played out. The first sentence whose conditions then hold is the
-//! outcome, and it appears at the step from which they, and the values that it quotes, no longer change. Until then, the
-//! narrator only says what the user did. So a move gets at most two sentences, "nothing happened" is never premature, and
-//! playback has nothing to evaluate per frame. Challenges are judged in the same way.
+//! A lab's [`Script`] has sentences for its protocol's *events*, and for the *situations* in which a run comes to rest;
+//! `docs/reference/narrator.md` describes the file. Neither kind asks which move was made, so both hold after any sequence
+//! of moves.
+//!
+//! After a move, the run is simulated on a copy to choose the events that matter and the step at which it rests. The result
+//! is a [`Story`], which says nothing before the cursor has reached it. A situation is never forecast: it is chosen from the
+//! state at the cursor.
 
 pub mod check;
-mod fallback;
+mod condition;
+mod event;
 mod forecast;
+mod general;
+mod random_moves;
 mod script;
+mod start;
 
 use faultscope_core::NodeId;
+use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
+use self::condition::{Context, Line, Role};
+use self::event::Event;
 use self::forecast::Forecast;
 pub use self::script::{Challenge, Script};
-use self::script::{Line, Role};
-use super::sentence::{MarkedText, reading_us};
+pub use self::start::Traffic;
+use super::sentence::MarkedText;
+use crate::run::buttons;
 use crate::run::move_log::{Move, MoveKind, MoveLog, applied_actions};
-use crate::run::session::{NodeName, Session};
+use crate::run::session::{CursorPosition, NodeName, Session};
 use crate::strings;
 
 /// The number of latest moves whose effects can meet a challenge.
 const JUDGED_MOVES: usize = 3;
 
-/// What a [`Commentary`] depends on, besides the script, the move log and the run. It stays valid while this is equal.
+/// What a [`Story`] depends on, besides the script, the move log and the run. It stays valid while this is equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Moment {
+pub struct StoryKey {
     moves: usize,
     actions: usize,
     violations: usize,
 }
 
-impl Moment {
-    /// Returns the moment at the session's cursor.
+impl StoryKey {
+    /// Returns the key at the session's cursor.
     pub fn new(log: &MoveLog, session: &Session) -> Self {
         Self {
             moves: log.leading_to(session).len(),
@@ -44,156 +54,234 @@ impl Moment {
     }
 }
 
-/// How far the cursor has followed the effects of a move.
+/// The purpose of a [`Remark`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stage {
-    /// Playback is on its way to [`Commentary::outcome_step`].
-    Playing,
-    /// Playback is on its way there, and the user has already chosen the next move.
-    PlayingBeforeQueuedMove,
-    /// Playback is paused before it.
-    Paused,
-    /// The outcome is true.
-    Outcome,
-    /// The outcome is true, and the user has already chosen the next move, so needs no suggestion.
-    NextMoveQueued,
+pub enum RemarkKind {
+    /// Introduces the run, before the first move.
+    Opening,
+    /// Says what the user did.
+    Move,
+    /// Tells what happened at this step.
+    Event(u64),
+    /// Describes the state at the cursor.
+    Situation,
+    /// Proposes a move.
+    Suggestion,
+    /// Says why a move is impossible.
+    Refusal,
 }
 
-/// How playback makes time for the two sentences about a move.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OutcomeTiming {
-    /// The step from which the outcome is true.
-    pub step: u64,
-    /// The least real time for which the first sentence stays, in microseconds.
-    pub interim_us: u64,
-    /// The real time for which the picture then stands still while the outcome is read, in microseconds.
-    pub hold_us: u64,
+/// One sentence of the narrator.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Remark {
+    /// The purpose of the sentence.
+    pub kind: RemarkKind,
+    /// The one-based line of the script that it comes from, or `None` if it suits any lab.
+    pub line: Option<usize>,
+    pub(crate) text: MarkedText,
 }
 
-/// A clause of the narrator. Nodes are still placeholders in it, such as `{n1}`.
+impl Remark {
+    /// Makes a sentence of a clause in which nodes are placeholders, such as `{n1}`.
+    fn new(kind: RemarkKind, line: Option<usize>, clause: &str, voice: Voice<'_>) -> Self {
+        let Voice { script, session, lang } = voice;
+        let node = |key: &str| key.parse::<NodeId>().ok();
+        let with_article = |name: String| {
+            let is_noun = lang == Lang::En && script.nouns.contains(&name);
+            if is_noun { format!("the {}", name.to_lowercase()) } else { name }
+        };
+        // A clause has no markup, and may quote any text, such as a key that the user has typed.
+        let sentence = strings::NARRATOR_SENTENCE.fill(lang, &[("clause", clause)]);
+        let mut text = MarkedText::plain(&sentence)
+            .fill(&|key| Some(with_article(session.node_name(node(key)?, lang))), &node);
+        if let Some((_, span)) = text.0.first_mut().filter(|(_, span)| span.starts_with("the ")) {
+            span.replace_range(..1, "T");
+        }
+        Self { kind, line, text }
+    }
+
+    /// Returns the sentence without its presentation.
+    pub fn text(&self) -> String {
+        self.text.text()
+    }
+}
+
+/// What turns a clause into a sentence: the script's nouns, the run's names and the language.
+#[derive(Clone, Copy)]
+struct Voice<'a> {
+    script: &'a Script,
+    session: &'a Session,
+    lang: Lang,
+}
+
+impl Voice<'_> {
+    /// Returns the first of `lines` that holds at the cursor.
+    fn first_remark<'a>(
+        self,
+        kind: RemarkKind,
+        mut lines: impl Iterator<Item = &'a Line>,
+    ) -> Option<(Remark, &'a Line)> {
+        lines.find_map(|line| {
+            let clause = Context::new(self.session, self.session.state()).apply(line)?;
+            Some((Remark::new(kind, Some(line.number), clause.get(self.lang), self), line))
+        })
+    }
+}
+
+/// What follows from one move, or the opening before the first.
 #[derive(Clone, Debug)]
-struct Remark {
-    text: LocalizedString,
-    /// The step from which it is true.
-    step: u64,
-    /// The line of the script that it comes from, if any.
-    line: Option<usize>,
-}
-
-/// Everything that the narrator says about one move, or before the first.
-#[derive(Clone, Debug)]
-pub struct Commentary {
-    /// What is said until the outcome is true. `None` if that is so at once.
-    meanwhile: Option<Remark>,
-    outcome: Remark,
-    suggestion: Option<Remark>,
-    /// The English label of the button that the suggestion needs.
-    suggested_button: Option<String>,
+pub struct Story {
+    /// What the user did, and the line of the script that says so. `None` before the first move.
+    acknowledgement: Option<(LocalizedString, Option<usize>)>,
+    /// The English label of the button that made the move, if any.
+    button: Option<&'static str>,
+    /// The events to tell, in order.
+    events: Vec<Event>,
+    /// The position from which the run rests, or only repeats itself.
+    rest: CursorPosition,
     /// The id of each challenge that the moves meet, and the step at which they do.
     successes: Vec<(String, u64)>,
-    /// The script's node names that need an article.
-    nouns: Vec<String>,
 }
 
-impl Commentary {
-    /// Comments on the latest move before the session's cursor. `is_met` tells whether the challenge with an id has been
-    /// met before. This simulates up to a few thousand steps on a copy of the session.
+impl Story {
+    /// Follows the latest move before the session's cursor. `is_met` tells whether the challenge with an id has been met
+    /// before. This simulates up to a few thousand steps on a copy of the session.
     pub fn new(script: &Script, log: &MoveLog, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Self {
-        let moves = log.leading_to(session);
+        let own = log.leading_to(session);
+        let linked = own.is_empty().then(|| linked_move(script, session)).flatten();
+        let moves: Vec<&Move> = own.iter().copied().chain(&linked).collect();
         let mut copy = working_copy(session, !moves.is_empty());
-        let mut open: Vec<&Challenge> = script.challenges(session).filter(|it| !is_met(&it.id)).collect();
+        let mut open = script.offered_challenges(session, is_met);
+        open.retain(|challenge| !is_met(&challenge.id));
         let mut successes = Vec::new();
         let mut judge = |forecast: &Forecast<'_>, open: &mut Vec<&Challenge>| {
             open.retain(|challenge| {
-                let found = challenge.reach.iter().find_map(|conditions| forecast.test(conditions));
-                let step = found.map(|found| forecast.settled_step(&found, &[]));
+                let step = challenge.reach.iter().find_map(|conditions| forecast.test(conditions));
                 successes.extend(step.map(|step| (challenge.id.clone(), step)));
                 step.is_none()
             });
         };
         // Rescheduled actions arrive one by one, and each would repeat this work.
-        let judged = moves.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
+        let judged = own.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
         for (index, earlier) in judged.enumerate().skip(1).filter(|(_, it)| it.kind.has_effects()) {
             if open.iter().flat_map(|challenge| &challenge.reach).any(|it| forecast::may_apply(it, earlier)) {
-                judge(&Forecast::new(&mut copy, &moves[index..], session.step()), &mut open);
+                judge(&Forecast::new(&mut copy, &own[index..], session.step()), &mut open);
             }
         }
-        let latest = moves.first().copied();
         let forecast = Forecast::new(&mut copy, &moves, session.step());
-        if latest.is_some_and(|it| it.kind.has_effects()) {
+        if own.first().is_some_and(|it| it.kind.has_effects()) {
             judge(&forecast, &mut open);
         }
-        let outcome = match forecast.later_violation(session) {
-            Some(property) => fallback::unprompted_violation(session, property),
-            None => outcome(script, &forecast, latest),
-        };
-        let meanwhile = (outcome.step > forecast.move_step()).then(|| {
-            let written = first_remark(script.lines(Role::Meanwhile, session), &forecast);
-            written.map_or_else(|| fallback::only_the_move(&forecast), |(remark, _)| remark)
+        let events = event::choose(script, &forecast, session);
+        let told_step = events.iter().map(Event::step).fold(forecast.move_step(), u64::max);
+        let acknowledgement = forecast.made().map(|made| match linked {
+            Some(_) => (general::describe_linked_move(&forecast, made), None),
+            None => acknowledge(script, &forecast, made),
         });
-        // A press that waits is the next move.
-        let is_waiting = latest.is_some_and(|it| matches!(it.kind, MoveKind::Queued(_)));
-        let suggestions = open.iter().flat_map(|challenge| &challenge.suggestions).filter(|_| !is_waiting);
-        let written = first_remark(suggestions, &forecast);
-        let suggested_button = written.as_ref().and_then(|(_, line)| line.button.clone());
-        let is_finished = !is_waiting && open.is_empty() && script.challenges(session).next().is_some();
-        let suggestion = written.map(|(remark, _)| remark).or_else(|| is_finished.then(fallback::go_on));
-        Self { meanwhile, outcome, suggestion, suggested_button, successes, nouns: script.nouns.clone() }
+        let button = forecast.made().and_then(|made| match made.kind {
+            MoveKind::Actions(_, label) => Some(label?.get(Lang::En)),
+            _ => None,
+        });
+        let rest = forecast.session().position_after(rest_step(script, &forecast, told_step));
+        Self { acknowledgement, button, events, rest, successes }
     }
 
-    /// Returns the step from which the outcome is true, or `None` if it is as soon as the move has been made.
-    pub fn outcome_step(&self) -> Option<u64> {
-        self.meanwhile.as_ref().map(|_| self.outcome.step)
+    /// Returns the next position at which there is more to say, or `None` once the run has come to rest.
+    pub fn next_stop(&self, session: &Session) -> Option<CursorPosition> {
+        let stops = self.events.iter().map(|event| event.position).chain([self.rest]);
+        stops.filter(|_| self.acknowledgement.is_some()).find(|stop| stop.step > session.step())
     }
 
-    /// Returns the times that the sentences take to read, without their advice. Returns `None` if there is only one.
-    pub fn timing(&self, lang: Lang) -> Option<OutcomeTiming> {
-        let read_us = |remark: &Remark| reading_us(remark.text.get(lang));
-        let interim_us = read_us(self.meanwhile.as_ref()?);
-        Some(OutcomeTiming { step: self.outcome.step, interim_us, hold_us: read_us(&self.outcome) })
+    /// Returns whether any event has been told at the session's cursor.
+    pub fn has_told_event(&self, session: &Session) -> bool {
+        self.events.first().is_some_and(|event| event.step() <= session.step())
     }
 
-    /// Returns the sentence for a stage, with the names that nodes have in `session`.
-    pub(crate) fn text(&self, stage: Stage, session: &Session, lang: Lang) -> MarkedText {
-        let interim = self.meanwhile.as_ref().unwrap_or(&self.outcome);
-        let (remark, advice) = match stage {
-            Stage::Playing => (interim, Some(strings::NARRATOR_WATCH.get(lang))),
-            Stage::PlayingBeforeQueuedMove => (interim, Some(strings::NARRATOR_NEXT_QUEUED.get(lang))),
-            Stage::Paused => (interim, Some(strings::NARRATOR_RESUME.get(lang))),
-            Stage::Outcome => (&self.outcome, self.suggestion.as_ref().map(|it| it.text.get(lang))),
-            Stage::NextMoveQueued => (&self.outcome, None),
-        };
-        let template =
-            if advice.is_some() { strings::NARRATOR_WITH_ADVICE } else { strings::NARRATOR_SENTENCE };
-        // Only the template has markup. The clauses may quote any text, such as a key that the user has typed.
-        let part =
-            |key: &str| if key == "clause" { Some(remark.text.get(lang)) } else { advice }.map(str::to_owned);
-        let text = MarkedText::parse(template.get(lang)).unwrap_or_default().fill(&part, &|_| None);
-        let node = |key: &str| key.parse::<NodeId>().ok();
-        let with_article = |name: String| {
-            if lang == Lang::En && self.nouns.contains(&name) {
-                format!("the {}", name.to_lowercase())
-            } else {
-                name
-            }
-        };
-        let mut text = text.fill(&|key| Some(with_article(session.node_name(node(key)?, lang))), &node);
-        let first = text.0.iter_mut().map(|(_, span)| span).find(|span| !span.is_empty());
-        if let Some(span) = first.filter(|span| span.starts_with("the ")) {
-            span.replace_range(..1, "T");
+    /// Returns what has been said by the session's cursor, oldest first: the move, its events, and then the situation.
+    pub fn remarks(&self, script: &Script, session: &Session, lang: Lang) -> Vec<Remark> {
+        let voice = Voice { script, session, lang };
+        let written = |kind, role| Some(voice.first_remark(kind, script.lines(role, session))?.0);
+        let general = |kind, clause: &str| Remark::new(kind, None, clause, voice);
+        let mut remarks = vec![match &self.acknowledgement {
+            Some((clause, line)) => Remark::new(RemarkKind::Move, *line, clause.get(lang), voice),
+            None => written(RemarkKind::Opening, Role::Opening)
+                .unwrap_or_else(|| general(RemarkKind::Opening, general::describe_lab(session, lang))),
+        }];
+        remarks.extend(self.events.iter().filter(|event| event.step() <= session.step()).map(|event| {
+            let clause = event.clause(session.step(), lang);
+            Remark::new(RemarkKind::Event(event.step()), event.line, &clause, voice)
+        }));
+        if self.acknowledgement.is_some() && self.next_stop(session).is_none() {
+            let fallback = || general(RemarkKind::Situation, general::describe_rest(session, lang));
+            let situation = written(RemarkKind::Situation, Role::Situation);
+            remarks.extend(situation.or_else(|| self.events.is_empty().then(fallback)));
         }
-        text
+        remarks
     }
 
-    /// Returns the index of the lab's control that the suggestion needs, if any.
-    pub fn suggested_control(&self, session: &Session) -> Option<usize> {
-        script::find_button(session, self.suggested_button.as_ref()?)
+    /// Returns a move towards the first unmet challenge that has one at the cursor, and the index of the control that it
+    /// needs, if any. There is none before the run rests, and it is never the button that the user has just pressed.
+    pub fn suggestion(
+        &self,
+        script: &Script,
+        session: &Session,
+        is_met: &dyn Fn(&str) -> bool,
+        lang: Lang,
+    ) -> Option<(Remark, Option<usize>)> {
+        if self.next_stop(session).is_some() {
+            return None;
+        }
+        let is_under_way = |id: &str| self.successes.iter().any(|(met, _)| met == id);
+        let challenges = script.offered_challenges(session, is_met);
+        let open = challenges.into_iter().filter(|it| !is_met(&it.id) && !is_under_way(&it.id));
+        let is_new = |line: &&Line| line.button.is_none() || line.button.as_deref() != self.button;
+        let lines = open.flat_map(|challenge| &challenge.suggestions).filter(is_new);
+        let (remark, line) = Voice { script, session, lang }.first_remark(RemarkKind::Suggestion, lines)?;
+        Some((remark, line.button.as_ref().and_then(|label| script::find_button(session, label))))
+    }
+
+    /// Returns the step by which the run rests and the moves have met their challenges.
+    fn last_step(&self) -> u64 {
+        self.successes.iter().map(|(_, step)| *step).fold(self.rest.step, u64::max)
     }
 
     /// Returns the ids of the challenges that the moves have met by `step`.
     pub fn met_challenges(&self, step: u64) -> impl Iterator<Item = &str> {
         self.successes.iter().filter(move |(_, at)| *at <= step).map(|(id, _)| id.as_str())
     }
+}
+
+impl Script {
+    /// Returns the position at which a press of the button at `index` acts, or `None` if it is refused. That is the cursor's,
+    /// or else the first at which the button can act, unless the script has a reason why it cannot now.
+    pub fn press_position(&self, session: &Session, index: usize) -> Option<CursorPosition> {
+        let is_explained = self.refusal(session, index, Lang::En).is_some_and(|it| it.line.is_some());
+        if is_explained { None } else { buttons::ready_position(session, index) }
+    }
+
+    /// Returns why the button at `index` cannot act at the session's cursor, or `None` if it can.
+    pub fn refusal(&self, session: &Session, index: usize, lang: Lang) -> Option<Remark> {
+        let control =
+            session.variant().controls(session.world(), session.settings()).into_iter().nth(index)?;
+        if control.kind != ControlKind::Button(Vec::new()) {
+            return None;
+        }
+        let (voice, label) = (Voice { script: self, session, lang }, control.label.get(Lang::En));
+        let lines = self.lines(Role::Refusal, session).filter(|line| line.button.as_deref() == Some(label));
+        let written = voice.first_remark(RemarkKind::Refusal, lines).map(|(remark, _)| remark);
+        written.or_else(|| {
+            Some(Remark::new(RemarkKind::Refusal, None, &general::describe_refusal(&control, lang), voice))
+        })
+    }
+}
+
+/// Returns the latest actions before the cursor as a move, unless they are those of the lab's start.
+fn linked_move(script: &Script, session: &Session) -> Option<Move> {
+    let history = applied_actions(session);
+    let at_us = history.last()?.time.at_us;
+    let latest = history.iter().filter(|scheduled| scheduled.time.at_us == at_us).cloned().collect();
+    let made = Move { kind: MoveKind::Actions(latest, None), at_us, history: history.to_vec() };
+    (history.len() > script.start_actions(session)).then_some(made)
 }
 
 /// Returns a copy of the session that calls each node by its placeholder, so that every name in a generated text gets
@@ -209,45 +297,39 @@ fn working_copy(session: &Session, drops_future: bool) -> Session {
     copy
 }
 
-/// Returns the script's sentence on what came of the move, or else a general one.
-fn outcome(script: &Script, forecast: &Forecast<'_>, latest: Option<&Move>) -> Remark {
-    let role = match latest.map(|it| &it.kind) {
-        None => Role::Opening,
-        Some(MoveKind::Actions(..) | MoveKind::Change(..)) => Role::Outcome,
-        Some(MoveKind::Unavailable(_)) => Role::Refusal,
-        Some(MoveKind::Reschedule | MoveKind::Undo(..) | MoveKind::Queued(_)) => {
-            return fallback::outcome(forecast);
-        }
-    };
-    let label = latest.and_then(|it| match it.kind {
-        MoveKind::Unavailable(label) => Some(label.get(Lang::En)),
-        _ => None,
+/// Returns the script's words for a move with its line, or else general ones.
+fn acknowledge(script: &Script, forecast: &Forecast<'_>, made: &Move) -> (LocalizedString, Option<usize>) {
+    let session = forecast.session();
+    let state = session.run().state_after(forecast.move_step());
+    let mut lines =
+        script.lines(Role::Move, session).filter(|_| general::has_changed_anything(forecast, made));
+    let written = lines.find_map(|line| {
+        let clause = Context::of_move(session, &state, forecast.before(), made).apply(line)?;
+        Some((clause, Some(line.number)))
     });
-    // A violation is the news, and an old one is none. Next comes the answer for which the user has been waiting.
-    let has_late_reply = forecast.late_reply().is_some();
-    let is_news = |line: &&Line| match &line.violated_property {
-        Some(id) => forecast.violations().any(|property| property.id == id),
-        None => forecast.violations().next().is_none() && (!has_late_reply || line.tells_answer()),
-    };
-    let lines =
-        script.lines(role, forecast.session()).filter(is_news).filter(|line| line.button.as_deref() == label);
-    first_remark(lines, forecast).map_or_else(|| fallback::outcome(forecast), |(remark, _)| remark)
+    written.unwrap_or_else(|| (general::describe_move(script, forecast, made), None))
 }
 
-/// Fills the first line whose conditions hold and whose placeholders have values.
-fn first_remark<'a>(
-    mut lines: impl Iterator<Item = &'a Line>,
-    forecast: &Forecast<'_>,
-) -> Option<(Remark, &'a Line)> {
-    lines.find_map(|line| {
-        let found = forecast.test(&line.conditions)?;
-        let text = forecast.fill(&line.text, &found, &|lang| fallback::describe_move(forecast, lang))?;
-        let step = match line.role {
-            Role::Outcome => forecast.settled_step(&found, &Lang::ALL.map(|lang| line.text.get(lang))),
-            _ => 0,
-        };
-        Some((Remark { text, step, line: Some(line.number) }, line))
-    })
+/// Returns the first step, from `told_step` on, at which the run is in the situation in which the move's effects end. If
+/// that is late and the run goes on, it is probably one of many that alternate, and the run rests at `told_step`.
+fn rest_step(script: &Script, forecast: &Forecast<'_>, told_step: u64) -> u64 {
+    let session = forecast.session();
+    let situation = |step| {
+        let state = session.run().state_after(step);
+        let mut lines = script.lines(Role::Situation, session);
+        lines.position(|line| Context::new(session, &state).apply(line).is_some())
+    };
+    let (mut early, mut late) = (told_step, session.step());
+    let last = situation(late);
+    if early >= late || situation(early) == last {
+        return told_step;
+    }
+    while early + 1 < late {
+        let middle = early.midpoint(late);
+        *(if situation(middle) == last { &mut late } else { &mut early }) = middle;
+    }
+    let is_lasting = session.world().is_quiescent() || late <= told_step.midpoint(session.step());
+    if is_lasting { late } else { told_step }
 }
 
 #[cfg(test)]

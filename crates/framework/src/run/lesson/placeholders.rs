@@ -3,6 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::{Lang, format_list};
 use faultscope_lab::units::{format_duration, format_thousands};
+use faultscope_sim::SimState;
 use serde_json::Value;
 
 use crate::run::predicate::Query;
@@ -24,30 +25,39 @@ pub(super) enum Placeholder {
 impl Placeholder {
     /// Evaluates `key` at the session's cursor. The last binding of a name applies.
     pub(super) fn evaluate(key: &str, session: &Session, bindings: &[(String, NodeId)], lang: Lang) -> Self {
-        if let Some((key, forms)) = key.split_once('|')
-            && let Some((singular, plural)) = forms.split_once('|')
-        {
-            return match Self::evaluate(key, session, bindings, lang) {
-                Self::Filled(number) => {
-                    Self::Filled(if number == "1" { singular } else { plural }.to_owned())
-                }
-                other => other,
-            };
-        }
-        let resolve = |name: &str| named_node(name, bindings);
-        if let Some(node) = resolve(key) {
-            return Self::Filled(session.node_name(node, lang));
-        }
-        let Some(query) = Query::parse(key, &resolve) else { return Self::Literal };
-        // The cursor's world keeps the time of its last step.
-        let value = if key == "time" {
-            Some(session.now_us().into())
-        } else {
-            query.value(session.variant(), session.settings(), session.state())
+        let name = key.split('|').next().unwrap_or(key);
+        let value = match named_node(name, bindings) {
+            Some(node) => Self::Filled(session.node_name(node, lang)),
+            // The cursor's world keeps the time of its last step.
+            None if name == "time" => Self::Filled(format_duration(session.now_us())),
+            None => {
+                let with_names = |text: &str| session.with_node_names(text, lang);
+                Self::query(name, session, session.state(), bindings, &with_names, lang)
+            }
         };
         match value {
-            Some(value) => Self::Filled(describe(&value, query.is_time(), session, lang)),
-            None => query.stopped_node(session.state()).map_or(Self::Unknown, Self::Lost),
+            Self::Filled(text) if name != key => {
+                plural_form(key, text == "1").map_or(Self::Literal, |form| Self::Filled(form.to_owned()))
+            }
+            other => other,
+        }
+    }
+
+    /// Evaluates a query in a state of the session's run. `with_names` replaces the ids of nodes in a text.
+    pub(super) fn query(
+        source: &str,
+        session: &Session,
+        state: &SimState,
+        bindings: &[(String, NodeId)],
+        with_names: &dyn Fn(&str) -> String,
+        lang: Lang,
+    ) -> Self {
+        let Some(query) = Query::parse(source, &|name| named_node(name, bindings)) else {
+            return Self::Literal;
+        };
+        match query.value(session.variant(), session.settings(), state) {
+            Some(value) => Self::Filled(describe(&value, query.is_time(), with_names, lang)),
+            None => query.stopped_node(state).map_or(Self::Unknown, Self::Lost),
         }
     }
 
@@ -67,11 +77,23 @@ pub(super) fn named_node(name: &str, bindings: &[(String, NodeId)]) -> Option<No
     bound.map(|&(_, node)| node).or_else(|| name.parse().ok())
 }
 
-fn describe(value: &Value, is_time: bool, session: &Session, lang: Lang) -> String {
+/// Returns one of the two forms in a key such as `n1.votes|vote|votes`, or `None` if it has none.
+pub(super) fn plural_form(key: &str, is_one: bool) -> Option<&str> {
+    let (singular, plural) = key.split_once('|')?.1.split_once('|')?;
+    Some(if is_one { singular } else { plural })
+}
+
+/// Returns a value in words. `with_names` replaces the ids of nodes in a text.
+pub(super) fn describe(
+    value: &Value,
+    is_time: bool,
+    with_names: &dyn Fn(&str) -> String,
+    lang: Lang,
+) -> String {
     let list = |items: Vec<String>| {
         if items.is_empty() { strings::VALUE_NONE.get(lang).to_owned() } else { format_list(&items, lang) }
     };
-    let inner = |value| describe(value, is_time, session, lang);
+    let inner = |value| describe(value, is_time, with_names, lang);
     match value {
         Value::Null => list(Vec::new()),
         Value::Bool(value) => value.to_string(),
@@ -80,12 +102,10 @@ fn describe(value: &Value, is_time: bool, session: &Session, lang: Lang) -> Stri
             Some(number) => format_thousands(number),
             None => number.to_string(),
         },
-        Value::String(text) => session.with_node_names(text, lang),
+        Value::String(text) => with_names(text),
         Value::Array(items) => list(items.iter().map(inner).collect()),
         Value::Object(map) => {
-            let entry = |(key, value): (&String, _)| {
-                format!("{}={}", session.with_node_names(key, lang), inner(value))
-            };
+            let entry = |(key, value): (&String, _)| format!("{}={}", with_names(key), inner(value));
             list(map.iter().map(entry).collect())
         }
     }
@@ -134,7 +154,6 @@ mod tests {
     use lab_ball::LAB;
 
     use super::*;
-    use crate::examples::open;
     use crate::run::lesson::{Lesson, LessonErrorKind, Player};
 
     fn narrate(step: &str) -> Result<String, LessonErrorKind> {
@@ -170,7 +189,6 @@ mod tests {
 
     #[test]
     fn values_are_written_for_readers() {
-        let session = open("ball:again;r1;s1").unwrap();
         for (value, is_time, english, chinese) in [
             (json!(1748), false, "1,748", "1,748"),
             (json!(-3), false, "-3", "-3"),
@@ -179,7 +197,7 @@ mod tests {
             (json!([]), false, "none", "无"),
             (json!({"x": 1}), false, "x=1", "x=1"),
         ] {
-            let texts = [Lang::En, Lang::Zh].map(|lang| describe(&value, is_time, &session, lang));
+            let texts = [Lang::En, Lang::Zh].map(|lang| describe(&value, is_time, &str::to_owned, lang));
             assert_eq!(texts, [english, chinese]);
         }
     }

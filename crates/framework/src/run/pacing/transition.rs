@@ -236,6 +236,20 @@ impl CursorTransition {
         self
     }
 
+    /// Plans the movement from the cursor to the next step that the narrator tells. It ends on reaching `to`, after at least
+    /// `min_us` and at most `max_us` of real time.
+    pub fn towards(session: &Session, to: CursorPosition, min_us: u64, max_us: u64) -> Self {
+        let from = session.cursor_position();
+        let mut transition = Self::continuing(session, from, &[to], Pace::Unlimited);
+        transition.segments.retain(|segment| segment.from < to);
+        let planned_us = transition.real_us();
+        for segment in &mut transition.segments {
+            segment.real_us = scale(segment.real_us, planned_us.min(max_us), planned_us);
+        }
+        transition.segments.insert(0, Segment::hold(from, min_us.saturating_sub(planned_us), Subject::Hold));
+        transition
+    }
+
     /// Replaces the pause at the end by a movement on to `to` that takes `real_us` of real time.
     #[must_use]
     pub(crate) fn with_tail(mut self, to: CursorPosition, real_us: u64) -> Self {

@@ -4,13 +4,15 @@ use faultscope_core::NodeId;
 use faultscope_lab::Variant;
 use faultscope_lab::schema::Settings;
 use faultscope_sim::{SimState, Status};
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::{
-    FieldTest, RUN, SETTING, field_test, parse_path, setting_value, status_name, tokenize, value_at,
+    FieldTest, ParsePredicateError, RUN, SETTING, field_test, parse_path, setting_value, status_name,
+    tokenize, value_at,
 };
 
-/// A value of a run's state: `time`, `n1.log.len`, `run.missing_keys`, `setting.servers` or `count role = leader`.
+/// A value of a run's state: `time`, `n1.log.len`, `run.missing_keys`, `setting.servers`, `count role = leader` or
+/// `which role = leader`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Query(QueryKind);
 
@@ -21,6 +23,8 @@ enum QueryKind {
     Summary(Vec<String>),
     Setting(Vec<String>),
     Count(FieldTest),
+    /// The servers that match.
+    Which(FieldTest),
 }
 
 impl Query {
@@ -30,6 +34,9 @@ impl Query {
             [time] if time.is("time") => QueryKind::Time,
             [count, path, op, value] if count.is("count") => {
                 QueryKind::Count(field_test(&path.text, op, value).ok()?)
+            }
+            [which, path, op, value] if which.is("which") => {
+                QueryKind::Which(field_test(&path.text, op, value).ok()?)
             }
             [field] if !field.is_quoted => match field.text.split_once('.')? {
                 (RUN, path) => QueryKind::Summary(parse_path(path).ok()?),
@@ -47,7 +54,7 @@ impl Query {
             QueryKind::Field(_, path) | QueryKind::Summary(path) | QueryKind::Setting(path) => {
                 path.last().is_some_and(|key| key != "len") && path.iter().any(|key| key.ends_with("_us"))
             }
-            QueryKind::Count(_) => false,
+            QueryKind::Count(_) | QueryKind::Which(_) => false,
         }
     }
 
@@ -72,15 +79,35 @@ impl Query {
             let key = path.first().filter(|_| node.status != Status::Absent)?;
             value_at(&variant.partial_state(node, key), path)
         };
+        let matching = |test: &FieldTest| -> Vec<NodeId> {
+            let is_match = |id: &NodeId| field(*id, &test.path).is_some_and(|value| test.matches(&value));
+            state.world.servers().map(|node| node.id).filter(is_match).collect()
+        };
         match &self.0 {
             QueryKind::Time => Some(state.world.now_us().into()),
             QueryKind::Field(id, path) => field(*id, path),
             QueryKind::Summary(path) => value_at(&variant.summary(state, settings), path),
             QueryKind::Setting(path) => setting_value(settings, path),
-            QueryKind::Count(test) => {
-                let values = state.world.servers().filter_map(|node| field(node.id, &test.path));
-                Some(values.filter(|value| test.matches(value)).count().into())
-            }
+            QueryKind::Count(test) => Some(matching(test).len().into()),
+            QueryKind::Which(test) => Some(matching(test).iter().map(ToString::to_string).collect()),
         }
+    }
+}
+
+/// A comparison of one field of a note, message, command or reply, such as `term >= 2`.
+pub(crate) struct BodyTest(FieldTest);
+
+impl BodyTest {
+    /// Parses a path, an operator and a value.
+    pub(crate) fn parse(text: &str) -> Result<Self, ParsePredicateError> {
+        match &tokenize(text)?[..] {
+            [path, op, value] => field_test(&path.text, op, value).map(Self),
+            _ => Err(ParsePredicateError::new(text, "body.FIELD = VALUE")),
+        }
+    }
+
+    /// Returns whether the field exists and compares so.
+    pub(crate) fn holds(&self, fields: &Map<String, Value>) -> bool {
+        value_at(fields, &self.0.path).is_some_and(|value| self.0.matches(&value))
     }
 }

@@ -4,7 +4,7 @@
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::{Lang, LocalizedText, fill, format_list, format_percent};
 use faultscope_lab::units::format_duration;
-use faultscope_sim::{Action, LinkSelector, Payload, Status};
+use faultscope_sim::{Action, LinkSelector, Payload, Status, World};
 
 use super::Session;
 use crate::strings;
@@ -22,6 +22,29 @@ impl Session {
     /// Describes an action in the past tense and without its subject, such as "crashed Bank A". The text does not
     /// depend on the cursor.
     pub fn describe_move(&self, action: &Action, lang: Lang) -> String {
+        self.describe_named_move(action, None, lang)
+    }
+
+    /// Like [`Session::describe_move`], but names the message or timer that the action finds in `world`.
+    pub(crate) fn describe_move_in(&self, world: &World, action: &Action, lang: Lang) -> String {
+        let name = match action {
+            Action::Drop(id)
+            | Action::Hold(id)
+            | Action::Release(id)
+            | Action::Deliver(id)
+            | Action::Duplicate(id)
+            | Action::Delay { message: id, .. } => {
+                world.messages_in_flight().find(|it| it.message_id() == *id).map(|it| it.body.name())
+            }
+            Action::Fire { node, index } => world.node(*node).and_then(|node| {
+                Some(self.lab.timer_label(node.timer_name(node.timers().nth(*index as usize)?), lang))
+            }),
+            _ => None,
+        };
+        self.describe_named_move(action, name, lang)
+    }
+
+    fn describe_named_move(&self, action: &Action, name: Option<&str>, lang: Lang) -> String {
         let list = |ids: &[NodeId]| format_list(&Vec::from_iter(ids.iter().map(ToString::to_string)), lang);
         let ids = action.nodes();
         let (sender, receiver) = ids.split_at(ids.len().min(1));
@@ -37,18 +60,24 @@ impl Session {
             | Action::Reordering { links, .. } => describe_links(*links, lang),
             _ => list(&ids),
         };
-        let (template, amount) = match action {
-            Action::Command { tokens, .. } => (strings::MOVE_COMMAND, self.command_text(tokens, lang)),
+        let (template, amount) = match (action, name) {
+            (Action::Command { tokens, .. }, _) => (strings::MOVE_COMMAND, self.command_text(tokens, lang)),
+            (Action::Fire { .. }, Some(name)) => (strings::MOVE_FIRE_NAMED, name.to_owned()),
             _ => template(action),
         };
-        self.with_node_names(&fill!(template, lang, nodes, from, to, amount), lang)
+        let message = match name {
+            Some(name) => fill!(strings::MOVE_NAMED_MESSAGE, lang, name),
+            None => strings::MOVE_ANY_MESSAGE.get(lang).to_owned(),
+        };
+        self.with_node_names(&fill!(template, lang, nodes, from, to, amount, message), lang)
     }
 
     fn command_text(&self, tokens: &[String], lang: Lang) -> String {
         self.parse_command(tokens).map_or_else(|| tokens.join(" "), |body| self.quotable_command(&body, lang))
     }
 
-    fn parse_command(&self, tokens: &[String]) -> Option<Payload> {
+    /// Parses the words of a command, as in a link.
+    pub(crate) fn parse_command(&self, tokens: &[String]) -> Option<Payload> {
         self.run().config().factory.parse_command(&Vec::from_iter(tokens.iter().map(String::as_str))).ok()
     }
 

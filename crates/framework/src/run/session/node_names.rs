@@ -51,6 +51,11 @@ impl Session {
         replace_ids(text, self.traits().has_display_ids, &|id| self.node_name(id, lang))
     }
 
+    /// Like [`Session::with_node_names`], but puts each id in braces, so that a sentence can give its name a colour.
+    pub(crate) fn with_node_placeholders(&self, text: &str) -> String {
+        replace_ids(text, self.traits().has_display_ids, &|id| format!("{{{id}}}"))
+    }
+
     /// Returns the id by which the protocol knows a node. Unless the variant has display ids, that is the simulator's.
     pub fn display_id(&self, id: NodeId) -> String {
         let world = &self.run().head().world;

@@ -2,48 +2,51 @@
 
 use faultscope_core::NodeId;
 use faultscope_lab::Lab;
-use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::Lang;
-use faultscope_lab::interaction::Interaction;
-use faultscope_lab::open_error::OpenError;
-use faultscope_sim::{Action, RunSpec};
+use faultscope_sim::{KeyedRandom, StepKind};
 
+use super::condition::{Condition, Line, Role, Test, Trigger};
 use super::forecast::Forecast;
-use super::script::{Condition, Instruction, Line, Role, Test, find_button, parse_entries};
-use super::{Challenge, Commentary, Script, Stage, working_copy};
+use super::script::{Instruction, find_button, parse_entries};
+use super::start::{open_leniently, set};
+use super::{Challenge, Remark, RemarkKind, Script, Story, random_moves, working_copy};
+use crate::run::buttons;
 use crate::run::lesson::MAX_UNTIL_STEPS;
 use crate::run::lesson::directive::{Bindings, Directive, DirectiveKind};
 use crate::run::lesson::player::execute_directive;
 use crate::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
 use crate::run::session::Session;
-use crate::run::{buttons, link_recovery, opening};
 
-/// The number of challenges that every variant has.
+/// The number of challenges that every variant has at first, and the number of hard ones, if it has any.
 pub const CHALLENGE_COUNT: usize = 3;
+/// The number of moves in a random game.
+pub const GAME_MOVES: u64 = 10;
 
-/// The moments at which a survey makes each move, in steps after the start of the opening scenario.
-const SURVEY_OFFSETS: [u64; 3] = [0, 13, 29];
-/// The number of servers on which a survey tries each common fault.
-const SURVEYED_SERVERS: usize = 2;
+/// The virtual time for which a start without traffic must have no request, in microseconds.
+const QUIET_US: u64 = 3_000_000;
+/// The maximum number of steps for which that is checked.
+const MAX_QUIET_STEPS: u64 = 5_000;
 
-/// What the narrator says after some moves.
+/// What the narrator has said once the run rests after a move.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// The moves, written as `solve` lines and separated by semicolons.
+    /// The instructions since the previous report, written as `solve` lines and separated by semicolons.
     pub moves: String,
-    /// The sentence until the outcome is true, and for how many steps it stays. `None` if there is none.
-    pub interim: Option<(String, u64)>,
-    /// The sentence with the outcome.
-    pub sentence: String,
-    /// Whether the script has no sentence of its own for this outcome.
-    pub is_general: bool,
-    /// The ids of the challenges that the last move meets.
+    /// The sentences, in order.
+    pub remarks: Vec<Remark>,
+    /// The ids of the challenges that the move meets.
     pub met: Vec<String>,
-    /// The script's lines that were used.
-    lines: Vec<usize>,
 }
 
-/// A simulated user, who starts in the lab's opening scenario.
+impl Report {
+    /// Returns whether the script has nothing to say about what came of the move.
+    pub fn is_general(&self) -> bool {
+        let is_outcome = |it: &&Remark| !matches!(it.kind, RemarkKind::Move | RemarkKind::Suggestion);
+        self.remarks.iter().filter(is_outcome).all(|remark| remark.line.is_none())
+    }
+}
+
+/// A simulated user, who begins at the variant's start.
 #[derive(Clone)]
 struct Visitor<'a> {
     script: &'a Script,
@@ -51,37 +54,47 @@ struct Visitor<'a> {
     session: Session,
     log: MoveLog,
     bindings: Vec<(String, NodeId)>,
+    /// The instructions since the previous report.
     moves: Vec<String>,
     met: Vec<String>,
-    commentary: Commentary,
+    story: Story,
     /// The session just before the latest move, and that move.
     latest: Option<(Session, MoveKind)>,
 }
 
-/// Opens a run without the settings and actions that do not apply to its variant, as the page does.
-fn open_leniently(lab: &'static Lab, spec: &RunSpec) -> Result<Session, String> {
-    let open = |text: &str| Session::open(lab, &text.parse().map_err(OpenError::Syntax)?);
-    let opened = link_recovery::open(&spec.to_string(), open).map_err(|error| error.message(Lang::En));
-    Ok(opened?.0)
-}
-
 impl<'a> Visitor<'a> {
-    fn new(lab: &'static Lab, script: &'a Script, variant: &str, lang: Lang) -> Result<Self, String> {
-        let spec: RunSpec =
-            lab.opening.parse().map_err(|error| OpenError::Syntax(error).message(Lang::En))?;
-        let spec = open_leniently(lab, &spec)?.spec_without_cursor();
-        let mut session = open_leniently(lab, &opening::with_variant(lab, spec, variant))?;
-        opening::seek_start(&mut session);
-        let log = MoveLog::default();
-        let commentary = Commentary::new(script, &log, &session, &|_| false);
-        let (bindings, moves, met) = (Vec::new(), Vec::new(), Vec::new());
-        Ok(Self { script, lang, session, log, bindings, moves, met, commentary, latest: None })
+    /// Creates a user who has met nothing or, if `is_advanced`, all but the hard challenges.
+    fn new(
+        lab: &'static Lab,
+        script: &'a Script,
+        variant: &str,
+        is_advanced: bool,
+        lang: Lang,
+    ) -> Result<Self, String> {
+        let (session, log) = (script.open_start(lab, variant, None)?, MoveLog::default());
+        let story = Story::new(script, &log, &session, &|_| false);
+        let met = script
+            .challenges(&session)
+            .filter(|it| is_advanced && !it.is_hard)
+            .map(|it| it.id.clone())
+            .collect();
+        Ok(Self {
+            script,
+            lang,
+            session,
+            log,
+            bindings: Vec::new(),
+            moves: Vec::new(),
+            met,
+            story,
+            latest: None,
+        })
     }
 
     /// Follows an instruction, and returns a report if it was a move.
     fn follow(&mut self, instruction: &Instruction) -> Result<Option<Report>, String> {
         self.moves.push(describe(instruction));
-        self.met.extend(self.commentary.met_challenges(self.session.step()).map(str::to_owned));
+        self.met.extend(self.story.met_challenges(self.session.step()).map(str::to_owned));
         let mut before = self.session.fork();
         let kind = match instruction {
             Instruction::Directive(directive) => {
@@ -89,79 +102,72 @@ impl<'a> Visitor<'a> {
                     .map_err(|it| it.to_string())?;
                 MoveKind::edit(before.run().actions(), &self.session)
             }
-            Instruction::Press(label) => Some(self.press(label, &mut before)?),
+            Instruction::Press(label) => match self.press(label, &mut before)? {
+                Some(kind) => Some(kind),
+                None => return Ok(Some(self.refusal(label))),
+            },
             Instruction::Set(key, value) => Some(self.set(key, value)?),
+            Instruction::Wait => {
+                play_to(&mut self.session, self.story.last_step());
+                None
+            }
         };
         let Some(kind) = kind else { return Ok(None) };
         self.log.record(Some(kind.clone()), &self.session);
         self.latest = Some((before, kind));
-        let is_met = |id: &str| self.met.iter().any(|met| met == id);
-        self.commentary = Commentary::new(self.script, &self.log, &self.session, &is_met);
+        self.story = Story::new(self.script, &self.log, &self.session, &|id| self.has_met(id));
         Ok(Some(self.report()))
     }
 
-    /// Presses a button, and waits until it can act. `before` becomes the session at that moment.
-    fn press(&mut self, label: &str, before: &mut Session) -> Result<MoveKind, String> {
+    fn has_met(&self, id: &str) -> bool {
+        self.met.iter().any(|met| met == id)
+    }
+
+    /// Presses a button as the page does, and returns `None` if it is refused. `before` becomes the session at the moment at
+    /// which it acts.
+    fn press(&mut self, label: &str, before: &mut Session) -> Result<Option<MoveKind>, String> {
         let controls = self.session.variant().controls(self.session.world(), self.session.settings());
         let Some(index) = find_button(&self.session, label) else {
             let known: Vec<&str> = controls.iter().map(|control| control.label.get(Lang::En)).collect();
             return Err(format!("there is no button “{label}”; the controls are: {}", known.join(", ")));
         };
-        let Some(ready) = buttons::ready_position(&self.session, index) else {
-            return Ok(MoveKind::Unavailable(controls[index].label));
-        };
-        self.play_to(ready.step);
+        let Some(ready) = self.script.press_position(&self.session, index) else { return Ok(None) };
+        play_to(&mut self.session, ready.step);
         *before = self.session.fork();
         let actions = buttons::actions(&self.session, self.session.state(), index);
         self.session.apply_actions(&actions).map_err(|error| error.message(Lang::En))?;
-        Ok(MoveKind::latest_actions(actions.len(), Some(controls[index].label), &self.session))
+        Ok(Some(MoveKind::latest_actions(actions.len(), Some(controls[index].label), &self.session)))
     }
 
     fn set(&mut self, key: &str, value: &str) -> Result<MoveKind, String> {
         let (lab, mut spec) = (self.session.lab(), self.session.spec_without_cursor());
         let (key, mut session) = if key == VARIANT_KEY {
             let variant = lab.variant(value).ok_or_else(|| format!("there is no variant “{value}”"))?;
-            (VARIANT_KEY, open_leniently(lab, &opening::with_variant(lab, spec, variant.info().id))?)
+            (VARIANT_KEY, open_leniently(lab, &self.script.with_variant(lab, spec, variant.info().id))?)
         } else {
             let setting = self.session.schema().iter().find(|setting| setting.key == key);
             let key = setting.ok_or_else(|| format!("there is no setting “{key}”"))?.key;
-            spec.settings.retain(|(other, _)| other != key);
-            spec.settings.push((key.to_owned(), value.to_owned()));
+            set(&mut spec, key, Some(value.to_owned()));
             (key, Session::open(lab, &spec).map_err(|error| error.message(Lang::En))?)
         };
         session.advance(self.session.now_us(), MAX_UNTIL_STEPS);
         Ok(MoveKind::change(key, &std::mem::replace(&mut self.session, session)))
     }
 
-    /// Moves the cursor on to `step`, unless it is there or further.
-    fn play_to(&mut self, step: u64) {
-        if step > self.session.step() {
-            self.session.play_ahead(u64::MAX, step.saturating_sub(self.session.len()));
-            self.session.seek_step(step);
-        }
+    fn report(&mut self) -> Report {
+        let (mut rested, story) = (self.session.fork(), &self.story);
+        play_to(&mut rested, story.last_step());
+        let met: Vec<String> = story.met_challenges(u64::MAX).map(str::to_owned).collect();
+        let is_met = |id: &str| self.has_met(id) || met.iter().any(|met| met == id);
+        let mut remarks = story.remarks(self.script, &rested, self.lang);
+        remarks.extend(story.suggestion(self.script, &rested, &is_met, self.lang).map(|(remark, _)| remark));
+        Report { moves: std::mem::take(&mut self.moves).join("; "), remarks, met }
     }
 
-    /// Waits until the narrator has stated the outcome, and the move has met its challenges.
-    fn wait(&mut self) {
-        let steps = self.commentary.successes.iter().map(|(_, step)| *step);
-        self.play_to(steps.chain(self.commentary.outcome_step()).max().unwrap_or_default());
-    }
-
-    fn report(&self) -> Report {
-        let (session, commentary) = (&self.session, &self.commentary);
-        let interim = commentary.outcome_step().map(|step| {
-            (commentary.text(Stage::Playing, session, self.lang).text(), step.saturating_sub(session.step()))
-        });
-        let remarks =
-            [commentary.meanwhile.as_ref(), Some(&commentary.outcome), commentary.suggestion.as_ref()];
-        Report {
-            moves: self.moves.join("; "),
-            interim,
-            sentence: commentary.text(Stage::Outcome, session, self.lang).text(),
-            is_general: commentary.outcome.line.is_none(),
-            met: commentary.met_challenges(u64::MAX).map(str::to_owned).collect(),
-            lines: remarks.into_iter().filter_map(|remark| remark?.line).collect(),
-        }
+    fn refusal(&mut self, label: &str) -> Report {
+        let index = find_button(&self.session, label).unwrap_or_default();
+        let remarks = Vec::from_iter(self.script.refusal(&self.session, index, self.lang));
+        Report { moves: std::mem::take(&mut self.moves).join("; "), remarks, met: Vec::new() }
     }
 
     fn follow_all(&mut self, instructions: &[Instruction]) -> Result<Vec<Report>, String> {
@@ -176,7 +182,8 @@ impl<'a> Visitor<'a> {
         };
         if !last.met.contains(&challenge.id) {
             let reason = if self.met.contains(&challenge.id) { "is not needed" } else { "does not meet it" };
-            return Err(format!("the solution's last move {reason}; the narrator says: {}", last.sentence));
+            let said = Vec::from_iter(last.remarks.iter().map(Remark::text)).join(" ");
+            return Err(format!("the solution's last move {reason}; the narrator says: {said}"));
         }
         // The move is recorded without having been made.
         let (mut log, mut copy) = (MoveLog::default(), working_copy(&idle, true));
@@ -189,44 +196,49 @@ impl<'a> Visitor<'a> {
         Ok(())
     }
 
-    /// Returns the uses of the lab's controls: each button and option, and the ends of each slider.
-    fn control_moves(&self) -> Vec<Instruction> {
-        let set = |key: &str, value: &dyn ToString| Instruction::Set(key.to_owned(), value.to_string());
-        let uses = |Control { label, kind }| match kind {
-            ControlKind::Button(_) => vec![Instruction::Press(label.get(Lang::En).to_owned())],
-            ControlKind::Slider { key, stops } => {
-                stops.first().into_iter().chain(stops.last()).map(|stop| set(key, stop)).collect()
+    /// Makes [`GAME_MOVES`] random moves. After most of them it waits until the run rests, and after the others it
+    /// interrupts the effects.
+    fn play_randomly(mut self, seed: u64) -> Vec<Report> {
+        let mut reports = Vec::new();
+        for index in 0..GAME_MOVES {
+            let Some(instruction) = random_moves::draw(&self.session, seed, index) else { break };
+            // A value of a slider may not suit the moves before it, which the page then omits.
+            match self.follow(&instruction) {
+                Ok(report) => reports.extend(report),
+                Err(_) => _ = self.moves.pop(),
             }
-            ControlKind::TextField(key) => vec![set(key, &"owl")],
-            ControlKind::Switch(options) => {
-                let others = options.into_iter().filter(|option| !option.is_selected);
-                let choose = |interaction| match interaction {
-                    Interaction::Set(key, value) => Some(set(key, &value)),
-                    Interaction::Variant(id) => Some(set(VARIANT_KEY, &id)),
-                    Interaction::Act(actions) => actions.first().map(act),
-                    Interaction::Insert(_) | Interaction::Select(_) => None,
-                };
-                others.map(|option| option.interaction).filter_map(choose).collect()
+            let draw = |purpose| KeyedRandom::new(seed, purpose, 0, index);
+            let (now_us, rest_us) = (self.session.now_us(), self.story.rest.now_us);
+            let pause = if rest_us > now_us + 1 && draw("interrupt").below(3) == 0 {
+                let source = format!("time >= {}us", draw("time").in_range(&(now_us + 1..rest_us)));
+                Instruction::Directive(Directive { line: 0, kind: DirectiveKind::Until, source })
+            } else {
+                Instruction::Wait
+            };
+            if self.follow(&pause).is_err() {
+                break;
             }
-        };
-        let controls = self.session.variant().controls(self.session.world(), self.session.settings());
-        controls.into_iter().flat_map(uses).collect()
+        }
+        reports
     }
 
-    /// Returns the crash, freeze and isolation of the first servers, and the loss of a message.
-    fn fault_moves(&self) -> Vec<Instruction> {
-        let world = self.session.world();
-        let faults = world.servers().take(SURVEYED_SERVERS).flat_map(|node| {
-            let cut = Action::Partition { from: vec![node.id], to: Vec::new(), one_way: false };
-            [Action::crash(node.id), Action::Pause(node.id), cut]
-        });
-        let loss = world.messages_in_flight().next().map(|message| Action::Drop(message.message_id()));
-        faults.chain(loss).map(|action| act(&action)).collect()
+    /// Returns whether, with the traffic off, a command is given that the user did not choose.
+    fn has_requests(mut self) -> Result<bool, String> {
+        if let Some(traffic) = self.script.traffic(&self.session).filter(|traffic| traffic.is_on) {
+            self.set(traffic.key, &traffic.other_value)?;
+        }
+        let (from, session) = (self.session.step() as usize, &mut self.session);
+        session.play_ahead(session.now_us() + QUIET_US, MAX_QUIET_STEPS);
+        Ok(session.run().index().iter().skip(from).any(|it| it.kind == StepKind::Command || it.is_action()))
     }
 }
 
-fn act(action: &Action) -> Instruction {
-    Instruction::Directive(Directive { line: 0, kind: DirectiveKind::Do, source: action.to_string() })
+/// Moves the cursor on to `step`, unless it is there or further.
+fn play_to(session: &mut Session, step: u64) {
+    if step > session.step() {
+        session.play_ahead(u64::MAX, step.saturating_sub(session.len()));
+        session.seek_step(step);
+    }
 }
 
 fn describe(instruction: &Instruction) -> String {
@@ -235,6 +247,7 @@ fn describe(instruction: &Instruction) -> String {
         Instruction::Directive(directive) => format!("until {}", directive.source),
         Instruction::Press(label) => format!("press {label}"),
         Instruction::Set(key, value) => format!("set {key} {value}"),
+        Instruction::Wait => "wait".to_owned(),
     }
 }
 
@@ -259,25 +272,39 @@ pub fn text_problems(lab: &Lab, script: &Script) -> Vec<String> {
         }
     }
     for line in all_lines(script) {
+        let mut report = |what: &str| problems.push(format!("line {}: {what}", line.number));
         if Lang::ALL.iter().any(|&lang| line.text.get(lang).ends_with(['.', ';', '!', '。', '；', '！'])) {
-            problems
-                .push(format!("line {}: remove the final punctuation, which the narrator adds", line.number));
+            report("remove the final punctuation, which the narrator adds");
+        }
+        if line.text.get(Lang::En).starts_with(|ch: char| ch.is_ascii_lowercase()) {
+            report("start the sentence with a capital letter");
+        }
+        if matches!(&line.trigger, Some(Trigger::Violates(id)) if lab.property(id).is_none()) {
+            report("there is no such property");
         }
     }
     problems
 }
 
-/// Checks that a variant has an opening and three challenges, that each solution meets its challenge, and that waiting
-/// instead does not. Returns the problems, each as one line.
+/// Checks that a variant starts without requests, has an opening and three challenges, that each solution meets its
+/// challenge, and that waiting instead does not. Returns the problems, each as one line.
 pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Vec<String> {
-    let visitor = match Visitor::new(lab, script, variant, Lang::En) {
+    let visitor = match Visitor::new(lab, script, variant, false, Lang::En) {
         Ok(visitor) => visitor,
         Err(error) => return vec![error],
     };
     let (session, mut problems) = (&visitor.session, Vec::new());
+    match visitor.clone().has_requests() {
+        Ok(false) => {}
+        Ok(true) => problems.push("requests are made by themselves; change “start” or “traffic”".to_owned()),
+        Err(error) => problems.push(format!("traffic: {error}")),
+    }
     let challenges: Vec<&Challenge> = script.challenges(session).collect();
-    if challenges.len() != CHALLENGE_COUNT {
-        problems.push(format!("there are {} challenges instead of {CHALLENGE_COUNT}", challenges.len()));
+    let hard = challenges.iter().filter(|challenge| challenge.is_hard).count();
+    for (kind, count) in [("", challenges.len() - hard), ("hard ", hard)] {
+        if count != CHALLENGE_COUNT && (count > 0 || kind.is_empty()) {
+            problems.push(format!("there are {count} {kind}challenges instead of {CHALLENGE_COUNT}"));
+        }
     }
     if !script.lines(Role::Opening, session).any(|line| line.conditions.is_empty()) {
         problems.push("there is no “opening” without conditions".to_owned());
@@ -295,46 +322,54 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
         let is_pressed = |label: &str| {
             challenge.solution.iter().any(|it| matches!(it, Instruction::Press(other) if other == label))
         };
-        // A label may change with the state, so the solution may find one that the opening lacks.
+        // A label may change with the state, so the solution may find one that the start lacks.
         for label in labels.filter(|label| find_button(session, label).is_none() && !is_pressed(label)) {
             report(&format!("there is no button “{label}”"));
         }
-        if let Err(error) = visitor.clone().solve(challenge) {
+        let mut solver = visitor.clone();
+        solver
+            .met
+            .extend(challenges.iter().filter(|it| challenge.is_hard && !it.is_hard).map(|it| it.id.clone()));
+        if let Err(error) = solver.solve(challenge) {
             report(&error);
         }
     }
     problems
 }
 
-/// Reports on the opening, each control and common fault at several moments, each button after each other button, and
-/// the solutions. Moves that cannot be made are left out.
+/// Reports on the opening, on each use of a control at the start, and on the solutions. Each inner list is a game of its own.
 ///
 /// # Errors
-/// Returns a message if the variant's opening scenario cannot be opened.
-pub fn survey(lab: &'static Lab, script: &Script, variant: &str, lang: Lang) -> Result<Vec<Report>, String> {
-    let start = Visitor::new(lab, script, variant, lang)?;
-    let mut reports = vec![start.report()];
-    let is_press = |instruction: &Instruction| matches!(instruction, Instruction::Press(_));
-    for offset in SURVEY_OFFSETS {
-        let mut moment = start.clone();
-        moment.play_to(start.session.step() + offset);
-        moment.moves.extend((offset > 0).then(|| format!("until time >= {}us", moment.session.now_us())));
-        for first in moment.control_moves().into_iter().chain(moment.fault_moves()) {
-            let mut visitor = moment.clone();
-            reports.extend(visitor.follow(&first).unwrap_or_default());
-            if offset == 0 && is_press(&first) {
-                visitor.wait();
-                visitor.moves.push(format!("until time >= {}us", visitor.session.now_us()));
-                for second in visitor.control_moves().into_iter().filter(is_press) {
-                    reports.extend(visitor.clone().follow(&second).unwrap_or_default());
-                }
-            }
-        }
+/// Returns a message if the variant's start cannot be opened.
+pub fn survey(
+    lab: &'static Lab,
+    script: &Script,
+    variant: &str,
+    lang: Lang,
+) -> Result<Vec<Vec<Report>>, String> {
+    let mut start = Visitor::new(lab, script, variant, false, lang)?;
+    let mut games = vec![vec![start.report()]];
+    let controls = random_moves::control_moves(&start.session);
+    let solutions = script.challenges(&start.session).map(|challenge| &challenge.solution[..]);
+    for instructions in controls.chunks(1).chain(solutions) {
+        games.extend(start.clone().follow_all(instructions));
     }
-    for challenge in script.challenges(&start.session) {
-        reports.extend(start.clone().follow_all(&challenge.solution).unwrap_or_default());
-    }
-    Ok(reports)
+    Ok(games)
+}
+
+/// Reports on one game of [`GAME_MOVES`] random moves for each seed, by a user to whom the hard challenges are offered.
+///
+/// # Errors
+/// Returns a message if the variant's start cannot be opened.
+pub fn random_games(
+    lab: &'static Lab,
+    script: &Script,
+    variant: &str,
+    seeds: std::ops::Range<u64>,
+    lang: Lang,
+) -> Result<Vec<Vec<Report>>, String> {
+    let start = Visitor::new(lab, script, variant, true, lang)?;
+    Ok(seeds.map(|seed| start.clone().play_randomly(seed)).collect())
 }
 
 /// Reports on each move of a sequence that is written like [`Report::moves`].
@@ -348,17 +383,19 @@ pub fn try_moves(
     moves: &str,
     lang: Lang,
 ) -> Result<Vec<Report>, String> {
-    let lines: Vec<String> = moves.split(';').map(|line| format!("solve {line}")).collect();
+    let lines: Vec<String> = moves.split(';').map(|line| format!("solve {}", line.trim())).collect();
     let (text, mut bindings) = (lines.join("\n"), Bindings::default());
     let instructions = parse_entries(&text).and_then(|entries| {
         entries.iter().map(|entry| Instruction::parse(entry, &mut bindings)).collect::<Result<Vec<_>, _>>()
     });
-    Visitor::new(lab, script, variant, lang)?.follow_all(&instructions.map_err(|error| error.to_string())?)
+    Visitor::new(lab, script, variant, false, lang)?
+        .follow_all(&instructions.map_err(|error| error.to_string())?)
 }
 
 /// Returns the numbers of the script's lines that none of the reports has used, in order.
 pub fn unused_lines(script: &Script, reports: &[Report]) -> Vec<usize> {
-    let is_unused = |number: &usize| reports.iter().all(|report| !report.lines.contains(number));
+    let is_unused =
+        |number: &usize| reports.iter().flat_map(|it| &it.remarks).all(|it| it.line != Some(*number));
     let mut numbers: Vec<usize> = all_lines(script).map(|line| line.number).filter(is_unused).collect();
     numbers.sort_unstable();
     numbers

@@ -1,18 +1,14 @@
-//! Simulates the effects of a move ahead of the cursor, and tests conditions on them.
+//! Simulates the effects of a move ahead of the cursor, and tests a challenge's conditions on them.
 
 use std::cell::OnceCell;
 
 use faultscope_core::NodeId;
-use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::{Action, MonitorStatus, Payload, Property, ScheduledAction, SimState, Step, StepKind};
-use serde_json::Value;
 
-use super::script::{Condition, Test};
-use crate::run::lesson::miss::MOVED;
-use crate::run::lesson::placeholders::{self, Placeholder};
+use super::condition::{Condition, Test, moved_binding};
 use crate::run::move_log::{Move, MoveKind};
-use crate::run::predicate::{Predicate, PredicateMatcher, Query};
+use crate::run::predicate::{Predicate, PredicateMatcher};
 use crate::run::session::Session;
 
 /// The maximum number of steps for which effects are followed.
@@ -22,7 +18,7 @@ const MAX_COSTLY_STEPS: u64 = 400;
 /// Costly tests are made at every step at first, and later at intervals of this fraction of the steps since the move.
 const SAMPLING_DIVISOR: u64 = 32;
 
-/// The effects of one move, up to the variant's settling time. A move without effects has only the present.
+/// The effects of one move, up to the variant's settling time. Without a move, there is only the present.
 pub(super) struct Forecast<'a> {
     /// The run, with its cursor at the end of the effects.
     session: &'a Session,
@@ -33,37 +29,12 @@ pub(super) struct Forecast<'a> {
     steps: OnceCell<Vec<Step>>,
 }
 
-/// The way in which some conditions hold.
-pub(super) struct Match {
-    bindings: Vec<(String, NodeId)>,
-    /// The step by which every awaited event has happened.
-    step: u64,
-    /// The predicates on the final state, each with its value and the node that it binds.
-    finals: Vec<(Predicate, Option<Option<NodeId>>)>,
-}
-
 /// Returns whether the conditions on the move itself hold, which needs no simulation.
 pub(super) fn may_apply(conditions: &[Condition], made: &Move) -> bool {
     let bindings = moved_binding(Some(made));
     conditions
         .iter()
-        .all(|it| test_move(&it.test, Some(made), &bindings).is_none_or(|value| value == it.is_expected))
-}
-
-fn test_move(test: &Test, made: Option<&Move>, bindings: &[(String, NodeId)]) -> Option<bool> {
-    match test {
-        Test::Made(pattern) => pattern.evaluate(made.map(Move::actions).unwrap_or_default(), bindings),
-        Test::Changed(key) => {
-            Some(made.is_some_and(|it| matches!(it.kind, MoveKind::Change(changed, _) if changed == key)))
-        }
-        _ => None,
-    }
-}
-
-/// Binds `MOVED` to the first node that the move's last action names.
-fn moved_binding(made: Option<&Move>) -> Vec<(String, NodeId)> {
-    let last = made.and_then(|it| it.actions().last());
-    Vec::from_iter(last.and_then(|it| Some((MOVED.to_owned(), *it.action.nodes().first()?))))
+        .all(|it| it.test.of_move(Some(made), &bindings).is_none_or(|value| value == it.is_expected))
 }
 
 /// Returns whether an action brings back a node or a link.
@@ -91,7 +62,7 @@ impl<'a> Forecast<'a> {
     /// Simulates the effects of the first of `moves` in `session`, and moves its cursor. `present_step` is the user's cursor.
     pub(super) fn new(session: &'a mut Session, moves: &'a [&'a Move], present_step: u64) -> Self {
         let (mut start, mut end) = (present_step, present_step);
-        if let Some(made) = moves.first().filter(|it| it.kind.has_effects()) {
+        if let Some(made) = moves.first() {
             let moved_step = session.run().steps_until(made.at_us);
             let earlier = made.history.iter().take_while(|action| Some(*action) != made.actions().first());
             let earlier = &made.history[..earlier.count()];
@@ -130,7 +101,7 @@ impl<'a> Forecast<'a> {
     }
 
     /// Returns the last step of the effects within `delay_us` of the move.
-    pub(super) fn step_after(&self, delay_us: u64) -> u64 {
+    fn step_after(&self, delay_us: u64) -> u64 {
         let at_us = self.made().map_or(0, |it| it.at_us).saturating_add(delay_us);
         self.session.run().steps_until(at_us).min(self.session.step())
     }
@@ -140,7 +111,7 @@ impl<'a> Forecast<'a> {
     }
 
     /// Returns the steps of the move and its effects.
-    pub(super) fn steps(&self) -> &[Step] {
+    fn steps(&self) -> &[Step] {
         self.steps.get_or_init(|| {
             let mut steps = Vec::new();
             self.replay(&mut |_, step| steps.push(step.clone()));
@@ -165,7 +136,7 @@ impl<'a> Forecast<'a> {
 
     /// Returns the step at which the move's last command is answered, if it has one and that is. For a repair, it
     /// is the [`late_reply`](Self::late_reply).
-    pub(super) fn reply(&self) -> Option<&Step> {
+    fn reply(&self) -> Option<&Step> {
         let is_command = |it: &&ScheduledAction| matches!(it.action, Action::Command { .. });
         let Some(command) = self.made()?.actions().iter().rfind(is_command) else { return self.late_reply() };
         let op = self.steps().iter().find(|step| step.action.as_ref() == Some(&command.action))?.op?;
@@ -173,7 +144,7 @@ impl<'a> Forecast<'a> {
     }
 
     /// Returns the step at which a client answers the user's earlier request, if the move is a repair that it outlasted.
-    pub(super) fn late_reply(&self) -> Option<&Step> {
+    fn late_reply(&self) -> Option<&Step> {
         let (made, earlier) = self.moves.split_first()?;
         made.actions().last().filter(|it| is_repair(&it.action))?;
         let is_reply_to = |step: &Step, request: &ScheduledAction| {
@@ -196,60 +167,57 @@ impl<'a> Forecast<'a> {
         violated.filter(is_new)
     }
 
-    /// Returns an invariant that `present` has violated after the effects had played out.
-    pub(super) fn later_violation<'b>(&self, present: &'b Session) -> Option<&'b Property> {
-        present
-            .state()
-            .properties
-            .iter()
-            .find(|property| violation_step(property) > Some(self.session.step()))
-    }
-
-    /// Tests the conditions in order. One that names an unbound node has neither value.
-    pub(super) fn test(&self, conditions: &[Condition]) -> Option<Match> {
-        let mut found = Match { bindings: moved_binding(self.made()), step: 0, finals: Vec::new() };
+    /// Tests a challenge's conditions in order, and returns the step from which they all hold. One that names an unbound node
+    /// has neither value.
+    pub(super) fn test(&self, conditions: &[Condition]) -> Option<u64> {
+        let (session, mut bindings, mut met_step) = (self.session, moved_binding(self.made()), 0);
+        // The predicates on the final state, each with its value.
+        let mut finals: Vec<(Predicate, bool)> = Vec::new();
         for Condition { test, is_expected } in conditions {
             let holds = match test {
-                Test::Made(_) | Test::Changed(_) => test_move(test, self.made(), &found.bindings)?,
                 Test::Answered(outcome) => {
                     let name = |step: &Step| step.body.as_ref().map(Payload::name);
                     let reply =
                         self.reply().filter(|step| outcome.is_none() || name(step) == outcome.as_deref());
-                    found.step = found.step.max(reply.map_or(0, |step| step.number));
+                    met_step = met_step.max(reply.map_or(0, |step| step.number));
                     reply.is_some()
                 }
                 Test::After(delay_us) => {
-                    found.step = found.step.max(self.step_after(*delay_us));
+                    met_step = met_step.max(self.step_after(*delay_us));
                     true
                 }
                 Test::Was(directive)
                 | Test::Once(directive)
                 | Test::Then(directive)
-                | Test::Finally(directive) => {
-                    let predicate = directive.predicate(&found.bindings).ok()?;
+                | Test::Now(directive) => {
+                    let predicate = directive.predicate(&bindings).ok()?;
                     let value = match test {
-                        Test::Was(_) => predicate.holds(self.session, &self.before, None),
-                        Test::Once(_) | Test::Then(_) => {
-                            let from_step = if matches!(test, Test::Then(_)) { found.step } else { 0 };
+                        Test::Was(_) => predicate.holds(session, &self.before, None),
+                        Test::Now(_) => predicate.holds(session, session.state(), None),
+                        _ => {
+                            let from_step = if matches!(test, Test::Then(_)) { met_step } else { 0 };
                             self.first_match(&predicate, from_step).map(|(step, node)| {
-                                found.step = found.step.max(step);
+                                met_step = met_step.max(step);
                                 node
                             })
                         }
-                        _ => predicate.holds(self.session, self.session.state(), None),
                     };
-                    found.bindings.extend(predicate.binding().map(str::to_owned).zip(value.flatten()));
-                    if matches!(test, Test::Finally(_)) {
-                        found.finals.push((predicate, value));
+                    bindings.extend(predicate.binding().map(str::to_owned).zip(value.flatten()));
+                    if matches!(test, Test::Now(_)) {
+                        finals.push((predicate, value.is_some()));
                     }
                     value.is_some()
                 }
+                _ => test.of_move(self.made(), &bindings)?,
             };
             if holds != *is_expected {
                 return None;
             }
         }
-        Some(found)
+        let is_final = |state: &SimState| {
+            finals.iter().all(|(predicate, last)| predicate.holds(session, state, None).is_some() == *last)
+        };
+        Some(if finals.is_empty() { met_step } else { met_step.max(self.step_since(&is_final)) })
     }
 
     /// Returns the first step of the effects, from `from_step` on, at which a predicate holds, and the node that satisfies it.
@@ -273,56 +241,10 @@ impl<'a> Forecast<'a> {
         found.or_else(|| Some((session.step(), predicate.holds(session, session.state(), None)?)))
     }
 
-    /// Returns the step from which a match stays true, and the placeholders in `texts` have their final values.
-    pub(super) fn settled_step(&self, found: &Match, texts: &[&str]) -> u64 {
-        let session = self.session;
-        let resolve = |name: &str| {
-            let bound = found.bindings.iter().rfind(|(bound, _)| bound == name);
-            bound.map(|&(_, node)| node).or_else(|| name.parse().ok())
-        };
-        let value =
-            |query: &Query, state: &SimState| query.value(session.variant(), session.settings(), state);
-        let mut values: Vec<(Query, Option<Value>)> = Vec::new();
-        for key in texts.iter().flat_map(|text| placeholders::keys(text)) {
-            let query = Query::parse(key.split('|').next().unwrap_or(key), &resolve);
-            if let Some(query) = query.filter(|query| values.iter().all(|(known, _)| known != query)) {
-                let last = value(&query, session.state());
-                values.push((query, last));
-            }
-        }
-        if values.is_empty() && found.finals.is_empty() {
-            return found.step;
-        }
-        let is_final = |state: &SimState| {
-            let keeps = |(predicate, last): &(Predicate, Option<Option<NodeId>>)| {
-                let now = predicate.holds(session, state, None);
-                if predicate.binding().is_some() { now == *last } else { now.is_some() == last.is_some() }
-            };
-            found.finals.iter().all(keeps) && values.iter().all(|(query, last)| value(query, state) == *last)
-        };
-        self.step_since(&is_final).max(found.step)
-    }
-
     /// Returns the step from which `is_final` holds until the end of the effects, where it must hold.
-    pub(super) fn step_since(&self, is_final: &dyn Fn(&SimState) -> bool) -> u64 {
+    fn step_since(&self, is_final: &dyn Fn(&SimState) -> bool) -> u64 {
         let mut since = is_final(&self.before).then(|| self.start());
         self.sample(&mut |state, step| since = is_final(state).then_some(since.unwrap_or(step.number)));
         since.unwrap_or_else(|| self.session.step())
-    }
-
-    /// Fills a text from the final state, and `{move}` from `describe_move`. Returns `None` if a placeholder has no value.
-    pub(super) fn fill(
-        &self,
-        text: &LocalizedString,
-        found: &Match,
-        describe_move: &dyn Fn(Lang) -> String,
-    ) -> Option<LocalizedString> {
-        let value = |key: &str, lang| match Placeholder::evaluate(key, self.session, &found.bindings, lang) {
-            Placeholder::Filled(text) => Some(text),
-            _ => (key == "move" && self.made().is_some()).then(|| describe_move(lang)),
-        };
-        let is_complete = |lang| placeholders::keys(text.get(lang)).all(|key| value(key, lang).is_some());
-        let filled = |lang| placeholders::fill(text.get(lang), &|key| value(key, lang));
-        Lang::ALL.into_iter().all(is_complete).then(|| LocalizedString::from_fn(&filled))
     }
 }

@@ -1,13 +1,13 @@
 //! The narrator's file: its data types and its parser.
 
-use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::{Lang, LocalizedString};
-use faultscope_lab::units::parse_duration_us;
+use faultscope_lab::open_error::OpenError;
+use faultscope_sim::{Action, RunSpec};
 
+use super::condition::{Condition, Line, Role, parse_conditions};
 use crate::run::lesson::directive::{Bindings, Directive, DirectiveKind, build_directive};
-use crate::run::lesson::miss::{MOVED, Made};
 use crate::run::lesson::syntax::{EntryExt, Translations, set_once};
 use crate::run::lesson::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
 use crate::run::session::Session;
@@ -31,36 +31,20 @@ pub(super) struct Section {
     /// The variants to which it applies, or else those to which it does not.
     pub(super) variants: Vec<String>,
     is_exclusive: bool,
+    pub(super) start: Option<Start>,
+    /// The key of the setting for background traffic, its value without any, and its value with some.
+    pub(super) traffic: Option<[String; 3]>,
     pub(super) lines: Vec<Line>,
     pub(super) challenges: Vec<Challenge>,
 }
 
-/// The occasion for which a sentence is written.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Role {
-    /// Before the first move.
-    Opening,
-    /// After a move, until its outcome is true.
-    Meanwhile,
-    Outcome,
-    /// After a press of a button that has nothing to act on.
-    Refusal,
-    /// A move towards a challenge.
-    Suggestion,
-}
-
-/// A clause with its conditions.
+/// The run in which *Play* starts.
 #[derive(Clone, Debug)]
-pub(super) struct Line {
-    /// The one-based line number in the file.
-    pub(super) number: usize,
-    pub(super) role: Role,
-    pub(super) conditions: Vec<Condition>,
-    /// The id of the first property that the conditions require to be violated, if any.
-    pub(super) violated_property: Option<String>,
-    pub(super) text: LocalizedString,
-    /// The English label of the button that a suggestion needs, or that a refusal explains.
-    pub(super) button: Option<String>,
+pub(super) struct Start {
+    /// The seed, settings and actions. The lab and the variant are placeholders.
+    pub(super) spec: RunSpec,
+    /// The condition up to which the run is skipped.
+    pub(super) until: Option<Directive>,
 }
 
 /// A goal for free play.
@@ -70,40 +54,14 @@ pub struct Challenge {
     pub id: String,
     /// The display name.
     pub title: LocalizedString,
+    /// Whether it is offered only once the others have been met.
+    pub is_hard: bool,
     /// The one-based line number in the file.
     pub(super) line: usize,
     /// The alternative ways to meet it.
     pub(super) reach: Vec<Vec<Condition>>,
     pub(super) suggestions: Vec<Line>,
     pub(super) solution: Vec<Instruction>,
-}
-
-/// A test, and the value that it must have.
-#[derive(Clone, Debug)]
-pub(super) struct Condition {
-    pub(super) test: Test,
-    pub(super) is_expected: bool,
-}
-
-/// What a [`Condition`] asks about a move.
-#[derive(Clone, Debug)]
-pub(super) enum Test {
-    /// The move has such actions.
-    Made(Made),
-    /// The move changed the setting with this key.
-    Changed(String),
-    /// The command that the move sent gets a reply, with this outcome if one is given.
-    Answered(Option<String>),
-    /// The predicate held just before the move.
-    Was(Directive),
-    /// The predicate holds at some step of the move's effects.
-    Once(Directive),
-    /// The predicate holds at some step from that by which the earlier conditions' events have happened.
-    Then(Directive),
-    /// The predicate holds when the effects have played out.
-    Finally(Directive),
-    /// This virtual time has passed since the move, in microseconds.
-    After(u64),
 }
 
 /// One `solve` line.
@@ -115,6 +73,8 @@ pub(super) enum Instruction {
     Press(String),
     /// Changes a setting, or the variant, given as key and value.
     Set(String, String),
+    /// Plays until the run has come to rest.
+    Wait,
 }
 
 impl Script {
@@ -148,6 +108,14 @@ impl Script {
         self.sections_for(session.variant().info().id).flat_map(|section| &section.challenges)
     }
 
+    /// Returns the challenges that the user sees: the hard ones, if there are any, once `is_met` holds for the ids of all
+    /// others, and until then those others.
+    pub fn offered_challenges(&self, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Vec<&Challenge> {
+        let (hard, first): (Vec<_>, Vec<_>) =
+            self.challenges(session).partition(|challenge| challenge.is_hard);
+        if !hard.is_empty() && first.iter().all(|challenge| is_met(&challenge.id)) { hard } else { first }
+    }
+
     /// Returns the lines with this role for the session's variant, in order.
     pub(super) fn lines<'a>(
         &'a self,
@@ -158,8 +126,9 @@ impl Script {
         lines.filter(move |line| line.role == role)
     }
 
-    fn sections_for(&self, variant: &'static str) -> impl Iterator<Item = &Section> {
-        self.sections.iter().filter(move |it| it.variants.iter().any(|id| id == variant) != it.is_exclusive)
+    pub(super) fn sections_for<'a>(&'a self, variant: &str) -> impl Iterator<Item = &'a Section> + use<'a> {
+        let variant = variant.to_owned();
+        self.sections.iter().filter(move |it| it.variants.contains(&variant) != it.is_exclusive)
     }
 }
 
@@ -180,11 +149,30 @@ impl Section {
     }
 
     fn add(&mut self, entry: &Entry<'_>) -> Result<(), LessonError> {
-        const KEYWORDS: &[&str] = &["opening", "meanwhile", "when", "unavailable", "challenge", "variants"];
+        const KEYWORDS: &[&str] = &[
+            "start",
+            "traffic",
+            "opening",
+            "move",
+            "event",
+            "situation",
+            "unavailable",
+            "challenge",
+            "variants",
+        ];
         match entry.keyword {
+            "start" => set_once(&mut self.start, Start::parse(entry)?, entry)?,
+            "traffic" => {
+                const SYNTAX: &str = "traffic KEY OFF ON";
+                let words =
+                    Vec::from_iter(entry.expect_argument(SYNTAX)?.split_whitespace().map(str::to_owned));
+                let words = words.try_into().map_err(|_| entry.error(LessonErrorKind::Syntax(SYNTAX)))?;
+                set_once(&mut self.traffic, words, entry)?;
+            }
             "opening" => self.lines.push(Line::parse(entry, Role::Opening)?),
-            "meanwhile" => self.lines.push(Line::parse(entry, Role::Meanwhile)?),
-            "when" => self.lines.push(Line::parse(entry, Role::Outcome)?),
+            "move" => self.lines.push(Line::parse(entry, Role::Move)?),
+            "event" => self.lines.push(Line::parse(entry, Role::Event)?),
+            "situation" => self.lines.push(Line::parse(entry, Role::Situation)?),
             "unavailable" => self.lines.push(Line::parse(entry, Role::Refusal)?),
             "challenge" => self.challenges.push(Challenge::parse(entry)?),
             "variants" => return Err(entry.error(LessonErrorKind::Indentation)),
@@ -194,12 +182,27 @@ impl Section {
     }
 }
 
-impl Line {
-    /// Returns whether the conditions require a reply.
-    pub(super) fn tells_answer(&self) -> bool {
-        self.conditions.iter().any(|it| it.is_expected && matches!(it.test, Test::Answered(_)))
+impl Start {
+    fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
+        let spec = format!("lab:variant;r1;{}", block.rest).parse();
+        let spec = spec.map_err(|error| block.error(LessonErrorKind::Run(OpenError::Syntax(error))))?;
+        let mut until = None;
+        for entry in &block.children {
+            if entry.keyword != "until" {
+                return Err(entry.unknown_keyword(&["until"]));
+            }
+            let source = entry.expect_argument("until PREDICATE")?;
+            set_once(
+                &mut until,
+                build_directive(DirectiveKind::Until, source, entry, &mut Bindings::default())?,
+                entry,
+            )?;
+        }
+        Ok(Self { spec, until })
     }
+}
 
+impl Line {
     fn parse(block: &Entry<'_>, role: Role) -> Result<Self, LessonError> {
         let (mut translations, mut button) = (Translations::default(), None);
         let has_button = matches!(role, Role::Suggestion | Role::Refusal);
@@ -213,21 +216,22 @@ impl Line {
         if role == Role::Refusal && button.is_none() {
             return Err(block.error(LessonErrorKind::Missing("press")));
         }
-        let conditions = parse_conditions(block)?;
-        let violated_property = conditions.iter().filter(|it| it.is_expected).find_map(|it| match &it.test {
-            Test::Once(it) | Test::Finally(it) => it.source.strip_prefix("broken ").map(str::to_owned),
-            _ => None,
-        });
-        let text = translations.finish(block)?;
-        Ok(Self { number: block.line, role, conditions, violated_property, text, button })
+        let (trigger, conditions) = parse_conditions(block, Some(role))?;
+        // A sentence that is always true says nothing about the user's run.
+        if matches!(role, Role::Situation | Role::Move) && conditions.is_empty() {
+            return Err(block.error(LessonErrorKind::Syntax("situation CONDITIONS | move CONDITIONS")));
+        }
+        Ok(Self { number: block.line, role, trigger, conditions, text: translations.finish(block)?, button })
     }
 }
 
 impl Challenge {
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
-        if block.rest.split_whitespace().count() != 1 {
-            return Err(block.error(LessonErrorKind::Syntax("challenge ID")));
-        }
+        let (id, is_hard) = match Vec::from_iter(block.rest.split_whitespace())[..] {
+            [id] => (id.to_owned(), false),
+            [id, "hard"] => (id.to_owned(), true),
+            _ => return Err(block.error(LessonErrorKind::Syntax("challenge ID [hard]"))),
+        };
         let (mut translations, mut reach, mut bindings) =
             (Translations::default(), Vec::new(), Bindings::default());
         let (mut suggestions, mut solution) = (Vec::new(), Vec::new());
@@ -236,7 +240,7 @@ impl Challenge {
                 _ if translations.accept(entry)? => {}
                 "reach" => {
                     entry.expect_argument("reach CONDITIONS")?;
-                    reach.push(parse_conditions(entry)?);
+                    reach.push(parse_conditions(entry, None)?.1);
                 }
                 "try" => suggestions.push(Line::parse(entry, Role::Suggestion)?),
                 "solve" => solution.push(Instruction::parse(entry, &mut bindings)?),
@@ -248,18 +252,24 @@ impl Challenge {
             return Err(block.error(LessonErrorKind::Missing(keyword)));
         }
         let title = translations.finish(block)?;
-        Ok(Self { id: block.rest.to_owned(), title, line: block.line, reach, suggestions, solution })
+        Ok(Self { id, title, is_hard, line: block.line, reach, suggestions, solution })
     }
 }
 
 impl Instruction {
+    /// Creates the instruction that applies an action.
+    pub(super) fn act(action: &Action) -> Self {
+        Self::Directive(Directive { line: 0, kind: DirectiveKind::Do, source: action.to_string() })
+    }
+
     /// Parses a `solve` line.
     pub(super) fn parse(entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Self, LessonError> {
         const SYNTAX: &str =
-            "solve until PREDICATE | solve do ACTION | solve press LABEL | solve set KEY VALUE";
+            "solve until PREDICATE | solve do ACTION | solve press LABEL | solve set KEY VALUE | solve wait";
         let (verb, argument) = entry.expect_argument(SYNTAX)?.split_once(' ').unwrap_or_default();
         let mut directive = |kind| build_directive(kind, argument, entry, bindings).map(Self::Directive);
         match (verb, argument.split_once(' ')) {
+            _ if entry.rest == "wait" => Ok(Self::Wait),
             ("until", _) => directive(DirectiveKind::Until),
             ("do", _) => directive(DirectiveKind::Do),
             ("press", _) => Ok(Self::Press(argument.to_owned())),
@@ -272,46 +282,6 @@ impl Instruction {
 pub(super) fn parse_entries(text: &str) -> Result<Vec<Entry<'_>>, LessonError> {
     let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
     entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))
-}
-
-/// Parses the rest of a line. Each condition may use the names that earlier ones bind.
-fn parse_conditions(entry: &Entry<'_>) -> Result<Vec<Condition>, LessonError> {
-    let mut bindings = Bindings(vec![(MOVED.to_owned(), NodeId::server(1))]);
-    let mut conditions = Vec::new();
-    for source in entry.rest.split(" and ").map(str::trim).filter(|_| !entry.rest.is_empty()) {
-        let positive = source.strip_prefix("not ").unwrap_or(source);
-        let mut predicate =
-            |source: &str| build_directive(DirectiveKind::Assert, source, entry, &mut bindings);
-        let test = match positive.split_once(' ') {
-            Some(("was", rest)) => Test::Was(predicate(rest)?),
-            Some(("once", rest)) => Test::Once(predicate(rest)?),
-            Some(("then", rest)) => Test::Then(predicate(rest)?),
-            Some(("made", rest)) => {
-                Test::Made(Made::parse(rest, &bindings).map_err(|kind| entry.error(kind))?)
-            }
-            None if positive == "answered" => Test::Answered(None),
-            Some(("answered", outcome @ ("ok" | "fail" | "info"))) => {
-                Test::Answered(Some(outcome.to_owned()))
-            }
-            Some(("answered", _)) => {
-                return Err(entry.error(LessonErrorKind::Syntax("answered [ok | fail | info]")));
-            }
-            Some(("changed", key)) => Test::Changed(key.to_owned()),
-            Some(("after", time)) => Test::After(
-                parse_duration_us(time).ok_or_else(|| entry.error(LessonErrorKind::Syntax("after 500ms")))?,
-            ),
-            _ => {
-                let directive = predicate(positive)?;
-                // An event is over by the time that the effects have played out.
-                if directive.predicate(&bindings.0)?.tests_only_steps() {
-                    return Err(entry.error(LessonErrorKind::Syntax("once EVENT")));
-                }
-                Test::Finally(directive)
-            }
-        };
-        conditions.push(Condition { test, is_expected: positive.len() == source.len() });
-    }
-    Ok(conditions)
 }
 
 /// Returns the index, among the lab's controls at the cursor, of the button with this English label.

@@ -1,84 +1,144 @@
-//! Tests of the narrator's format and conditions, on the ball lab.
+//! Tests of the narrator's format, events and situations, on the ball lab.
 
 use faultscope_lab::i18n::Lang;
 use lab_ball::LAB;
 
-use super::Script;
 use super::check::{self, Report};
+use super::{Remark, Script};
 
 const SCRIPT: &str = "\
 lab ball
+start s1;players=3
+  until note caught at n2
 opening
   en: A ball goes round
-when made crash and was $MOVED.status = down
-  en: {MOVED} was already down
+move made crash and was $MOVED.has_ball = true
+  en: You crashed the holder {MOVED}
+event lost Ball
+  en: Throw {body.number} from {FROM} to {TO} is lost
 variants once
-  when made crash
+  situation idle
     en: Nobody throws again
-meanwhile made restart
-  en: {MOVED} is back
-when made restart and once note caught at $MOVED as C
-  en: {move}, and {C} caught the ball
-when changed players and setting.players >= 4
-  en: {setting.players} {setting.players|plays|play}
-when made crash and not once note caught at $MOVED
-  en: {move}, and {count status = up} are left
+situation any.status = down
+  en: {which status = down} {count status = down|is|are} down
 challenge revive
   en: Bring a player back
   reach made restart and once note caught at $MOVED
   try any.status = down as D
-    en: restart {D}
+    press Heal
+    en: Restart {D}
   try
-    en: crash a player
-  solve do crash.n2
+    press Crash the holder
+    en: Crash a player
+  solve do crash.n3
   solve until time >= 2500ms
-  solve do restart.n2
+  solve do restart.n3
 ";
 
-fn last_report(variant: &str, moves: &str) -> Report {
-    let script = Script::parse(SCRIPT).unwrap();
+fn last_report(script: &str, variant: &str, moves: &str) -> Report {
+    let script = Script::parse(script).unwrap();
     check::try_moves(&LAB, &script, variant, moves, Lang::En).unwrap().pop().unwrap()
 }
 
+fn said(script: &str, variant: &str, moves: &str) -> String {
+    Vec::from_iter(last_report(script, variant, moves).remarks.iter().map(Remark::text)).join(" ")
+}
+
+/// Returns the events that these lines tell when the game starts again, after a move that changes nothing.
+fn events(lines: &str) -> String {
+    let said = said(&format!("lab ball\nstart s1;players=3\n{lines}"), "again", "do resume.n1");
+    said.strip_prefix("You resumed n1, but that changed nothing. ").expect(&said).to_owned()
+}
+
 #[test]
-fn first_line_that_holds_is_the_outcome() {
+fn move_is_followed_by_its_events_and_the_situation() {
     for (variant, moves, expected) in [
-        ("again", "do crash.n2", "You crashed n2, and 2 are left; restart n2."),
-        ("again", "do crash.n2; do crash.n2", "n2 was already down; restart n2."),
-        ("once", "do crash.n2", "Nobody throws again; restart n2."),
-        ("again", "set players 4", "4 play; crash a player."),
-        ("again", "do resume.n2", "You resumed n2, but that changed nothing; crash a player."),
+        ("again", "do crash.n3", "You crashed n3. Throw 2 from n2 to n3 is lost. n3 is down. Restart n3."),
+        (
+            "once",
+            "do crash.n3",
+            "You crashed n3. Throw 2 from n2 to n3 is lost. Nobody throws again. Restart n3.",
+        ),
+        ("again", "do crash.n1; do crash.n2", "You crashed the holder n2. n1 and n2 are down. Restart n1."),
+        ("again", "do crash.n2; press Crash the holder", "“Crash the holder” is not possible now."),
     ] {
-        let report = last_report(variant, moves);
-        assert_eq!((report.sentence.as_str(), report.interim), (expected, None), "{moves}");
+        let script = SCRIPT.replace("s1;players=3", "s1;players=3;latency_us=2000-2000;disk_us=1000-1000");
+        let moves = format!("until arrives Ack; {moves}");
+        assert_eq!(said(&script, variant, &moves), expected, "{moves}");
     }
 }
 
 #[test]
-fn common_noun_gets_an_article() {
-    let script = Script::parse(&format!("{SCRIPT}nouns Ball, n2\n")).unwrap();
-    let report = check::try_moves(&LAB, &script, "again", "do crash.n2", Lang::En).unwrap().pop().unwrap();
-    assert_eq!(report.sentence, "You crashed the n2, and 2 are left; restart the n2.");
+fn general_sentences_name_the_message_and_the_timer() {
+    for (moves, expected) in [
+        ("until message Ball from n2; do drop.n2-n3.1", "You dropped the Ball from n2 to n3."),
+        ("do fire.n2.0", "You fired the “throw” timer of n2."),
+    ] {
+        assert_eq!(last_report(SCRIPT, "again", moves).remarks[0].text(), expected);
+    }
 }
 
 #[test]
-fn outcome_waits_for_its_event() {
-    let report = last_report("again", "do crash.n2; until time >= 2500ms; do restart.n2");
-    assert_eq!(report.interim.unwrap().0, "n2 is back; watch what happens.");
-    assert!(report.sentence.starts_with("You restarted n2, and n2 caught the ball;"), "{}", report.sentence);
-    assert_eq!(report.met, ["revive"]);
+fn first_event_and_the_two_most_important_are_told_once_and_in_order() {
+    let lines = [5, 3, 4, 1]
+        .map(|number| format!("event note caught and body.number = {number}\n  en: Catch {number}\n"));
+    assert_eq!(events(&lines.concat()), "Catch 1. Catch 3. Catch 5.");
+    assert_eq!(events("event note caught\n  en: Catch {body.number}\n"), "Catch 1.");
 }
 
 #[test]
-fn then_waits_for_the_conditions_before_it() {
-    let steps = |conditions: &str| {
-        let script = Script::parse(&format!("lab ball\nwhen {conditions}\n  en: Caught\n")).unwrap();
-        let reports = check::try_moves(&LAB, &script, "again", "do resume.n2", Lang::En).unwrap();
-        reports[0].interim.as_ref().unwrap().1
+fn equal_events_merge_unless_that_needs_two_lists() {
+    let start = "variants again\n  start s1;players=3;hold_us=1000;latency_us=9000-9000;disk_us=0-0\n";
+    let events = |line: &str| {
+        let said =
+            said(&format!("lab ball\n{start}event message Ball\n  en: {line}\n"), "again", "do resume.n1");
+        said.split(". ").nth(1).unwrap().to_owned()
     };
-    let late = steps("after 1s");
-    assert_eq!(steps("after 1s and once note caught"), late);
-    assert!(steps("after 1s and then note caught at n1 and then note caught at n3") > late);
+    assert_eq!(events("{NODE} {NODE|throws|throw}"), "n1, n2 and n3 throw.");
+    assert_eq!(events("{NODE} throws to {TO}"), "n1 throws to n2.");
+}
+
+#[test]
+fn change_of_state_is_an_event() {
+    assert_eq!(
+        events("event becomes n3.caught >= 1 and was n3.has_ball = false\n  en: At {n3.caught}\n"),
+        "At 2."
+    );
+}
+
+#[test]
+fn violation_without_a_line_is_told_in_general_words() {
+    let script = "lab ball\nstart s1;without=deduplicate\n  until message Ball\n";
+    let general = said(script, "again", "do duplicate.n1-n2.1");
+    assert!(general.ends_with("This run has broken the guarantee “No throw is caught twice”."), "{general}");
+    let own = said(
+        &format!("{script}event breaks caught-once\n  en: Twice at {{NODE}}\n"),
+        "again",
+        "do duplicate.n1-n2.1",
+    );
+    assert!(own.ends_with("to n2. Twice at n2."), "{own}");
+}
+
+#[test]
+fn suggestion_is_never_the_button_just_pressed() {
+    let script = SCRIPT.replace("  try any.status = down as D\n    press Heal\n    en: Restart {D}\n", "");
+    assert!(said(&script, "again", "do crash.n1").ends_with("Crash a player."));
+    assert!(said(&script, "again", "press Crash the holder").ends_with("n2 is down."));
+}
+
+#[test]
+fn common_noun_gets_an_article() {
+    let said = said(&format!("{SCRIPT}nouns Ball, n1\n"), "again", "do crash.n1");
+    assert!(said.ends_with("The n1 is down. Restart the n1."), "{said}");
+}
+
+#[test]
+fn variant_takes_its_own_start_but_keeps_the_users_settings() {
+    let script =
+        "lab ball\nvariants once\n  start s2;players=4;hold_us=7000\nstart s1;players=5;hold_us=6000\n";
+    let spec = "ball:again;r1;s1;players=5;hold_us=9000".parse().unwrap();
+    let switched = Script::parse(script).unwrap().with_variant(&LAB, spec, "once");
+    assert_eq!(switched.to_string(), "ball:once;r1;s2;hold_us=9000;players=4");
 }
 
 #[test]
@@ -91,11 +151,13 @@ fn check_rejects_a_challenge_that_needs_no_move_or_is_missed() {
     };
     assert_eq!(problems("lab ball", "lab ball"), "there are 1 challenges instead of 3");
     for (from, to, expected) in [
-        ("solve do crash.n2", "solve until time >= 1s", "waiting has the same outcome"),
-        ("solve do restart.n2", "solve do crash.n3", "does not meet it"),
+        ("solve do crash.n3", "solve until time >= 1s", "waiting has the same outcome"),
+        ("solve do restart.n3", "solve do crash.n1", "does not meet it"),
         ("reach made restart and", "reach", "needs a “made”"),
-        ("variants once", "variants twice", "line 6: there is no variant “twice”"),
-        ("goes round", "goes round.", "line 2: remove the final punctuation"),
+        ("variants once", "variants twice", "line 10: there is no variant “twice”"),
+        ("goes round", "goes round.", "line 4: remove the final punctuation"),
+        ("lost Ball", "breaks gravity", "line 8: there is no such property"),
+        ("players=3", "players=3;@900000crash.n1", "requests are made by themselves"),
     ] {
         assert!(problems(from, to).contains(expected), "{to}: {}", problems(from, to));
     }
@@ -105,10 +167,14 @@ fn check_rejects_a_challenge_that_needs_no_move_or_is_missed() {
 fn errors_name_the_line() {
     for (from, to, line, part) in [
         ("lab ball\n", "", 1, "“lab” is missing"),
-        ("meanwhile", "meanwile", 9, "did you mean “meanwhile”?"),
-        ("and not once note", "and not note", 15, "once EVENT"),
-        ("was $MOVED", "was $OTHER", 4, "as OTHER"),
-        ("solve do restart.n2", "solve restart.n2", 26, "solve press LABEL"),
+        ("event lost", "evnt lost", 8, "did you mean “event”?"),
+        ("event lost", "event drops", 8, "event note NAME"),
+        ("lost Ball", "lost Ball and made drop", 8, "was | body.FIELD"),
+        ("situation idle", "situation", 11, "situation CONDITIONS"),
+        ("situation idle", "situation made crash", 11, "PREDICATE"),
+        ("and once note", "and note", 17, "once EVENT"),
+        ("was $MOVED", "was $OTHER", 6, "as OTHER"),
+        ("solve do restart.n3", "solve restart.n3", 26, "solve press LABEL"),
     ] {
         let error = Script::parse(&SCRIPT.replacen(from, to, 1)).expect_err(to);
         assert!(error.line == line && error.message(Lang::En).contains(part), "{to}: {error}");

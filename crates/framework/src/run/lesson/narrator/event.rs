@@ -1,0 +1,222 @@
+//! Finds the events that follow a move, merges equal ones, and chooses those that are told.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort_by_key;
+use faultscope_lab::i18n::{Lang, LocalizedString, format_list};
+use faultscope_sim::{Payload, SimState, Step, StepKind};
+
+use super::condition::{Context, EVENT_NODES, Line, Role, Trigger};
+use super::forecast::{Forecast, violation_step};
+use super::general;
+use super::script::Script;
+use crate::run::lesson::placeholders;
+use crate::run::session::{CursorPosition, Session};
+
+/// The maximum number of events that are told after a move.
+const MAX_EVENTS: usize = 3;
+/// The time within which equal events merge, in latencies. A later one is a repetition, and is not told.
+const MERGED_LATENCIES: u64 = 3;
+/// The maximum number of nodes that a merged event lists.
+const MAX_LISTED_NODES: usize = 8;
+/// The number of steps after a move at each of which `becomes` is tested. Later, only steps with a note or a reply are,
+/// because the test serialises states.
+const TESTED_STEPS: u64 = 400;
+
+/// The nodes of [`EVENT_NODES`] in one occurrence of an event.
+type Nodes = [Option<NodeId>; 3];
+
+/// Something that happened at one step, or equally at several that are close together.
+#[derive(Clone, Debug)]
+pub(super) struct Event {
+    /// The line of the script that tells it, or `None` for a violation that has none.
+    pub(super) line: Option<usize>,
+    /// The position after the first occurrence.
+    pub(super) position: CursorPosition,
+    is_violation: bool,
+    /// The clause, which still has the placeholders of [`EVENT_NODES`].
+    text: LocalizedString,
+    /// The step and the nodes of each occurrence.
+    occurrences: Vec<(u64, Nodes)>,
+}
+
+impl Event {
+    /// Returns the step of the first occurrence.
+    pub(super) const fn step(&self) -> u64 {
+        self.position.step
+    }
+
+    /// Returns the clause about the occurrences up to `step`.
+    pub(super) fn clause(&self, step: u64, lang: Lang) -> String {
+        placeholders::fill(self.text.get(lang), &|key| {
+            let nodes = self.nodes(role_of(key)?, step);
+            let list = || format_list(&Vec::from_iter(nodes.iter().map(|node| format!("{{{node}}}"))), lang);
+            Some(placeholders::plural_form(key, nodes.len() == 1).map_or_else(list, str::to_owned))
+        })
+    }
+
+    /// Returns the distinct nodes that have had the role with this index in [`EVENT_NODES`] by `step`.
+    fn nodes(&self, role: usize, step: u64) -> Vec<NodeId> {
+        let earlier = self.occurrences.iter().filter(|(at, _)| *at <= step);
+        let mut nodes: Vec<NodeId> = earlier.filter_map(|(_, nodes)| nodes[role]).collect();
+        sort_by_key(&mut nodes, |node| *node);
+        nodes.dedup();
+        nodes
+    }
+
+    /// Adds an occurrence, unless the sentence would then have two lists and so not say who did what.
+    fn merge(&mut self, step: u64, nodes: Nodes) {
+        self.occurrences.push((step, nodes));
+        let mut roles: Vec<usize> = placeholders::keys(self.text.get(Lang::En)).filter_map(role_of).collect();
+        roles.retain(|&role| self.nodes(role, step).len() > 1);
+        let has_two_lists = roles.windows(2).any(|pair| pair[0] != pair[1]);
+        if has_two_lists || roles.iter().any(|&role| self.nodes(role, step).len() > MAX_LISTED_NODES) {
+            self.occurrences.pop();
+        }
+    }
+}
+
+/// Returns the index in [`EVENT_NODES`] of the name in a placeholder.
+fn role_of(key: &str) -> Option<usize> {
+    EVENT_NODES.iter().position(|name| key.split('|').next() == Some(name))
+}
+
+/// Returns the events to tell, in order: the first one, and the most important others. Violations are the most important,
+/// and then the events whose lines come first. `present` is the user's session, whose cursor may be beyond the forecast.
+pub(super) fn choose(script: &Script, forecast: &Forecast<'_>, present: &Session) -> Vec<Event> {
+    let session = forecast.session();
+    let lines: Vec<&Line> = script.lines(Role::Event, session).collect();
+    let mut scanner = Scanner { session, lines: &lines, events: Vec::new() };
+    let start = forecast.before().world.steps();
+    let mut before = forecast.before().clone();
+    session.run().replay(start + 1, session.step(), |state, step| {
+        let is_notable =
+            step.number - start <= TESTED_STEPS || !step.notes.is_empty() || step.kind == StepKind::Reply;
+        scanner.observe([&before, state], step, is_notable);
+        before = state.clone();
+    });
+    let mut events = scanner.events;
+    let later = present.state().properties.iter().filter(|it| violation_step(it) > Some(session.step()));
+    let violations = forecast.violations().map(|it| (it, session)).chain(later.map(|it| (it, present)));
+    for (property, run) in violations {
+        let step = violation_step(property).unwrap_or_default();
+        let written = violation(run, &lines, property.id, step);
+        // One line of the lab's says more than a list of every guarantee that its cause breaks.
+        if written.is_some() || !events.iter().any(|event| event.is_violation) {
+            events.retain(|event| !event.is_violation || event.line.is_some());
+            events.push(written.unwrap_or_else(|| Event {
+                line: None,
+                position: run.position_after(step),
+                is_violation: true,
+                text: general::describe_violation(run, property),
+                occurrences: Vec::new(),
+            }));
+        }
+    }
+    let first = events.iter().enumerate().min_by_key(|(_, event)| event.step()).map(|(index, _)| index);
+    let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
+    sort_by_key(&mut ranked, |(index, event)| (Some(*index) != first, !event.is_violation, event.line));
+    ranked.truncate(MAX_EVENTS);
+    sort_by_key(&mut ranked, |(index, event)| (event.step(), *index));
+    ranked.into_iter().map(|(_, event)| event).collect()
+}
+
+/// Returns the event of the first line that is about the violation of `property` at `step`.
+fn violation(session: &Session, lines: &[&Line], property: &str, step: u64) -> Option<Event> {
+    let (before, mut found) = (session.run().state_after(step.saturating_sub(1)), None);
+    session.run().replay(step, step, |state, step| {
+        let is_about = |line: &&&Line| matches!(&line.trigger, Some(Trigger::Violates(id)) if id == property);
+        found = lines.iter().filter(is_about).find_map(|line| {
+            let nodes = [step.node, step.from, step.node];
+            let text = Context::of_event(session, [&before, state], nodes, step.body.clone()).apply(line)?;
+            Some(Event { is_violation: true, ..first_occurrence(line, text, step, nodes) })
+        });
+    });
+    found
+}
+
+fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Nodes) -> Event {
+    let position = CursorPosition { step: step.number, now_us: step.at_us };
+    Event {
+        line: Some(line.number),
+        position,
+        is_violation: false,
+        text,
+        occurrences: vec![(step.number, nodes)],
+    }
+}
+
+/// Collects the first event of each line.
+struct Scanner<'a> {
+    session: &'a Session,
+    lines: &'a [&'a Line],
+    events: Vec<Event>,
+}
+
+impl Scanner<'_> {
+    /// Offers each thing that a step does to the lines: its input, its change of state, its notes and its messages.
+    fn observe(&mut self, states: [&SimState; 2], step: &Step, tests_changes: bool) {
+        let is_named = |name: &str, actual: &str| name == "any" || name == actual;
+        let has_body = |name: &str| step.body.as_ref().is_some_and(|body| is_named(name, body.name()));
+        let nodes = [step.node, step.from, step.node];
+        self.offer(states, step, nodes, step.body.as_ref(), &|trigger| match trigger {
+            Trigger::Receives(name) => step.kind == StepKind::Deliver && has_body(name),
+            Trigger::Loses(name) => step.kind == StepKind::Lost && step.action.is_none() && has_body(name),
+            Trigger::Reply(name) => step.kind == StepKind::Reply && has_body(name),
+            Trigger::Timer(name) => step.timer.is_some_and(|timer| is_named(name, timer)),
+            _ => false,
+        });
+        for note in &step.notes {
+            let is_match =
+                |trigger: &Trigger| matches!(trigger, Trigger::Note(name) if is_named(name, note.name()));
+            self.offer(states, step, nodes, Some(note), &is_match);
+        }
+        for sent in &step.sent {
+            let is_match = |trigger: &Trigger| matches!(trigger, Trigger::Sends(name) if is_named(name, sent.body.name()));
+            self.offer(
+                states,
+                step,
+                [Some(sent.from), Some(sent.from), Some(sent.to)],
+                Some(&sent.body),
+                &is_match,
+            );
+        }
+        if tests_changes {
+            self.offer(states, step, nodes, step.body.as_ref(), &|trigger| {
+                matches!(trigger, Trigger::Becomes(_))
+            });
+        }
+    }
+
+    /// Records an occurrence for the first line that has a matching trigger and applies.
+    fn offer(
+        &mut self,
+        states: [&SimState; 2],
+        step: &Step,
+        nodes: Nodes,
+        body: Option<&Payload>,
+        is_match: &dyn Fn(&Trigger) -> bool,
+    ) {
+        let merged_us = MERGED_LATENCIES.saturating_mul(states[1].world.network().latency.range_us.end);
+        let told =
+            |events: &[Event], line: &Line| events.iter().position(|event| event.line == Some(line.number));
+        let mut lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
+        let is_over = |line: &&Line| {
+            told(&self.events, line)
+                .is_some_and(|index| step.at_us - self.events[index].position.now_us > merged_us)
+        };
+        // Routine traffic repeats the same events, whose conditions need not be tested again.
+        if lines.clone().all(is_over) {
+            return;
+        }
+        let applied = lines.find_map(|line| {
+            let text = Context::of_event(self.session, states, nodes, body.cloned()).apply(line)?;
+            Some((*line, text))
+        });
+        let Some((line, text)) = applied.filter(|(line, _)| !is_over(line)) else { return };
+        match told(&self.events, line) {
+            None => self.events.push(first_occurrence(line, text, step, nodes)),
+            Some(index) if self.events[index].text == text => self.events[index].merge(step.number, nodes),
+            Some(_) => {}
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! The sentences that suit any lab: what the user did, and what stands in for a line that the script lacks.
+
+use faultscope_lab::control::Control;
+use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_percent};
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit};
+use faultscope_lab::units::{format_duration, format_thousands};
+use faultscope_sim::{Action, Property, ScheduledAction};
+
+use super::forecast::Forecast;
+use super::script::Script;
+use crate::run::lesson::exercise::has_effect;
+use crate::run::move_log::{Move, MoveKind, VARIANT_KEY};
+use crate::run::session::{Session, join_moves};
+use crate::strings;
+
+/// The maximum number of actions that a sentence lists.
+const MAX_LISTED_ACTIONS: usize = 3;
+
+/// Returns whether a move is one of actions that have an effect, or a change of a setting.
+pub(super) fn has_changed_anything(forecast: &Forecast<'_>, made: &Move) -> bool {
+    let mut actions = made.actions().iter();
+    matches!(made.kind, MoveKind::Change(..))
+        || actions.any(|it| has_effect(&it.action, &forecast.before().world))
+}
+
+/// Returns a clause that says what the user did, such as "You crashed {n1}".
+pub(super) fn describe_move(script: &Script, forecast: &Forecast<'_>, made: &Move) -> LocalizedString {
+    let is_idle = !made.actions().is_empty() && !has_changed_anything(forecast, made);
+    LocalizedString::from_fn(&|lang| {
+        let action = describe_kind(script, forecast, &made.kind, lang);
+        if is_idle { fill!(strings::NARRATOR_NO_EFFECT, lang, action) } else { action }
+    })
+}
+
+/// Returns a clause that says what the author of a link did.
+pub(super) fn describe_linked_move(forecast: &Forecast<'_>, made: &Move) -> LocalizedString {
+    LocalizedString::from_fn(&|lang| match made.actions() {
+        actions if actions.len() > MAX_LISTED_ACTIONS => {
+            fill!(strings::NARRATOR_LINKED_OFTEN, lang, count = actions.len())
+        }
+        actions => fill!(strings::NARRATOR_LINKED, lang, moves = list_actions(forecast, actions, lang)),
+    })
+}
+
+fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang: Lang) -> String {
+    let has_command =
+        |actions: &[ScheduledAction]| actions.iter().any(|it| matches!(it.action, Action::Command { .. }));
+    match kind {
+        MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
+            strings::NARRATOR_HEALED.get(lang).to_owned()
+        }
+        // A button's label says more than the command that it sends.
+        MoveKind::Actions(actions, Some(label))
+            if actions.len() > MAX_LISTED_ACTIONS || has_command(actions) =>
+        {
+            fill!(strings::NARRATOR_PRESSED, lang, label = label.get(lang))
+        }
+        MoveKind::Actions(actions, _) if actions.len() > MAX_LISTED_ACTIONS => {
+            fill!(strings::NARRATOR_ACTED_OFTEN, lang, count = actions.len())
+        }
+        MoveKind::Actions(actions, _) => {
+            fill!(strings::NARRATOR_ACTED, lang, moves = list_actions(forecast, actions, lang))
+        }
+        MoveKind::Change(key, _) => match script.traffic(forecast.session()).filter(|it| it.key == *key) {
+            Some(traffic) if traffic.is_on => strings::NARRATOR_TRAFFIC_ON.get(lang).to_owned(),
+            Some(_) => strings::NARRATOR_TRAFFIC_OFF.get(lang).to_owned(),
+            None => describe_change(key, forecast.session(), lang),
+        },
+        MoveKind::Reschedule => strings::NARRATOR_RESCHEDULED.get(lang).to_owned(),
+        MoveKind::Undo(undone, Some(label)) if has_command(undone) => {
+            fill!(strings::NARRATOR_UNDID_PRESS, lang, label = label.get(lang))
+        }
+        MoveKind::Undo(undone, _) if (1..=MAX_LISTED_ACTIONS).contains(&undone.len()) => {
+            fill!(strings::NARRATOR_UNDID_ACTIONS, lang, moves = list_actions(forecast, undone, lang))
+        }
+        MoveKind::Undo(..) => strings::NARRATOR_UNDID.get(lang).to_owned(),
+    }
+}
+
+fn list_actions(forecast: &Forecast<'_>, actions: &[ScheduledAction], lang: Lang) -> String {
+    let (session, world) = (forecast.session(), &forecast.before().world);
+    let describe = |it: &ScheduledAction| session.describe_move_in(world, &it.action, lang);
+    join_moves(&Vec::from_iter(actions.iter().map(describe)), lang)
+}
+
+fn describe_change(key: &str, session: &Session, lang: Lang) -> String {
+    let Some(setting) = session.schema().iter().find(|setting| setting.key == key && key != VARIANT_KEY)
+    else {
+        return fill!(strings::NARRATOR_SWITCHED, lang, title = session.variant().info().title.get(lang));
+    };
+    let title = setting.title.get(lang);
+    match session.settings().get(key).and_then(|value| describe_value(setting, value, lang)) {
+        Some(value) => fill!(strings::NARRATOR_SET, lang, title, value),
+        None => fill!(strings::NARRATOR_CHANGED, lang, title),
+    }
+}
+
+/// Returns a setting's value in words, unless it is too long for a sentence.
+fn describe_value(setting: &Setting, value: SettingValue, lang: Lang) -> Option<String> {
+    Some(match (value, setting.kind, setting.unit) {
+        (SettingValue::Number(us), _, Unit::Micros) => format_duration(us),
+        (SettingValue::Number(ppm), _, Unit::Ppm) => format_percent(u32::try_from(ppm).ok()?),
+        (SettingValue::Number(number), _, Unit::Count) => format_thousands(number),
+        (SettingValue::Choice(index, _), SettingKind::Choice { options }, _) => {
+            format!("“{}”", options.get(index)?.1.get(lang))
+        }
+        _ => return None,
+    })
+}
+
+/// Returns the lab's summary as a clause.
+pub(super) fn describe_lab(session: &Session, lang: Lang) -> &'static str {
+    session.lab().description.get(lang).trim_end_matches(['.', '。'])
+}
+
+/// Returns a clause about a run of which the script has nothing to say.
+pub(super) fn describe_rest(session: &Session, lang: Lang) -> &'static str {
+    if session.world().is_quiescent() { strings::NARRATOR_QUIET } else { strings::NARRATOR_CARRIES_ON }
+        .get(lang)
+}
+
+/// Returns a clause that names a violated invariant.
+pub(super) fn describe_violation(session: &Session, property: &Property) -> LocalizedString {
+    LocalizedString::from_fn(&|lang| {
+        let what = session.lab().property(property.id).map_or(property.id, |it| it.title.get(lang));
+        fill!(strings::NARRATOR_VIOLATION, lang, what)
+    })
+}
+
+/// Returns a clause that says that a button cannot act.
+pub(super) fn describe_refusal(control: &Control, lang: Lang) -> String {
+    let template =
+        if control.is_heal() { strings::NARRATOR_NOTHING_TO_HEAL } else { strings::NARRATOR_UNAVAILABLE };
+    fill!(template, lang, label = control.label.get(lang))
+}
