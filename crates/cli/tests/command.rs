@@ -964,12 +964,13 @@ fn narrator_files_are_checked_and_their_sentences_printed() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs/raft/lessons/raft.narrator");
     let text = stdout_of(&["narrator", file, "--variant", "basic", "--moves", "press Crash the leader"]);
     assert!(text.contains("You crashed the leader") && text.contains("meets: replace-leader"), "{text}");
-    let output = invoke(&["narrator", &temp_file("empty.narrator", b"lab raft"), "--quiet"]);
+    let output =
+        invoke(&["narrator", &temp_file("empty.narrator", b"lab raft\nstart s1;commands=0"), "--quiet"]);
     assert_eq!(output.status.code(), Some(1));
     assert!(utf8(&output.stderr).contains("basic: there are 0 challenges instead of 3"));
     assert_rejected(
-        &["narrator", &temp_file("bad.narrator", b"lab raft\nwen made crash")],
-        &["line 2", "when"],
+        &["narrator", &temp_file("bad.narrator", b"lab raft\nmov made crash")],
+        &["line 2", "move"],
     );
 }
 

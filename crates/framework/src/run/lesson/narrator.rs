@@ -173,7 +173,7 @@ impl Story {
             judge(&forecast, &mut open);
         }
         let events = event::choose(script, &forecast, session);
-        let told_step = events.iter().map(Event::step).fold(forecast.move_step(), u64::max);
+        let told_step = events.iter().map(Event::last_step).fold(forecast.move_step(), u64::max);
         let acknowledgement = forecast.made().map(|made| match linked {
             Some(_) => (general::describe_linked_move(&forecast, made), None),
             None => acknowledge(script, &forecast, made),

@@ -45,6 +45,11 @@ impl Event {
         self.position.step
     }
 
+    /// Returns the step of the last occurrence, from which the clause is complete.
+    pub(super) fn last_step(&self) -> u64 {
+        self.occurrences.last().map_or_else(|| self.step(), |(step, _)| *step)
+    }
+
     /// Returns the clause about the occurrences up to `step`.
     pub(super) fn clause(&self, step: u64, lang: Lang) -> String {
         placeholders::fill(self.text.get(lang), &|key| {

@@ -4,7 +4,7 @@ use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_percent};
 use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit};
 use faultscope_lab::units::{format_duration, format_thousands};
-use faultscope_sim::{Action, Property, ScheduledAction};
+use faultscope_sim::{Action, Property, ScheduledAction, Status};
 
 use super::forecast::Forecast;
 use super::script::Script;
@@ -26,9 +26,18 @@ pub(super) fn has_changed_anything(forecast: &Forecast<'_>, made: &Move) -> bool
 /// Returns a clause that says what the user did, such as "You crashed {n1}".
 pub(super) fn describe_move(script: &Script, forecast: &Forecast<'_>, made: &Move) -> LocalizedString {
     let is_idle = !made.actions().is_empty() && !has_changed_anything(forecast, made);
+    let keeps_memory = |node| forecast.before().world.node(node).is_some_and(|it| it.status != Status::Down);
+    let wipes_live_node =
+        matches!(made.actions(), [ScheduledAction { action: Action::Wipe(node), .. }] if keeps_memory(*node));
     LocalizedString::from_fn(&|lang| {
         let action = describe_kind(script, forecast, &made.kind, lang);
-        if is_idle { fill!(strings::NARRATOR_NO_EFFECT, lang, action) } else { action }
+        if is_idle {
+            fill!(strings::NARRATOR_NO_EFFECT, lang, action)
+        } else if wipes_live_node {
+            fill!(strings::NARRATOR_MEMORY_SURVIVES, lang, action)
+        } else {
+            action
+        }
     })
 }
 

@@ -99,6 +99,13 @@ fn equal_events_merge_unless_that_needs_two_lists() {
 }
 
 #[test]
+fn wiping_a_disk_leaves_the_memory_of_a_live_node() {
+    let has_memory = |moves| said("lab ball\nstart s1\n", "again", moves).contains("its memory survives");
+    assert!(has_memory("do wipe.n1"));
+    assert!(!has_memory("do crash.n1; do wipe.n1"));
+}
+
+#[test]
 fn change_of_state_is_an_event() {
     assert_eq!(
         events("event becomes n3.caught >= 1 and was n3.has_ball = false\n  en: At {n3.caught}\n"),
