@@ -77,7 +77,7 @@ struct WriteHistory {
     writes: PersistentMap<(u8, Vec<u32>), Writes>,
     /// The latest start time of any completed write, by key.
     newest_us: VecMap<u8, u64>,
-    /// The value of `newest_us` when each pending read began, by operation.
+    /// The value of `newest_us` when each pending read began, by operation, if a write had completed.
     reads: VecMap<u64, u64>,
 }
 
@@ -105,7 +105,9 @@ fn reads_are_fresh(monitor: &mut WriteHistory, _: World<'_>, step: Step<'_>) -> 
         let key = command.key();
         match command {
             Command::Read { .. } => {
-                monitor.reads.insert(op, monitor.newest_us.get(&key).copied().unwrap_or(0));
+                if let Some(&newest_us) = monitor.newest_us.get(&key) {
+                    monitor.reads.insert(op, newest_us);
+                }
             }
             Command::Write { value, .. } => monitor.update(key, vec![value], |writes| writes.pending += 1),
             Command::Delete { .. } => monitor.update(key, Vec::new(), |writes| writes.pending += 1),
@@ -124,16 +126,15 @@ fn reads_are_fresh(monitor: &mut WriteHistory, _: World<'_>, step: Step<'_>) -> 
             *newest = begun_us.max(*newest);
             Observation::NotApplicable
         }
-        (Some((Reply::Value { key, records }, node)), Some(newest_us)) if newest_us > 0 => {
-            // The initial empty value counts as written at time 0.
-            let ended = |items: &[u32]| {
-                let known = monitor.writes.get(&(*key, items.to_vec()));
-                let known = known.map(|writes| if writes.pending > 0 { u64::MAX } else { writes.ended_us });
-                known.unwrap_or(if items.is_empty() { 0 } else { u64::MAX })
+        (Some((Reply::Value { key, records }, node)), Some(newest_us)) => {
+            // The initial empty value precedes every write, even one at time 0.
+            let is_overwritten = |items: &[u32]| match monitor.writes.get(&(*key, items.to_vec())) {
+                Some(writes) => writes.pending == 0 && writes.ended_us < newest_us,
+                None => items.is_empty(),
             };
             let is_stale = match &records[..] {
-                [] => ended(&[]) < newest_us,
-                siblings => siblings.iter().all(|record| ended(&record.items) < newest_us),
+                [] => is_overwritten(&[]),
+                siblings => siblings.iter().all(|record| is_overwritten(&record.items)),
             };
             let value = format_value(records);
             if is_stale {
