@@ -297,7 +297,17 @@ pub(super) fn focused_transaction(node: Node<'_>) -> Option<(TransactionId, Tran
             candidates.map(|(&id, txn)| (id, participant_status(id, txn, &entries))).collect()
         }
         Some(Commit::Client(_)) => Vec::new(),
-        None => entries.iter().map(|entry| (entry.transaction, status_on_disk(entry.kind))).collect(),
+        None => {
+            // A transaction's last record supersedes its others, but an acceptor's record does not undo an outcome.
+            let mut statuses = VecMap::new();
+            for entry in &entries {
+                let status = statuses.entry(entry.transaction).or_insert(TransactionStatus::Working);
+                if status.priority() > 0 {
+                    *status = status_on_disk(entry.kind);
+                }
+            }
+            statuses.into_iter().collect()
+        }
     };
     candidates.into_iter().max_by_key(|&(id, status)| (status.priority(), id.serial, id.client))
 }

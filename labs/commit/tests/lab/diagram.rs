@@ -6,6 +6,7 @@ use faultscope_conformance::testing::{
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::Lang;
 use faultscope_protocol::commit::{Commit, PARTICIPANT, ParticipantTransaction, Stable};
 use faultscope_scene::{Scene, Shape};
 use faultscope_sim::Status;
@@ -50,6 +51,21 @@ fn diagram_matches_the_banks_under_faults() {
         });
     }
     assert!(locked > 0 && blocked > 0, "{locked} locked, {blocked} blocked");
+}
+
+#[test]
+fn crashed_bank_has_the_status_of_its_last_record() {
+    for (crash_us, expected) in [(25_000, "prepared"), (200_000, "committed")] {
+        let spec = format!(
+            "commit:2pc;r1;s1;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
+             @1000do.c1.transfer.20.n2.n3;@{crash_us}crash.n2"
+        );
+        let session = session_at(&LAB, &spec, 400_000);
+        let world = session.world();
+        let appearance =
+            session.variant().appearance(world, world.node(NodeId::server(2)).unwrap(), Lang::En);
+        assert_eq!(appearance.role, expected, "{spec}");
+    }
 }
 
 #[test]
