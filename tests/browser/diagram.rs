@@ -150,9 +150,9 @@ fn menu_offers_a_timeout_and_unfolds_the_rest() {
         let mut page = open_play(view);
         let (_, at) = first_server(&mut page);
         page.click_at(at.0, at.1);
-        page.wait_for(&format!("{SHOWN_JS}.includes('Fire ') && !{SHOWN_JS}.includes('clock')"));
+        page.wait_for(&format!("{SHOWN_JS}.includes('Fire ') && !{SHOWN_JS}.includes('Clock')"));
         page.click(".more-actions summary");
-        page.wait_for(&format!("{SHOWN_JS}.includes('clock')"));
+        page.wait_for(&format!("{SHOWN_JS}.includes('Clock')"));
         page.finish();
     }
 }
