@@ -75,12 +75,13 @@ const TRAITS: VariantTraits = VariantTraits {
     monitors_requests: true,
 };
 
-/// Defines a challenge's variant. Its programs are `programs/ID.starter.js` and `programs/ID.solution.js`. On the
-/// web, its [`code`] is in `chunk`.
+/// Defines a challenge's variant. Its programs are `programs/ID.starter.js` and `programs/ID.solution.js`, which is
+/// followed by any `common` file. On the web, its [`code`] is in `chunk`.
 macro_rules! challenge {
     (
         $challenge:ident, $strings:ident, $id:literal, $statement:ident, $messages:literal,
         chunk: $chunk:ident,
+        $(common: $common:literal,)?
         claims: [$($claim:ident),*],
         commands: [$($command:ident),*],
         preset: $preset:expr $(,)?
@@ -92,7 +93,7 @@ macro_rules! challenge {
                 statement: strings::$statement,
                 messages: $messages,
                 starter: include_str!(concat!("programs/", $id, ".starter.js")),
-                solution: include_str!(concat!("programs/", $id, ".solution.js")),
+                solution: concat!(include_str!(concat!("programs/", $id, ".solution.js")) $(, include_str!($common))?),
                 has_binary: faultscope_sandbox::binary::is_loaded,
                 handler_call,
                 trace_failure: view::failure_tracer(Challenge::$challenge),
@@ -180,6 +181,7 @@ static VARIANTS: &[&dyn Variant] = &[
         KeyValue, LIN_KV, "lin-kv", TASK_LIN_KV,
         "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n… → error {code}",
         chunk: playground_lin_kv,
+        common: "programs/raft.common.js",
         claims: [LINEARIZABLE, PROGRESS, MAJORITY_SERVES, SAME_ENTRIES],
         commands: [WRITE, READ, CAS],
         preset: &[setting::CLIENTS.preset(3), setting::THINK_US.preset((40_000, 160_000))],
@@ -189,6 +191,7 @@ static VARIANTS: &[&dyn Variant] = &[
         "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n\
         leader → leader_ok {term, leader}\n… → error {code}",
         chunk: playground_raft,
+        common: "programs/raft.common.js",
         claims: [REPORTED, ELECTION_SAFETY, SAME_ENTRIES, IN_ORDER, LINEARIZABLE, PROGRESS, MAJORITY_SERVES],
         commands: [WRITE, READ, CAS, LEADER],
         // Solutions that were written for a network without latency may give up on a call after 50 ms.

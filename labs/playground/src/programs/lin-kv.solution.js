@@ -28,17 +28,13 @@ export function onMessage(node, msg) {
   else if (term < state.term) return;
   else if (type === 'request_vote') onRequestVote(node, msg);
   else if (type === 'vote') countVote(node, msg.src);
-  else if (type === 'append_result' && state.role === 'leader') onAppendResult(node, msg);
+  else if (type === 'append_result' && state.role === 'leader') onAppendResult(node, msg.src, msg.body.ok, msg.body.index);
 }
 
 export function onTimer(node, name) {
-  const { state } = node;
   if (name === 'heartbeat') return replicate(node);
-  Object.assign(state, { term: state.term + 1, votedFor: node.id, leader: null, votes: [] });
-  persist(node);
-  become(node, 'candidate');
-  const last = { lastIndex: state.log.length - 1, lastTerm: state.log.at(-1).term };
-  for (const peer of peers(node)) node.send(peer, { type: 'request_vote', term: state.term, ...last });
+  node.state.leader = null;
+  startElection(node, 'request_vote');
   countVote(node, node.id);
 }
 
@@ -55,13 +51,9 @@ function onRequest(node, request, mayForward) {
   }
 }
 
-function onRequestVote(node, { src, body }) {
-  const { state } = node;
-  const order = body.lastTerm - state.log.at(-1).term || body.lastIndex - (state.log.length - 1);
-  if (order < 0 || (state.votedFor ?? src) !== src) return;
-  state.votedFor = src;
-  persist(node);
-  node.send(src, { type: 'vote', term: state.term });
+function onRequestVote(node, msg) {
+  if (!grantVote(node, msg)) return;
+  node.send(msg.src, { type: 'vote', term: node.state.term });
   become(node, 'follower');
 }
 
@@ -70,11 +62,7 @@ function countVote(node, voter) {
   if (state.role !== 'candidate' || state.votes.includes(voter)) return;
   if (2 * state.votes.push(voter) <= node.nodeIds.length) return;
   state.leader = node.id;
-  for (const peer of peers(node)) {
-    state.nextIndex[peer] = state.log.length;
-    state.matchIndex[peer] = 0;
-  }
-  become(node, 'leader');
+  becomeLeader(node);
   // Entries of earlier terms commit only through one of this term (§5.4.2).
   append(node, { type: 'noop' });
 }
@@ -110,51 +98,21 @@ function onAppend(node, { src, body }) {
     log.splice(body.prevIndex + 1 + firstNew, log.length, ...body.entries.slice(firstNew));
     persist(node);
   }
-  const lastIndex = body.prevIndex + body.entries.length;
-  commit(node, Math.min(body.commitIndex, lastIndex));
-  respond(true, lastIndex);
-}
-
-function onAppendResult(node, { src, body }) {
-  const { nextIndex, matchIndex } = node.state;
-  if (body.ok) matchIndex[src] = Math.max(matchIndex[src], body.index);
-  nextIndex[src] = Math.max(matchIndex[src], body.index) + 1;
-  advanceCommitIndex(node);
-}
-
-function advanceCommitIndex(node) {
-  const { log, term, matchIndex } = node.state;
-  const indices = [log.length - 1, ...Object.values(matchIndex)].sort((a, b) => b - a);
-  const index = indices[Math.floor(indices.length / 2)];
-  if (log[index].term === term) commit(node, index);
+  const index = body.prevIndex + body.entries.length;
+  commit(node, Math.min(body.commitIndex, index));
+  respond(true, index);
 }
 
 function commit(node, index) {
   const { state } = node;
   while (state.commitIndex < index) {
-    const result = apply(state.data, state.log[++state.commitIndex]);
-    node.applied(state.commitIndex, state.log[state.commitIndex]);
+    const entry = state.log[++state.commitIndex];
+    const result = entry.type === 'noop' ? null : apply(state.data, entry);
+    node.applied(state.commitIndex, entry);
     const request = state.waiting[state.commitIndex];
     if (request) node.reply(request, result);
     delete state.waiting[state.commitIndex];
   }
-}
-
-function apply(data, { type, key, value, from, to }) {
-  if (type === 'noop') return null;
-  if (type !== 'write' && !(key in data)) return { type: 'error', code: 20 };
-  if (type === 'read') return { type: 'read_ok', value: data[key] };
-  if (type === 'cas' && data[key] !== from) return { type: 'error', code: 22 };
-  data[key] = type === 'cas' ? to : value;
-  return { type: `${type}_ok` };
-}
-
-function become(node, role) {
-  node.state.role = role;
-  node.show({ label: role, color: { leader: 'green', candidate: 'orange' }[role] });
-  if (role === 'leader') return node.clearTimer('election');
-  node.clearTimer('heartbeat');
-  node.setTimer('election', 400 + 400 * node.random());
 }
 
 // Later messages are not sent until this write is durable.
@@ -163,6 +121,15 @@ function persist(node) {
   node.persist({ term, votedFor, log });
 }
 
-function peers(node) {
-  return node.nodeIds.filter((id) => id !== node.id);
+function report(node) {
+  const { role } = node.state;
+  node.show({ label: role, color: { leader: 'green', candidate: 'orange' }[role] });
+}
+
+function entryAt({ log }, index) {
+  return log[index];
+}
+
+function lastIndex({ log }) {
+  return log.length - 1;
 }

@@ -31,17 +31,12 @@ export function onMessage(node, msg) {
   else if (type === 'InstallSnapshot') reply(onInstallSnapshot(node, msg.body));
   else if (term < state.term) return;
   else if (type === 'RequestVoteReply') countVote(node, msg.src, msg.body.voteGranted);
-  else if (state.role === 'leader') onAppendResult(node, msg);
+  else if (state.role === 'leader') onAppendResult(node, msg.src, msg.body.success, msg.body.index);
 }
 
 export function onTimer(node, name) {
-  const { state } = node;
   if (name === 'heartbeat') return replicate(node);
-  Object.assign(state, { term: state.term + 1, votedFor: node.id, votes: [] });
-  persist(node);
-  become(node, 'candidate');
-  const last = { lastIndex: lastIndex(state), lastTerm: state.log.at(-1).term };
-  for (const peer of peers(node)) node.send(peer, { type: 'RequestVote', term: state.term, ...last });
+  startElection(node, 'RequestVote');
   countVote(node, node.id, true);
 }
 
@@ -57,12 +52,8 @@ function onRequest(node, request) {
   advanceCommitIndex(node);
 }
 
-function onRequestVote(node, { src, body }) {
-  const { state } = node;
-  const order = body.lastTerm - state.log.at(-1).term || body.lastIndex - lastIndex(state);
-  if (body.term < state.term || order < 0 || (state.votedFor ?? src) !== src) return false;
-  state.votedFor = src;
-  persist(node);
+function onRequestVote(node, msg) {
+  if (msg.body.term < node.state.term || !grantVote(node, msg)) return false;
   become(node, 'follower');
   return true;
 }
@@ -71,11 +62,7 @@ function countVote(node, voter, isGranted) {
   const { state } = node;
   if (!isGranted || state.role !== 'candidate' || state.votes.includes(voter)) return;
   if (2 * state.votes.push(voter) <= node.nodeIds.length) return report(node);
-  for (const peer of peers(node)) {
-    state.nextIndex[peer] = lastIndex(state) + 1;
-    state.matchIndex[peer] = 0;
-  }
-  become(node, 'leader');
+  becomeLeader(node);
   replicate(node);
 }
 
@@ -120,21 +107,6 @@ function onInstallSnapshot(node, { term, lastTerm, snapshot }) {
   return { success: true, index: snapshot.index };
 }
 
-function onAppendResult(node, { src, body }) {
-  const { nextIndex, matchIndex } = node.state;
-  if (body.success) matchIndex[src] = Math.max(matchIndex[src], body.index);
-  nextIndex[src] = Math.max(matchIndex[src], body.index) + 1;
-  advanceCommitIndex(node);
-}
-
-function advanceCommitIndex(node) {
-  const { state } = node;
-  const indices = [lastIndex(state), ...Object.values(state.matchIndex)].sort((a, b) => b - a);
-  const index = indices[Math.floor(indices.length / 2)];
-  // Entries of earlier terms commit only through one of this term (§5.4.2).
-  if (entryAt(state, index)?.term === state.term) commit(node, index);
-}
-
 function commit(node, index) {
   const { state } = node;
   while (state.commitIndex < index) {
@@ -148,14 +120,6 @@ function commit(node, index) {
       compact(node, { index: state.commitIndex, data: { ...state.data } }, entry.term);
     }
   }
-}
-
-function apply(data, { type, key, value, from, to }) {
-  if (type !== 'write' && !(key in data)) return { type: 'error', code: 20 };
-  if (type === 'read') return { type: 'read_ok', value: data[key] };
-  if (type === 'cas' && data[key] !== from) return { type: 'error', code: 22 };
-  data[key] = type === 'cas' ? to : value;
-  return { type: `${type}_ok` };
 }
 
 // The diagram shows the text before " #", and a failure's report all of it.
@@ -178,14 +142,6 @@ function restore(node) {
   if (index > 0) node.restored(index);
 }
 
-function become(node, role) {
-  node.state.role = role;
-  report(node);
-  if (role === 'leader') return node.clearTimer('election');
-  node.clearTimer('heartbeat');
-  node.setTimer('election', 400 + 400 * node.random());
-}
-
 function report(node) {
   const { term, role, votes } = node.state;
   node.report({ term, role, votes });
@@ -203,8 +159,4 @@ function entryAt({ log, snapshot }, index) {
 
 function lastIndex({ log, snapshot }) {
   return snapshot.index + log.length - 1;
-}
-
-function peers(node) {
-  return node.nodeIds.filter((id) => id !== node.id);
 }

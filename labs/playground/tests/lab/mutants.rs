@@ -260,7 +260,7 @@ const MUTATIONS: &[(&str, &str, &str)] = &[
         "if (firstNew >= 0) {",
         "log.length = body.prevIndex + 1; log.push(...body.entries); if (firstNew >= 0) {",
     ),
-    ("lin-kv", "Math.min(body.commitIndex, lastIndex)", "Math.min(body.commitIndex, log.length - 1)"),
+    ("lin-kv", "Math.min(body.commitIndex, index)", "Math.min(body.commitIndex, log.length - 1)"),
     ("lin-kv", "Math.floor(indices.length / 2)", "0"),
     ("lin-kv", "leader: null, waiting: {} }", "leader: null }"),
 ];
