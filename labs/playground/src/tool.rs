@@ -7,6 +7,7 @@ use std::io::Write;
 use faultscope_lab::cli_tool::{Host, Tool, ToolArguments};
 use faultscope_lab::prelude::*;
 
+use super::protocol::ENTRY_TERM_WORDS;
 use super::strings;
 
 pub(super) const TOOL: Tool = Tool::new::<Arguments>("build-raft", strings::BUILDS_RAFT);
@@ -34,7 +35,10 @@ pub fn source() -> String {
     let entry = |(path, text): (&str, &str)| {
         format!("\tadapter[{path:?}] = `{}`\n", text.replace('`', "` + \"`\" + `"))
     };
-    format!("{}\nfunc init() {{\n{}}}\n", include_str!("adapter/build.go"), ADAPTER.map(entry).concat())
+    let words = ENTRY_TERM_WORDS.map(|word| format!("{word:?}")).join(", ");
+    let words = format!("package server\n\nfunc init() {{ entryTermWords = []string{{{words}}} }}\n");
+    let entries = ADAPTER.map(entry).concat() + &entry(("server/words.go", &words));
+    format!("{}\nfunc init() {{\n{entries}}}\n", include_str!("adapter/build.go"))
 }
 
 #[derive(clap::Args)]

@@ -26,6 +26,9 @@ use self::kafka::{Offsets, Records};
 use self::server::Server;
 use self::service::Service;
 use self::transactions::{Accesses, Plan};
+
+/// The words in the name of a Raft message's field that holds the term of an entry, rather than of the sender.
+pub(super) const ENTRY_TERM_WORDS: [&str; 5] = ["last", "prev", "log", "conflict", "xterm"];
 /// The longest message type that is used as a name, in bytes.
 const MAX_NAME_LEN: usize = 32;
 /// The number of distinct names per process. They are never freed.

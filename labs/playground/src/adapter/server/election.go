@@ -104,11 +104,13 @@ func termAndFlag(pointer interface{}) (term int, flag bool) {
 	return term, flag
 }
 
-// namesSendersTerm returns whether a field is named like its sender's term, and not like that of an entry. The diagram
-// colours messages by the same rule (view/raft/messages.rs), because it also draws those of programs without this adapter.
+// The words in the names of fields that hold an entry's term. The builder adds a file that sets them to those of the diagram.
+var entryTermWords []string
+
+// namesSendersTerm returns whether a field is named like its sender's term, and not like that of an entry.
 func namesSendersTerm(name string) bool {
 	name = strings.ToLower(name)
-	for _, word := range []string{"last", "prev", "log", "conflict", "xterm"} {
+	for _, word := range entryTermWords {
 		if strings.Contains(name, word) {
 			return false
 		}

@@ -5,7 +5,7 @@ use faultscope_lab::prelude::*;
 use faultscope_lab_shared::raft_diagram::strings::VOTE_REFUSED;
 use faultscope_sandbox::Role;
 
-use crate::protocol::{Message, abbreviate};
+use crate::protocol::{ENTRY_TERM_WORDS, Message, abbreviate};
 use crate::view::reports::status_of;
 use crate::{World, strings};
 
@@ -63,12 +63,9 @@ pub(in crate::view) fn message_style(
 }
 
 /// Returns whether a field is named like its sender's term, and not like that of an entry.
-///
-/// The adapter's `election.go` has the same rule, because it runs inside the user's program.
 fn names_senders_term(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
-    name.contains("term")
-        && !["last", "prev", "log", "conflict", "xterm"].iter().any(|word| name.contains(word))
+    name.contains("term") && !ENTRY_TERM_WORDS.iter().any(|word| name.contains(word))
 }
 
 /// Returns a request as its entry is labelled, or the value in a reply.
