@@ -73,9 +73,7 @@ pub fn disabling_a_rule_never_panics(lab: &'static Lab) {
             for seed in seeds.by_ref().take(by_tier(1, 10)) {
                 let mut trial = trial(lab, variant, seed, UNTIL_US);
                 trial.settings.set(DISABLED_RULES_KEY, setting.parse(rule).expect("the rule should parse"));
-                let premature =
-                    timers::LAB_IDS.contains(&lab.id).then(|| timers::with_premature_timers(&trial));
-                for trial in [trial].into_iter().chain(premature) {
+                for trial in [timers::with_premature_timers(&trial), trial] {
                     let result = catch_unwind(AssertUnwindSafe(|| trial.evaluate()));
                     assert!(result.is_ok(), "{} panics", trial.spec());
                 }

@@ -8,21 +8,6 @@ use faultscope_sim::{ActionTime, Run, ScheduledAction};
 
 use crate::prelude::*;
 
-/// The labs that are tested. Fault models do not say whether timers may fire early, and leases, for one, are unsafe
-/// if they do. The protocol crate also fires timers early, with more seeds and with oracles in place of the monitors.
-pub(super) const LAB_IDS: &[&str] = &[
-    "balance",
-    "detector",
-    "failover",
-    "mapreduce",
-    "paxos",
-    "queue",
-    "quorum",
-    "recovery",
-    "replication",
-    "saga",
-];
-
 /// The configurations that are tested besides each correct variant's defaults.
 const OTHER_SPECS: &[&str] = &[
     "balance:round-robin;r1;s1;balancers=2",
@@ -52,15 +37,6 @@ const OTHER_SPECS: &[&str] = &[
 /// satisfy. Passive checks send requests to a dead server again after each ejection, even if no timer fires early.
 const EXEMPTION: (&str, &str) = ("balance:round-robin;r1;s1;checks=passive;", "dead-left-out");
 
-/// The properties that assume that no timer fires early, by the prefix of the run spec. Their monitors cannot count an early
-/// timer as a fault, because the state-space search fires timers by the same action.
-const TIMED_PROPERTIES: [(&str, &str); 2] = [
-    // Assumes that timeouts are longer than a healthy server takes to respond.
-    ("balance:", "healthy-answers"),
-    // Assumes that a lease lasts until it is renewed.
-    ("balance:registry;", "up-stays-up"),
-];
-
 const FIRING_INTERVAL_US: u64 = 11_000;
 
 /// The number of each node's armed timers that are fired in turn.
@@ -87,22 +63,21 @@ pub(super) fn with_premature_timers(trial: &Trial) -> Trial {
     Trial { faults: FaultPlan::Scheduled(actions), ..trial.clone() }
 }
 
-/// Invariants hold throughout, and liveness properties once the faults and the premature timers have ended.
+/// Invariants hold throughout, and liveness properties once the faults and the premature timers have ended. The
+/// exceptions are those for which the variant reports an early timer as a broken assumption.
 pub fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
-    if !LAB_IDS.contains(&lab.id) {
-        return;
-    }
     let correct = variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct);
     let defaults = correct.map(|variant| format!("{};r1;s1", qualified_name(lab, variant)));
     let others = OTHER_SPECS.iter().filter(|text| text.split(':').next() == Some(lab.id));
+    let mut failures = BTreeMap::new();
     for text in defaults.chain(others.map(|text| (*text).to_owned())) {
         let spec: RunSpec = text.parse().expect("the run spec should parse");
         let session = Session::at_start(lab, &spec).unwrap_or_else(|error| panic!("{text}: {error:?}"));
         let exempt = text.starts_with(EXEMPTION.0).then_some(EXEMPTION.1);
         let violated = assumptions::violations(&session, 0);
         assert!(exempt.is_none_or(|id| assumptions::is_excused(&violated, id)), "{text} names no assumption");
-        let is_timed =
-            |id| TIMED_PROPERTIES.iter().any(|&(prefix, timed)| text.starts_with(prefix) && timed == id);
+        let timed = session.variant().timed_properties(session.settings());
+        let is_timed = |id| timed.iter().any(|timed| timed.as_str() == id);
         for seed in 0..by_tier(8, 40) {
             let mixed = Trial {
                 settings: session.settings().clone(),
@@ -113,14 +88,17 @@ pub fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
             let premature = Trial { until_us: UNTIL_US, ..with_premature_timers(&Trial { faults, ..mixed }) };
             let result = premature.evaluate();
             assert!(!result.hit_step_limit && fires_a_timer(&premature), "{}", result.run);
-            let mut required = result
+            let required = result
                 .properties
                 .iter()
                 .filter(|outcome| Some(outcome.id) != exempt && !is_timed(outcome.id));
-            let failure = required.find(|outcome| outcome.is_violated() || outcome.verdict.is_undecided());
-            assert_eq!(failure, None, "{}", result.run);
+            for outcome in required.filter(|outcome| outcome.is_violated() || outcome.verdict.is_undecided())
+            {
+                failures.entry(format!("{} in {text}", outcome.id)).or_insert_with(|| result.run.to_string());
+            }
         }
     }
+    assert!(failures.is_empty(), "{failures:#?}");
 }
 
 /// Returns whether an action fires a timer. One that finds no armed timer does nothing.

@@ -642,6 +642,9 @@ pub trait Variant: Sync {
     /// See [`LabAssumptions::command_constraints`].
     fn command_constraints(&self) -> &'static [CommandConstraint];
 
+    /// See [`LabAssumptions::timed_properties`].
+    fn timed_properties(&self, settings: &Settings) -> &'static [PropertyId];
+
     /// See [`LabAssumptions::witnessed_assumption`].
     fn witnessed_assumption(&self, id: &str) -> Option<LocalizedText>;
 

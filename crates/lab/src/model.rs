@@ -3,7 +3,9 @@
 use std::pin::Pin;
 
 use faultscope_core::Protocol;
-use faultscope_sim::{FaultKind, InterchangeableNodes, Property, TypedFactory, TypedNode, TypedWorld};
+use faultscope_sim::{
+    FaultKind, InterchangeableNodes, Property, PropertyId, TypedFactory, TypedNode, TypedWorld,
+};
 
 use crate::coding_task::CodingTask;
 use crate::i18n::LocalizedText;
@@ -142,6 +144,13 @@ pub trait LabAssumptions: LabModel {
 
     /// Returns the constraints that correct variants assume of the commands.
     fn command_constraints(&self) -> &'static [CommandConstraint] {
+        &[]
+    }
+
+    /// Returns the properties for which correct variants assume that no timer fires before it is due, such as those
+    /// that rely on a lease.
+    fn timed_properties(&self, settings: &Settings) -> &'static [PropertyId] {
+        let _ = settings;
         &[]
     }
 

@@ -1,8 +1,8 @@
 //! Adapts a lab's typed traits to the type-erased [`Variant`].
 
 use faultscope_sim::{
-    FaultKind, InFlight, InFlightMessage, InterchangeableNodes, Node, Payload, Property, Recorder, SimState,
-    TypedRecorder, World,
+    FaultKind, InFlight, InFlightMessage, InterchangeableNodes, Node, Payload, Property, PropertyId,
+    Recorder, SimState, TypedRecorder, World,
 };
 use serde_json::{Map, Value};
 
@@ -78,6 +78,14 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         match self.info.correctness {
             Correctness::Correct => self.model.command_constraints(),
             Correctness::Naive { .. } => &[],
+        }
+    }
+
+    fn timed_properties(&self, settings: &Settings) -> &'static [PropertyId] {
+        if self.info.correctness == Correctness::Correct {
+            self.model.timed_properties(settings)
+        } else {
+            &[]
         }
     }
 

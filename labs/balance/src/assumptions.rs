@@ -147,6 +147,14 @@ impl LabAssumptions for BalanceModel {
         COMMAND_CONSTRAINTS
     }
 
+    /// A timeout that is cut short fails a healthy server's request, and a lease that is cut short removes the server.
+    fn timed_properties(&self, settings: &Settings) -> &'static [PropertyId] {
+        match settings.read(setting::CHECKS) {
+            HealthChecking::Registry => AVAILABILITY,
+            _ => &[property::HEALTHY_ANSWERS],
+        }
+    }
+
     /// Returns the lab's own faults: a server that hangs or fails, and the highest request rate within the
     /// assumptions.
     fn lab_faults(&self, node: Node<'_>, settings: &Settings) -> Vec<LabFault> {

@@ -39,6 +39,11 @@ const ENOUGH_GENERALS: SettingConstraint = SettingConstraint {
 };
 
 impl LabAssumptions for GeneralsModel {
+    /// A round that is cut short takes a loyal general's message for a missing one.
+    fn timed_properties(&self, _: &Settings) -> &'static [PropertyId] {
+        CLAIMS
+    }
+
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
         if correctness == Correctness::Correct && !self.is_signed {
             &[LONG_ROUNDS, ENOUGH_ROUNDS, ENOUGH_GENERALS]

@@ -122,6 +122,15 @@ const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
 ];
 
 impl LabAssumptions for ElectionModel {
+    /// The bully algorithm takes every timeout as proof of a crash.
+    fn timed_properties(&self, _: &Settings) -> &'static [PropertyId] {
+        if self.algorithm == Algorithm::Bully {
+            &[property::ONE_LEADER_AN_EPOCH, property::SAME_LEADER]
+        } else {
+            &[]
+        }
+    }
+
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let params = self.params(settings);
         let service = &params.service;

@@ -46,6 +46,11 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
 ];
 
 impl LabAssumptions for IncidentModel {
+    /// A customer whose timeout is cut short sees a failure, however healthy the shop is.
+    fn timed_properties(&self, _: &Settings) -> &'static [PropertyId] {
+        &[property::MASKED]
+    }
+
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         properties::settle_us(settings)
     }

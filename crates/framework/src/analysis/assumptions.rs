@@ -27,6 +27,8 @@ pub enum AssumptionViolation {
     /// The commands violate the constraint described by this text. The string is the first offending command, with
     /// its arguments. The list holds the settings responsible, if any. The properties are those that it excuses.
     Command(LocalizedText, String, Vec<String>, &'static [PropertyId]),
+    /// An action fired a timer before it was due. The properties are those that it excuses.
+    EarlyTimer(&'static [PropertyId]),
     /// The rule with this id is disabled.
     DisabledRule(&'static str),
     /// A fault occurred that is outside the variant's fault model.
@@ -50,7 +52,7 @@ impl AssumptionViolation {
     /// rules and fault model.
     pub fn excuses(&self, id: &str) -> bool {
         match self {
-            Self::Setting(.., excused) | Self::Command(.., excused) => {
+            Self::Setting(.., excused) | Self::Command(.., excused) | Self::EarlyTimer(excused) => {
                 excused.iter().any(|property| property.as_str() == id)
             }
             Self::Witnessed(_) => false,
@@ -77,6 +79,7 @@ impl AssumptionViolation {
                 settings,
             ),
             Self::Witnessed(text) => fill([strings::ASSUMPTION_FAULTS; 2], text, "", &[]),
+            Self::EarlyTimer(_) => strings::ASSUMPTION_EARLY_TIMER.get(lang).to_owned(),
             Self::DisabledRule(rule) => fill!(strings::ASSUMPTION_RULE_DISABLED, lang, rule),
             Self::Fault(kind) => fault_kind_label(kind).get(lang).to_owned(),
             Self::TooManyDown { down, max, recovery_us } => {
@@ -120,6 +123,10 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
                 constraint.needed_for,
             ));
         }
+    }
+    let timed = variant.timed_properties(session.settings());
+    if !timed.is_empty() && applied().any(|action| matches!(action, Action::Fire { .. })) {
+        all.push(AssumptionViolation::EarlyTimer(timed));
     }
     // A node that is not expected to fail keeps its data in memory.
     if applied().any(|action| matches!(action, Action::Crash { node, .. } if !config.may_fail(*node))) {
