@@ -80,7 +80,7 @@ fn check_interaction(lab: &'static Lab, session: &Session, interaction: &Interac
                 .map(|opened| assert!(opened.settings().get(key).is_some()))
         }
         Interaction::Variant(id) => open_link(lab, &format!("{}:{id}", session.lab().id)).map(drop),
-        Interaction::Select(_) => Ok(()),
+        Interaction::Select(_) | Interaction::Refuse(_) => Ok(()),
     };
     result.unwrap_or_else(|error| panic!("{}: {interaction:?}: {error}", session.spec()));
 }
@@ -92,7 +92,14 @@ pub fn hotspots_are_in_view_and_apply(lab: &'static Lab) {
         session.advance(1_000_000, 1_000);
         for (width, height) in [(870.0, 570.0), (390.0, 480.0)] {
             let (class, now_us) = (ScreenClass::from_size(width, height), session.now_us());
-            let options = RenderOptions { width, height, class, now_us, ..RenderOptions::default() };
+            let options = RenderOptions {
+                width,
+                height,
+                class,
+                now_us,
+                accepts_gestures: true,
+                ..RenderOptions::default()
+            };
             let found = check_hotspots(lab, &session, &options);
             // Drop targets exist only during a drag, and a selection may outlive what it refers to.
             let dragged = found.into_iter().find_map(|placed| placed.hotspot.drag_selection);

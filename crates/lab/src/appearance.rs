@@ -199,6 +199,15 @@ pub struct RenderOptions {
     pub selection: Vec<u32>,
     /// The centre of the hotspot under the pointer, in CSS pixels.
     pub hovered: Option<Point>,
+    /// The position of the pointer while it is on a hotspot or drags something, in CSS pixels.
+    pub pointer: Option<Point>,
+    /// The node that is being dragged.
+    pub dragged: Option<NodeId>,
+    /// Whether the user plays freely, so that the view offers its gestures.
+    pub accepts_gestures: bool,
+    /// Whether the frame is for the text view, so that it includes what the view
+    /// [describes](crate::diagram::Diagram::describe).
+    pub is_text_view: bool,
     /// The verbs that the open exercise has a budget for, such as `crash`. `None` outside an exercise.
     pub exercise_verbs: Option<Vec<String>>,
     /// Nodes whose labels are hidden because they would reveal the answer.

@@ -166,6 +166,8 @@ pub struct Diagram<'a> {
     pub hotspots: Vec<PlacedHotspot>,
     /// Whether tapping a message holds or releases it.
     pub holds_messages_on_tap: bool,
+    /// Whether a partition that the user did not draw is an outline, because a line would seem to divide the data.
+    pub encloses_partitions: bool,
     /// The senders and receivers of requests that get no response.
     pub unanswered: Vec<(NodeId, NodeId)>,
     /// The areas covered by text and chips, which labels and messages avoid, with the node that owns each.
@@ -191,6 +193,7 @@ impl<'a> Diagram<'a> {
             message_paths: Vec::new(),
             hotspots: Vec::new(),
             holds_messages_on_tap: false,
+            encloses_partitions: false,
             unanswered: Vec::new(),
             occupied: Vec::new(),
             panels: Vec::new(),
@@ -319,6 +322,14 @@ impl<'a> Diagram<'a> {
     pub fn is_uncovered(&self, rect: Rect) -> bool {
         self.scene.viewport().inset(1.0, 1.0).contains_rect(rect)
             && !self.occupied.iter().any(|(other, _)| other.intersects(rect))
+    }
+
+    /// Adds to the text view a fact that is drawn without words, such as by a colour or a position. It follows the texts that
+    /// `owner` has so far, and is concealed with the current part. `text` is called only for the text view.
+    pub fn describe(&mut self, owner: impl Into<Option<NodeId>>, text: impl FnOnce() -> String) {
+        if self.options.is_text_view {
+            self.widgets(owner).pen().text(Point::default(), text(), font::BODY, Style::default());
+        }
     }
 
     /// Returns the widgets for the data of `owner`, or for shared data if it is `None`. Clicking a node's data

@@ -6,9 +6,12 @@
 //! Hotspots are hit-tested before nodes and messages. Their effects are ordinary actions or settings, so they go into
 //! the link. Only the selection within a picture, such as two events or a tab, stays in the controller. A drag sets
 //! that selection, and the view answers by declaring the drop targets.
+//!
+//! A *gesture* is a hotspot on something that is not drawn as a control, such as a timer or a key. It exists only where the
+//! user plays freely. A node's hotspots also lead its menu.
 
 use faultscope_core::NodeId;
-use faultscope_scene::Rect;
+use faultscope_scene::{Point, Rect};
 use faultscope_sim::Action;
 
 /// The effect of a [`Hotspot`], or of one option of a switch.
@@ -24,6 +27,8 @@ pub enum Interaction {
     Variant(&'static str),
     /// Replaces [`Diagram::selection`](crate::diagram::Diagram::selection). The run does not change.
     Select(Vec<u32>),
+    /// Changes nothing, and shows this localised sentence, which says why the move is impossible.
+    Refuse(String),
 }
 
 impl Interaction {
@@ -69,10 +74,53 @@ impl Hotspot {
 /// A hotspot in a rendered frame. Later ones lie above earlier ones.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlacedHotspot {
-    /// The area that responds, in the scene's pixels.
+    /// The bounds of the area that responds, in the scene's pixels.
     pub bounds: Rect,
+    /// How the user reaches it.
+    pub kind: HotspotKind,
     /// The node to which the hotspot belongs, if any.
     pub owner: Option<NodeId>,
     /// The label and the effect.
     pub hotspot: Hotspot,
+}
+
+/// How the user reaches a hotspot.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum HotspotKind {
+    /// A rectangle that is drawn as a control.
+    Control,
+    /// A rectangle over part of the picture. Its label is shown while it is hovered.
+    Gesture,
+    /// A gesture on a circular band. Holds its inner radius as a fraction of the outer. Nodes and messages lie above it.
+    Band(f64),
+    /// The release of the node that is being dragged.
+    Drop,
+    /// An entry of its owner's menu, without a place in the picture.
+    MenuItem,
+}
+
+impl PlacedHotspot {
+    /// Returns a point that responds: the centre or, for a band, the middle of its left side.
+    pub fn target(&self) -> Point {
+        self.bounds.at(if let HotspotKind::Band(inner) = self.kind { (1.0 - inner) / 4.0 } else { 0.5 }, 0.5)
+    }
+
+    /// Returns the distance from `at` to the hotspot, in pixels, or `None` if that is outside it even when it is enlarged to
+    /// be `min_size_px` across.
+    pub fn reach(&self, at: Point, min_size_px: f64) -> Option<f64> {
+        let Rect { width, height, .. } = self.bounds;
+        let offset = at - self.bounds.center();
+        let beyond = |distance: f64, size: f64| {
+            (distance.abs() <= size.max(min_size_px) / 2.0).then_some((distance.abs() - size / 2.0).max(0.0))
+        };
+        match self.kind {
+            HotspotKind::Control | HotspotKind::Gesture => {
+                Some(Point::new(beyond(offset.x, width)?, beyond(offset.y, height)?).length())
+            }
+            HotspotKind::Band(inner) => {
+                beyond(offset.length() - width * (1.0 + inner) / 4.0, width * (1.0 - inner) / 2.0)
+            }
+            HotspotKind::Drop | HotspotKind::MenuItem => None,
+        }
+    }
 }

@@ -51,7 +51,7 @@ pub use identity::{Identity, MarkRole, digest};
 pub use mark::{
     ArcSweep, HALO_WIDTH, HATCH_PITCH, HATCH_WIDTH, HitTarget, Layer, Mark, Shape, Style, arc_sweep,
 };
-pub use measure::edge_distance;
+pub use measure::{edge_distance, flatten};
 pub use scene::{Pen, Scene};
 pub use svg::{SvgOptions, SvgParts, push_escaped, svg, svg_parts};
 pub use text::{Anchor, FontFamily, Text, TextStyle, Weight, text_bounds, text_width};

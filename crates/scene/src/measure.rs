@@ -205,7 +205,7 @@ pub fn edge_distance(from: Point, to: Point, point: Point) -> f64 {
 }
 
 /// Calls `edge` for each edge of a path, approximating each curve with eight lines.
-fn flatten(segments: &[Segment], mut edge: impl FnMut(Point, Point)) {
+pub fn flatten(segments: &[Segment], mut edge: impl FnMut(Point, Point)) {
     let (mut start, mut at) = (Point::default(), Point::default());
     for segment in segments {
         match *segment {

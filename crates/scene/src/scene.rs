@@ -43,6 +43,8 @@ pub struct Scene {
     pub label: String,
     /// The number of texts removed because they overlapped others.
     pub hidden_texts: usize,
+    /// The texts that did not fit, each with what is drawn of it. One that overlapped another is drawn as nothing.
+    pub shortened_texts: Vec<(String, String)>,
     /// The groups to which new pens add their marks, one for each bit. The caller chooses what a group means.
     pub groups: u32,
     layers: [Vec<Mark>; Layer::ALL.len()],
@@ -58,6 +60,7 @@ impl Scene {
     /// Removes all marks, keeping the allocations for the next frame.
     pub fn clear(&mut self) {
         self.hidden_texts = 0;
+        self.shortened_texts.clear();
         for layer in &mut self.layers {
             layer.clear();
         }
@@ -74,7 +77,8 @@ impl Scene {
                 let is_free = !occupied.iter().any(|other| other.intersects(text_box));
                 if is_free {
                     occupied.push(text_box);
-                } else {
+                } else if let Shape::Text(text) = &mark.shape {
+                    self.shortened_texts.push((text.content.to_string(), String::new()));
                     *hidden += 1;
                 }
                 is_free

@@ -23,6 +23,15 @@ pub enum ChipState {
     Lost,
 }
 
+impl ChipState {
+    /// Returns the state of a chip whose body has this style, unless it is simply present.
+    pub fn drawn_as(body: &Style) -> Option<Self> {
+        let look = |style: &Style| (style.fill, style.dash, style.width);
+        let is_drawn = |&state: &Self| look(&Chip::default().with_state(state).style().0) == look(body);
+        [Self::Pending, Self::Absent, Self::Lost].into_iter().find(is_drawn)
+    }
+}
+
 /// One datum, such as a key, record or amount. It looks the same at rest and in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chip {

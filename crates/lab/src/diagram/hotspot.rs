@@ -1,10 +1,12 @@
-//! Interactive widgets: buttons, segmented controls and invisible hotspots.
+//! Interactive widgets: buttons, segmented controls, invisible hotspots and gestures.
+
+use std::ops::Range;
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, Rect, Style};
+use faultscope_scene::{ColorToken, Point, Rect, Style};
 
 use super::{Diagram, font};
-use crate::interaction::{Hotspot, PlacedHotspot};
+use crate::interaction::{Hotspot, HotspotKind, PlacedHotspot};
 
 impl<'a> Diagram<'a> {
     /// Returns what the user has selected within the picture, such as events or a tab. The view chooses what the
@@ -25,9 +27,59 @@ impl<'a> Diagram<'a> {
 
     /// Makes `rect` interactive without drawing anything. It should be at least 24 px wide and high.
     pub fn hotspot(&mut self, owner: impl Into<Option<NodeId>>, rect: Rect, hotspot: Hotspot) {
-        if self.scene.groups & self.concealed_parts() == 0 {
-            self.hotspots.push(PlacedHotspot { bounds: rect, owner: owner.into(), hotspot });
+        self.place(owner.into(), rect, HotspotKind::Control, hotspot);
+    }
+
+    fn place(&mut self, owner: Option<NodeId>, bounds: Rect, kind: HotspotKind, hotspot: Hotspot) {
+        let is_offered = kind == HotspotKind::Control || self.accepts_gestures();
+        if is_offered && self.scene.groups & self.concealed_parts() == 0 {
+            self.hotspots.push(PlacedHotspot { bounds, kind, owner, hotspot });
         }
+    }
+
+    /// Returns whether the user plays freely. Otherwise gestures and menu items are ignored, so a view need not build them.
+    pub fn accepts_gestures(&self) -> bool {
+        self.options.accepts_gestures
+    }
+
+    /// Returns the position of the mouse or finger, while it is on a hotspot or drags something.
+    pub fn pointer(&self) -> Option<Point> {
+        self.options.pointer
+    }
+
+    /// Makes a tap on `rect` act. A drag that starts there still pulls a node or draws a partition, unless the hotspot is
+    /// [draggable](Hotspot::draggable).
+    pub fn gesture(&mut self, owner: impl Into<Option<NodeId>>, rect: Rect, hotspot: Hotspot) {
+        self.place(owner.into(), rect, HotspotKind::Gesture, hotspot);
+    }
+
+    /// Like [`Diagram::gesture`], for the band between two `radii`. The hotspot may depend on the
+    /// [pointer](Diagram::pointer). An owner has at most one band.
+    pub fn band_gesture(
+        &mut self,
+        owner: Option<NodeId>,
+        center: Point,
+        radii: Range<f64>,
+        hotspot: Hotspot,
+    ) {
+        let bounds = Rect::from_center(center, 2.0 * radii.end, 2.0 * radii.end);
+        self.place(owner, bounds, HotspotKind::Band(radii.start / radii.end), hotspot);
+    }
+
+    /// Adds an entry to a node's menu, such as the equivalent of a drag.
+    pub fn menu_item(&mut self, owner: NodeId, hotspot: Hotspot) {
+        self.place(Some(owner), self.area(), HotspotKind::MenuItem, hotspot);
+    }
+
+    /// Returns the node that is being dragged, and the position of the pointer.
+    pub fn dragged_node(&self) -> Option<(NodeId, Point)> {
+        self.options.dragged.zip(self.pointer())
+    }
+
+    /// Declares what releasing the [dragged node](Diagram::dragged_node) would do, in place of isolating it. The view then draws
+    /// the drag itself.
+    pub fn on_drop(&mut self, hotspot: Hotspot) {
+        self.place(self.options.dragged, self.area(), HotspotKind::Drop, hotspot);
     }
 
     /// Draws a button, which is filled if it `is_primary`, and disabled without a hotspot.

@@ -85,7 +85,11 @@ impl WidgetPainter<'_> {
         if content.is_empty() || rect.height + 0.5 < line_height(font) {
             return 0.0;
         }
-        let Some(content) = elide(content, font, rect.width) else { return 0.0 };
+        let whole = content;
+        let Some(content) = elide(whole, font, rect.width) else { return 0.0 };
+        if content != whole {
+            self.scene.shortened_texts.push((whole.to_owned(), content.clone()));
+        }
         let x = match font.anchor {
             Anchor::Start => rect.x,
             Anchor::Middle => rect.center().x,

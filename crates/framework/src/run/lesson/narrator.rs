@@ -213,7 +213,7 @@ impl Story {
         }));
         if self.acknowledgement.is_some() && self.next_stop(session).is_none() {
             let fallback = || general(RemarkKind::Situation, general::describe_rest(session, lang));
-            let situation = written(RemarkKind::Situation, Role::Situation);
+            let situation = script.situation(session, lang);
             remarks.extend(situation.or_else(|| self.events.is_empty().then(fallback)));
         }
         remarks
@@ -252,6 +252,18 @@ impl Story {
 }
 
 impl Script {
+    /// Returns the lab's own words on what can be touched in the picture, if it has any.
+    pub fn hint(&self, session: &Session, lang: Lang) -> Option<String> {
+        let voice = Voice { script: self, session, lang };
+        Some(voice.first_remark(RemarkKind::Suggestion, self.lines(Role::Hint, session))?.0.text())
+    }
+
+    /// Returns the first situation that holds at the session's cursor.
+    pub fn situation(&self, session: &Session, lang: Lang) -> Option<Remark> {
+        let voice = Voice { script: self, session, lang };
+        Some(voice.first_remark(RemarkKind::Situation, self.lines(Role::Situation, session))?.0)
+    }
+
     /// Returns the position at which a press of the button at `index` acts, or `None` if it is refused. That is the cursor's,
     /// or else the first at which the button can act, unless the script has a reason why it cannot now.
     pub fn press_position(&self, session: &Session, index: usize) -> Option<CursorPosition> {

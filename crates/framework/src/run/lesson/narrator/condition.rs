@@ -38,6 +38,8 @@ pub(super) enum Role {
     Refusal,
     /// A move towards a challenge.
     Suggestion,
+    /// What can be touched in the picture.
+    Hint,
 }
 
 /// A clause with its conditions.

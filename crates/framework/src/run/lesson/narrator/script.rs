@@ -153,6 +153,7 @@ impl Section {
             "start",
             "traffic",
             "opening",
+            "hint",
             "move",
             "event",
             "situation",
@@ -170,6 +171,7 @@ impl Section {
                 set_once(&mut self.traffic, words, entry)?;
             }
             "opening" => self.lines.push(Line::parse(entry, Role::Opening)?),
+            "hint" => self.lines.push(Line::parse(entry, Role::Hint)?),
             "move" => self.lines.push(Line::parse(entry, Role::Move)?),
             "event" => self.lines.push(Line::parse(entry, Role::Event)?),
             "situation" => self.lines.push(Line::parse(entry, Role::Situation)?),
