@@ -4,6 +4,7 @@
 mod crack;
 mod dimming;
 mod enclosure;
+mod halos;
 mod labels;
 mod legend;
 mod links;
@@ -16,6 +17,7 @@ mod places;
 mod route;
 #[cfg(test)]
 mod tests;
+mod text_view;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
@@ -30,6 +32,7 @@ use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scen
 use faultscope_sim::SimState;
 pub use legend::{LegendEntry, legend};
 pub use motion::{MOVEMENT_US, Motion, SETTLING_US};
+pub use text_view::TextView;
 
 use crate::run::focus::Focus;
 use crate::run::session::{NodeName, Session};
@@ -102,6 +105,7 @@ pub fn render_with_hotspots(
         width: options.width / zoom,
         height: options.height / zoom,
         hovered: options.hovered.map(|at| at * (1.0 / zoom)),
+        pointer: options.pointer.map(|at| at * (1.0 / zoom)),
         ..options.clone()
     };
     scene.clear();
@@ -132,7 +136,11 @@ pub fn render_with_hotspots(
         barriers = partitions::draw(&mut diagram, world);
     }
     dimming::conceal(&mut diagram, focus);
+    if options.is_text_view {
+        return (diagram.scene, Vec::new());
+    }
     dimming::dim(&mut diagram, focus);
+    halos::add(&mut diagram.scene);
     if let Some(note) = &focus.note {
         note::draw(&mut diagram, note);
     }

@@ -43,7 +43,7 @@ impl Crack {
         let fragment = corners.iter().copied().chain(rim.map(|turn| at(unit_vector(turn)))).collect();
         let has_client = side.iter().any(|body| body.id.is_client());
         let neighbors = gaps(diagram, disc, side, has_client)?;
-        let view = diagram.scene.viewport().inset(4.0, 4.0);
+        let view = diagram.scene.viewport().inset(5.0, 5.0);
         let tip = |rim: Point, [before, after]: [NodePlacement; 2]| {
             let tip = if before.id.is_client() || after.id.is_client() {
                 let between = before.bounds.center().lerp(after.bounds.center(), 0.5);

@@ -1,0 +1,52 @@
+//! Keeps partitions and links from striking out text. A lab lays out its labels without knowing where these will run, so
+//! each label that one passes gets a halo, which interrupts the line.
+
+use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Point, Rect, Scene, Shape, flatten};
+
+pub(super) fn add(scene: &mut Scene) {
+    let mut edges: Vec<(Point, Point)> = Vec::new();
+    let is_line = |mark: &&Mark| matches!(mark.hit_target, HitTarget::Partition(_) | HitTarget::Link(..));
+    for mark in scene.layer(Layer::Links).iter().chain(scene.layer(Layer::Partitions)).filter(is_line) {
+        match &mark.shape {
+            Shape::Line { from, to } => edges.push((*from, *to)),
+            Shape::Path(segments) => flatten(segments, |from, to| edges.push((from, to))),
+            Shape::Rect { rect, .. } => {
+                edges.extend(rect.corners().into_iter().zip(rect.corners().into_iter().cycle().skip(1)))
+            }
+            _ => {}
+        }
+    }
+    if edges.is_empty() {
+        return;
+    }
+    let is_opaque = |mark: &&Mark| {
+        mark.style.fill.is_some() && mark.style.opacity >= 1.0 && !matches!(mark.shape, Shape::Text(_))
+    };
+    let halo = |mark: &Mark| {
+        let Shape::Text(text) = &mark.shape else { return None };
+        let bounds = text.bounds();
+        edges.iter().find(|&&(from, to)| touches(from, to, bounds))?;
+        let is_under = |other: &&Mark| [0.1, 0.9].iter().all(|&x| other.distance(bounds.at(x, 0.5)) == 0.0);
+        match scene.marks().filter(is_opaque).rfind(is_under) {
+            // A node or chip already covers the line.
+            Some(backdrop) => backdrop.style.fill.filter(|_| backdrop.layer == Layer::Links),
+            None => Some(ColorToken::Sheet),
+        }
+    };
+    let mut halos = Vec::from_iter(scene.marks().map(halo)).into_iter();
+    let mut raised = Vec::new();
+    scene.retain_mut(&mut |mark| {
+        let Some(color) = halos.next().flatten() else { return true };
+        mark.style.halo = Some(color);
+        raised.extend((mark.layer == Layer::Links).then(|| Mark { layer: Layer::Strips, ..mark.clone() }));
+        mark.layer != Layer::Links
+    });
+    raised.into_iter().for_each(|mark| scene.push(mark));
+}
+
+/// Returns whether a straight line passes through a rectangle.
+fn touches(from: Point, to: Point, rect: Rect) -> bool {
+    let is_left = |at: Point| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x);
+    Rect::from_corners(from, to).inflated(0.5).intersects(rect)
+        && rect.corners().windows(2).any(|side| is_left(side[0]) != is_left(side[1]))
+}

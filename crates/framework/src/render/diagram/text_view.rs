@@ -1,0 +1,103 @@
+//! The diagram as text, for screen readers. It is read from the marks that the lab draws, so the two cannot disagree.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::diagram::ChipState;
+use faultscope_lab::i18n::{Lang, fill, format_list, status_label};
+use faultscope_scene::{HitTarget, Layer, Mark, Shape, Text};
+use faultscope_sim::{NetworkPartition, Status};
+
+use super::dimming::owner_of;
+use crate::run::session::Session;
+use crate::strings;
+
+/// What a diagram says, apart from its messages.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TextView {
+    /// A line for each node that is drawn: its name, and then its status and data.
+    pub nodes: VecMap<NodeId, String>,
+    /// The lines that belong to no node, such as the headline, the rows of a table and the partitions.
+    pub shared: Vec<String>,
+}
+
+impl TextView {
+    /// Reads the diagram at the session's cursor. Texts that were shortened to fit are given in full.
+    pub fn new(session: &Session, options: RenderOptions) -> Self {
+        let lang = options.lang;
+        let options = RenderOptions { now_us: session.now_us(), is_text_view: true, ..options };
+        let scene = super::render(session, &options);
+        let separator = strings::MOVE_SEPARATOR.get(lang);
+        let (mut owned, mut shared) = (VecMap::<NodeId, Vec<String>>::new(), Vec::<String>::new());
+        let (mut previous, mut row_y): (Option<&Mark>, Option<f64>) = (None, None);
+        for mark in
+            [Layer::Nodes, Layer::Strips, Layer::Labels, Layer::Links].iter().flat_map(|it| scene.layer(*it))
+        {
+            let body = previous.replace(mark);
+            let texts = owner_of(mark).map(|id| owned.entry(id).or_insert_with(Vec::new));
+            let Shape::Text(text) = &mark.shape else { continue };
+            let whole = scene.shortened_texts.iter().find(|(_, shown)| *shown == text.content);
+            let words = with_chip_state(whole.map_or(&text.content, |(whole, _)| whole), text, body, lang);
+            if words.is_empty() || matches!(mark.hit_target, HitTarget::Partition(_)) {
+                continue;
+            }
+            if let Some(texts) = texts {
+                texts.push(words);
+                continue;
+            }
+            let is_in_row =
+                row_y.is_some_and(|y| (y - text.at.y).abs() < f64::from(text.text_style.size) / 2.0);
+            row_y = mark.style.is_visible().then_some(text.at.y);
+            match shared.last_mut().filter(|_| is_in_row) {
+                Some(row) => *row += &format!("{separator}{words}"),
+                None => shared.push(words),
+            }
+        }
+        if !options.is_dashboard {
+            shared
+                .extend(session.world().partitions().iter().map(|it| describe_partition(session, it, lang)));
+        }
+        let line = |(&id, texts): (&NodeId, &Vec<String>)| {
+            (id, node_parts(session, id, texts, lang).join(separator))
+        };
+        Self { nodes: owned.iter().map(line).collect(), shared }
+    }
+}
+
+/// Adds to a label the state that its chip shows by its outline. `body` is the mark that was drawn just before.
+fn with_chip_state(label: &str, text: &Text, body: Option<&Mark>, lang: Lang) -> String {
+    let is_chip = |body: &&Mark| {
+        body.layer != Layer::Nodes && matches!(body.shape, Shape::Rect { rect, .. } if rect.contains(text.at))
+    };
+    match body.filter(is_chip).and_then(|body| ChipState::drawn_as(&body.style)) {
+        Some(ChipState::Pending) => fill!(strings::TEXT_VIEW_PENDING, lang, label),
+        Some(ChipState::Absent) => fill!(strings::TEXT_VIEW_ABSENT, lang, label),
+        Some(ChipState::Lost) => fill!(strings::TEXT_VIEW_LOST, lang, label),
+        _ => label.to_owned(),
+    }
+}
+
+/// Returns a node's name, the fault that its badge shows, and its `texts` that repeat neither.
+fn node_parts(session: &Session, id: NodeId, texts: &[String], lang: Lang) -> Vec<String> {
+    let name = session.node_name(id, lang);
+    let fault = session.world().node(id).map(|node| node.status).filter(|status| *status != Status::Up);
+    let mut parts = Vec::from_iter(
+        [name.clone()].into_iter().chain(fault.map(|it| status_label(it).get(lang).to_owned())),
+    );
+    let known = parts.len();
+    // A body starts with the name, or with its parts, as in "Client" and "c1".
+    for text in texts.iter().skip_while(|text| name.contains(*text)) {
+        if !parts[..known].contains(text) && *text != id.to_string() {
+            parts.push(text.clone());
+        }
+    }
+    parts
+}
+
+fn describe_partition(session: &Session, partition: &NetworkPartition, lang: Lang) -> String {
+    let list = |ids: &[NodeId]| {
+        format_list(&Vec::from_iter(ids.iter().map(|&id| session.node_name(id, lang))), lang)
+    };
+    let template = if partition.one_way { strings::TEXT_VIEW_ONE_WAY } else { strings::TEXT_VIEW_PARTITION };
+    fill!(template, lang, from = list(&partition.from), to = list(&partition.to))
+}
