@@ -23,12 +23,16 @@ pub fn script_path(lab: &str) -> String {
 pub struct NarratorView {
     /// What the user did, the events so far, and the situation, oldest first.
     pub remarks: Vec<Remark>,
+    /// Whether the run has come to rest, so that no further event will be told.
+    pub is_finished: bool,
     /// The sentence that announces the challenge that the latest move has met, if any.
     pub achievement: Option<String>,
     /// The sentence about the next move, which follows it.
     pub advice: Option<Advice>,
     /// The index of the lab's control that the advice suggests, if any.
     pub suggested_control: Option<usize>,
+    /// The lab's own words on what can be touched in the picture, if any.
+    pub hint: Option<String>,
     /// The switch for background traffic, if the variant has one.
     pub traffic: Option<Traffic>,
     /// The button that plays a flawed variant's counterexample.
@@ -130,18 +134,20 @@ impl Narrator {
         let achievement =
             script.challenges(session).find(|challenge| Some(challenge.id.as_str()) == just_met);
         let challenges = script.offered_challenges(session, &is_met);
-        let is_finished = !challenges.is_empty() && challenges.iter().all(|challenge| is_met(&challenge.id));
+        let are_all_met = !challenges.is_empty() && challenges.iter().all(|challenge| is_met(&challenge.id));
         let view = NarratorView {
             remarks: story.remarks(script, session, lang),
+            is_finished: story.next_stop(session).is_none(),
             advice: refusal.map(Advice::Refusal).or(advice.map(Advice::Suggestion)),
             achievement: achievement
                 .map(|it| fill!(strings::CHALLENGE_MET, lang, title = it.title.get(lang))),
             suggested_control: suggestion.and_then(|(_, control)| control),
+            hint: script.hint(session, lang),
             traffic: script.traffic(session),
             failure: counterexample_actions(session).into_iter().next(),
             challenges: challenges.iter().map(|it| (it.title.get(lang).to_owned(), is_met(&it.id))).collect(),
             are_challenges_hard: challenges.iter().any(|challenge| challenge.is_hard),
-            next_variant: next_variant(session).filter(|_| is_finished).map(|it| (it.id, it.title.get(lang))),
+            next_variant: next_variant(session).filter(|_| are_all_met).map(|it| (it.id, it.title.get(lang))),
             error: self.error.as_ref().map(|error| match error {
                 ScriptError::NotFetched => {
                     fill!(strings::CHALLENGES_NOT_FETCHED, lang, path = script_path(lab.id))

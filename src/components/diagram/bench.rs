@@ -120,14 +120,15 @@ impl Bench {
         };
         let simulated_ms = now_ms();
         let (lab, variant, settings) = (&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, &Settings::defaults(&[]));
-        let scene = self.canvas.build_scene(
+        let mut surface = self.canvas.surface.borrow_mut();
+        surface.render(
             Frame { lab, variant, settings, state: run.head(), custom_names: &[], focus: Focus::NONE },
-            &frame,
+            frame,
         );
         let drawn_ms = now_ms();
         let position = CursorPosition { step: run.len(), now_us };
         self.canvas.present(
-            scene,
+            &surface.scene,
             position,
             &PaintOptions { motion_time_us: Some(now_us), ..options.clone() },
         );

@@ -2,13 +2,9 @@
 //! progress.
 
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::Tool;
-use faultscope_controller::view::diagram::geometry::{
-    center_of, dragged_node, draw_node_drag, draw_partition_line, node_centers, owning_subject, target_at,
-};
-use faultscope_controller::view::diagram::gesture::{DragKind, Gesture, GestureEvent, is_isolating};
-use faultscope_controller::view::diagram::hotspots::HotspotGesture;
-use faultscope_framework::render::diagram::{Frame, Motion, render_with_hotspots};
+use faultscope_controller::view::diagram::geometry::center_of;
+use faultscope_controller::view::diagram::surface::Surface;
+use faultscope_framework::render::diagram::Motion;
 use faultscope_framework::run::session::CursorPosition;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::interaction::Hotspot;
@@ -70,22 +66,14 @@ pub(crate) struct DiagramCanvas {
     is_presentation: Cell<bool>,
     /// The zoom factor in presentation mode, which depends on the canvas's size.
     presentation_zoom: Cell<f64>,
-    /// The true frame, which may differ from the picture while marks are moving.
-    scene: RefCell<Option<Scene>>,
+    /// The latest frame, and what the pointer is doing with it.
+    pub(crate) surface: RefCell<Surface>,
     motion: RefCell<Motion>,
     /// The value of [`PaintOptions::motion_time_us`] at the previous paint.
     motion_time_us: Cell<Option<u64>>,
-    /// The lines along which the user has cut the network, in fractions of the size.
-    drawn_partitions: RefCell<Vec<[Point; 2]>>,
     theme: Cell<Theme>,
     lang: Cell<Lang>,
-    /// Whether drags act without a tool.
-    pub(crate) accepts_drags: Cell<bool>,
-    /// The item under the pointer.
-    pub(super) hovered: Cell<Selection>,
     pub(crate) popover: Popover,
-    gesture: RefCell<Gesture>,
-    hotspot_gesture: RefCell<HotspotGesture>,
     overlay: Option<PictureOverlay>,
 }
 
@@ -137,51 +125,24 @@ impl DiagramCanvas {
         if (zoom_changed || self.size.get().0 <= 0.0) && !self.fit() {
             return;
         }
-        let frame = self.frame(session, options);
-        let mut scene = self.build_scene(session.into(), &frame);
-        options.highlight.outline(&mut scene, session);
-        match *self.gesture.borrow() {
-            Gesture::Line { from, to } => {
-                let positions = node_centers(&scene);
-                draw_partition_line(&mut scene, from, to, &positions, &|id| {
-                    session.node_name(id, options.lang)
-                });
-            }
-            Gesture::Drag { node, from, to } => {
-                let label = || {
-                    fill!(strings::DRAG_ISOLATES, options.lang, node = session.node_name(node, options.lang))
-                };
-                draw_node_drag(&mut scene, from, to, is_isolating(from, to).then(label));
-            }
-            _ => {}
-        }
-        self.present(scene, session.cursor_position(), options);
+        let mut surface = self.surface.borrow_mut();
+        surface.render(session.into(), self.frame(session, options));
+        options.highlight.outline(&mut surface.scene, session);
+        surface.draw_feedback(session, options.lang);
+        self.present(&surface.scene, session.cursor_position(), options);
     }
 
-    /// Builds a world's scene, reusing the previous scene's allocations.
-    pub(crate) fn build_scene(&self, frame: Frame<'_>, options: &RenderOptions) -> Scene {
-        let (scene, hotspots) = render_with_hotspots(self.scene.take().unwrap_or_default(), frame, options);
-        self.hotspot_gesture.borrow_mut().hotspots = hotspots;
-        scene
-    }
-
-    /// Returns the hotspots of the latest frame.
+    /// Returns the hotspots of the latest frame that the text view lists.
     pub(crate) fn hotspots(&self) -> Vec<Hotspot> {
-        self.hotspot_gesture.borrow().hotspots.iter().map(|placed| placed.hotspot.clone()).collect()
+        self.surface.borrow().listed_hotspots().map(|placed| placed.hotspot.clone()).collect()
     }
 
-    /// Returns the hotspot at a viewport position.
-    pub(super) fn hotspot_at(&self, x: f64, y: f64, is_touch: bool) -> Option<Hotspot> {
-        let gesture = self.hotspot_gesture.borrow();
-        gesture.hotspot_at(self.to_scene_point(x, y), is_touch).map(|placed| placed.hotspot.clone())
-    }
-
-    /// Paints the scene at `position`, with any movements under way, and keeps it for hit testing.
-    pub(crate) fn present(&self, scene: Scene, position: CursorPosition, options: &PaintOptions) {
+    /// Paints the scene at `position`, with any movements under way.
+    pub(crate) fn present(&self, scene: &Scene, position: CursorPosition, options: &PaintOptions) {
         let before_us = self.motion_time_us.replace(options.motion_time_us);
         let elapsed_us =
             options.motion_time_us.map(|now_us| now_us.saturating_sub(before_us.unwrap_or(now_us)));
-        let mut picture = self.motion.borrow_mut().advance(&scene, position, elapsed_us);
+        let mut picture = self.motion.borrow_mut().advance(scene, position, elapsed_us);
         if let Some(overlay) = &self.overlay {
             overlay(picture.to_mut());
         }
@@ -196,8 +157,7 @@ impl DiagramCanvas {
         }
         self.theme.set(options.theme);
         self.lang.set(options.lang);
-        self.popover.follow(&scene, options.selection, self.zoom());
-        *self.scene.borrow_mut() = Some(scene);
+        self.popover.follow(scene, options.selection, self.zoom());
     }
 
     fn frame(&self, session: &Session, options: &PaintOptions) -> RenderOptions {
@@ -225,17 +185,12 @@ impl DiagramCanvas {
                 Selection::Message(message) => Some(message),
                 _ => None,
             },
-            hovered_message: match self.hovered.get() {
-                Selection::Message(message) => Some(message),
-                _ => None,
-            },
             selection: options.picture_selection.clone(),
-            hovered: self.hotspot_gesture.borrow().hovered,
             exercise_verbs: options.exercise_verbs.clone(),
             masked_nodes: options.masked_nodes.clone(),
             masked_parts: options.masked_parts.clone(),
             is_dashboard: options.is_dashboard,
-            drawn_partitions: self.drawn_partitions.borrow().clone(),
+            ..RenderOptions::default()
         }
     }
 
@@ -270,19 +225,13 @@ impl DiagramCanvas {
     /// Drops cached state after the canvas element was removed.
     pub(crate) fn release(&self) {
         *self.painter.borrow_mut() = None;
-        *self.scene.borrow_mut() = None;
+        self.surface.borrow_mut().scene = Scene::default();
         self.motion.take();
         self.size.set((0.0, 0.0));
     }
 
-    /// Returns the hit target at a viewport position.
-    pub(crate) fn subject_at(&self, x: f64, y: f64, is_touch: bool) -> HitTarget {
-        let at = self.to_scene_point(x, y);
-        self.scene.borrow().as_ref().map(|scene| target_at(scene, at, is_touch)).unwrap_or_default()
-    }
-
     /// Converts viewport coordinates to scene coordinates.
-    fn to_scene_point(&self, x: f64, y: f64) -> Point {
+    pub(super) fn to_scene_point(&self, x: f64, y: f64) -> Point {
         let origin = self.origin();
         Point::new(x - origin.x, y - origin.y) * (1.0 / self.zoom())
     }
@@ -294,86 +243,13 @@ impl DiagramCanvas {
         })
     }
 
-    /// Returns the node that a drag from a viewport position would pull, and its centre.
-    pub(super) fn dragged_node(&self, x: f64, y: f64, is_touch: bool) -> Option<(NodeId, Point)> {
-        let scene = self.scene.borrow();
-        dragged_node(
-            scene.as_ref().filter(|_| self.accepts_drags.get())?,
-            self.to_scene_point(x, y),
-            is_touch,
-        )
-    }
-
-    /// Returns whether a line is being drawn or a node dragged.
-    pub(super) fn is_dragging(&self) -> bool {
-        self.gesture.borrow().is_dragging()
-    }
-
-    /// Starts a gesture at a time in milliseconds.
-    pub(crate) fn on_press(&self, x: f64, y: f64, is_touch: bool, now_ms: f64, tool: Option<Tool>) {
-        let from = self.to_scene_point(x, y);
-        if tool.is_none() && self.hotspot_gesture.borrow_mut().on_press(from, is_touch) {
-            return;
-        }
-        let kind = match (tool, self.dragged_node(x, y, is_touch)) {
-            (Some(Tool::Cut), _) => DragKind::Line,
-            _ if tool.is_some() || !self.accepts_drags.get() => DragKind::None,
-            (_, Some((node, center))) => DragKind::Node(node, center),
-            _ if is_touch => DragKind::Swipe(now_ms),
-            _ => DragKind::Line,
-        };
-        let subject = owning_subject(self.subject_at(x, y, is_touch));
-        *self.gesture.borrow_mut() = Gesture::Press { from, subject, kind };
-    }
-
-    /// Updates the gesture.
-    pub(crate) fn on_move(&self, x: f64, y: f64, is_touch: bool, now_ms: f64) -> GestureEvent {
-        let (at, mut hotspots) = (self.to_scene_point(x, y), self.hotspot_gesture.borrow_mut());
-        let hovered = hotspots.hovered;
-        if let Some(intent) = hotspots.on_move(at, is_touch) {
-            return GestureEvent::Hotspot(intent);
-        }
-        match self.gesture.borrow_mut().on_move(at, now_ms) {
-            GestureEvent::Nothing if hotspots.hovered != hovered => GestureEvent::Repaint,
-            outcome => outcome,
-        }
-    }
-
-    /// Ends the gesture.
-    pub(crate) fn on_release(&self, x: f64, y: f64, is_touch: bool) -> GestureEvent {
-        if let Some(intent) =
-            self.hotspot_gesture.borrow_mut().on_release(self.to_scene_point(x, y), is_touch)
-        {
-            return GestureEvent::Hotspot(intent);
-        }
-        let outcome = self.gesture.borrow_mut().on_release();
-        if let GestureEvent::Cut(from, to) = outcome {
-            let (width, height) = self.size.get();
-            self.drawn_partitions
-                .borrow_mut()
-                .push([from, to].map(|end| Point::new(end.x / width, end.y / height)));
-        }
-        outcome
-    }
-
-    /// Abandons the gesture, for example when the browser starts scrolling.
-    pub(crate) fn on_cancel(&self) -> GestureEvent {
-        *self.gesture.borrow_mut() = Gesture::Idle;
-        self.hotspot_gesture.borrow_mut().on_cancel().map_or(GestureEvent::Repaint, GestureEvent::Hotspot)
-    }
-
-    /// Returns the centre of every node in the scene.
-    pub(crate) fn node_positions(&self) -> Vec<(NodeId, Point)> {
-        self.scene.borrow().as_ref().map(node_centers).unwrap_or_default()
-    }
-
     /// Returns a JSON object from the name of each node, message and hotspot to its centre in viewport pixels, such as
     /// `{"n3":[x,y]}`.
     pub(crate) fn targets_json(&self) -> String {
         let (origin, zoom) = (self.origin(), self.zoom());
-        let scene = self.scene.borrow();
+        let surface = self.surface.borrow();
         let mut targets = serde_json::Map::new();
-        for mark in scene.iter().flat_map(Scene::marks) {
+        for mark in surface.scene.marks() {
             let name = match mark.hit_target {
                 HitTarget::Node(code) => NodeId::from_code(code).map(|node| node.to_string()),
                 HitTarget::Message(number) => Some(format!("message-{number}")),
@@ -381,13 +257,13 @@ impl DiagramCanvas {
             };
             if let Some(name) = name
                 && !targets.contains_key(&name)
-                && let Some(position) = scene.as_ref().and_then(|scene| center_of(scene, mark.hit_target))
+                && let Some(position) = center_of(&surface.scene, mark.hit_target)
             {
                 targets.insert(name, json!([position.x * zoom + origin.x, position.y * zoom + origin.y]));
             }
         }
-        for placed in &self.hotspot_gesture.borrow().hotspots {
-            let at = placed.bounds.center() * zoom + origin;
+        for placed in surface.listed_hotspots() {
+            let at = placed.target() * zoom + origin;
             targets.insert(format!("hotspot:{}", placed.hotspot.label), json!([at.x, at.y]));
         }
         serde_json::Value::Object(targets).to_string()
@@ -395,8 +271,8 @@ impl DiagramCanvas {
 
     /// Returns the current scene as SVG.
     pub(crate) fn svg(&self) -> String {
-        let scene = self.scene.borrow();
+        let scene = &self.surface.borrow().scene;
         let options = SvgOptions { language: self.lang.get().code(), ..SvgOptions::default() };
-        scene.as_ref().map(|scene| svg(scene, self.theme.get(), &options)).unwrap_or_default()
+        if scene.is_empty() { String::new() } else { svg(scene, self.theme.get(), &options) }
     }
 }

@@ -1,12 +1,14 @@
 //! The diagram's accessible equivalent for screen readers and keyboards: a button for each node, in-flight
 //! message and hotspot.
 
-use faultscope_controller::view::diagram::hotspots::activate;
-use faultscope_lab::i18n;
+use faultscope_controller::view::diagram::geometry::subject_of;
+use faultscope_controller::view::diagram::surface::{FocusedItem, activate};
+use faultscope_framework::render::diagram::TextView;
 use faultscope_lab::interaction::Hotspot;
-use faultscope_sim::{InFlightMessage, Node};
+use faultscope_sim::InFlightMessage;
+use web_sys::FocusEvent;
 
-use crate::components::panels::{PanelProps, name_and_id};
+use crate::components::panels::PanelProps;
 use crate::prelude::*;
 
 /// The maximum number of nodes listed around the selection. The others appear only as a count, but keyboard
@@ -22,45 +24,59 @@ struct ListEntry {
     label: String,
 }
 
+/// The callback for the item that has the keyboard focus, if any.
+type OnFocus = Callback<Option<FocusedItem>>;
+
 /// Renders the diagram as a list of buttons.
-pub(crate) fn accessible_list(props: &PanelProps, hotspots: &[Hotspot]) -> Html {
+pub(crate) fn accessible_list(
+    props: &PanelProps,
+    view: &TextView,
+    hotspots: &[Hotspot],
+    on_focus: &OnFocus,
+) -> Html {
     let session = props.handle.read();
     let lang = props.lang;
-    let (nodes, omitted_nodes) = node_items(&session, props.selection, lang);
+    let (nodes, omitted_nodes) = node_items(view, props.selection);
     let (messages, omitted) = message_items(&session, lang);
     let count = omitted.to_string();
     html! {
-        <div class="diagram-list" role="group" aria-label={strings::DIAGRAM_LIST.get(lang)}>
+        <div class="diagram-list" role="group" aria-label={strings::DIAGRAM_LIST.get(lang)} onfocusout={on_focus.reform(|_| None)}>
             <p class="label">{ strings::NODES.get(lang) }</p>
             <ul>
-                { for nodes.into_iter().map(|item| row(item, props)) }
+                { for nodes.into_iter().map(|item| row(item, props, on_focus)) }
                 if omitted_nodes > 0 {
                     <li key="more">{ fill!(strings::MORE_NODES, lang, count = omitted_nodes) }</li>
                 }
             </ul>
+            if !view.shared.is_empty() {
+                <p class="label">{ strings::REST_OF_DIAGRAM.get(lang) }</p>
+                <ul class="shared-texts">{ for view.shared.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+            }
             <p class="label">{ strings::MESSAGES.get(lang) }</p>
             <ul>
-                { for messages.into_iter().map(|item| row(item, props)) }
+                { for messages.into_iter().map(|item| row(item, props, on_focus)) }
                 if omitted > 0 {
                     <li key="more">{ fill!(strings::MORE_MESSAGES, lang, count) }</li>
                 }
             </ul>
             if !hotspots.is_empty() {
                 <p class="label">{ strings::HOTSPOTS.get(lang) }</p>
-                <ul>{ for hotspots.iter().enumerate().map(|(index, hotspot)| hotspot_row(index, hotspot, props)) }</ul>
+                <ul>{ for hotspots.iter().enumerate().map(|(index, hotspot)| hotspot_row(index, hotspot, props, on_focus)) }</ul>
             }
         </div>
     }
 }
 
 /// Renders a hotspot's button. It is keyed by position, so that the focus passes to a hotspot that replaces it.
-fn hotspot_row(index: usize, hotspot: &Hotspot, props: &PanelProps) -> Html {
+fn hotspot_row(index: usize, hotspot: &Hotspot, props: &PanelProps, on_focus: &OnFocus) -> Html {
+    let onfocus = on_focus.reform(move |_: FocusEvent| Some(FocusedItem::Hotspot(index)));
     let intent = activate(hotspot);
     let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
-    html! { <li key={index}><button type="button" class="hotspot" {onclick}>{ &hotspot.label }</button></li> }
+    html! { <li key={index}><button type="button" class="hotspot" {onclick} {onfocus}>{ &hotspot.label }</button></li> }
 }
 
-fn row(item: ListEntry, props: &PanelProps) -> Html {
+fn row(item: ListEntry, props: &PanelProps, on_focus: &OnFocus) -> Html {
+    let onfocus = on_focus.reform(move |_: FocusEvent| subject_of(item.selection).map(FocusedItem::Subject));
     let is_selected = props.selection == item.selection;
     let onclick =
         callback!([on_intent = props.on_intent.clone(), selection = item.selection], move |_: MouseEvent| {
@@ -69,7 +85,7 @@ fn row(item: ListEntry, props: &PanelProps) -> Html {
         });
     html! {
         <li key={item.key.clone()}>
-            <button type="button" data-item={item.key} aria-pressed={is_selected.to_string()} {onclick}>
+            <button type="button" data-item={item.key} aria-pressed={is_selected.to_string()} {onclick} {onfocus}>
                 { item.label }
             </button>
         </li>
@@ -77,33 +93,20 @@ fn row(item: ListEntry, props: &PanelProps) -> Html {
 }
 
 /// Returns the entries for the nodes around the selection, and the number omitted.
-fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<ListEntry>, usize) {
-    let nodes: Vec<&Node> = session.world().nodes().collect();
-    let selected = nodes.iter().position(|node| selection == Selection::Node(node.id)).unwrap_or_default();
+fn node_items(view: &TextView, selection: Selection) -> (Vec<ListEntry>, usize) {
+    let nodes = &view.nodes;
+    let selected = nodes.keys().position(|&id| selection == Selection::Node(id)).unwrap_or_default();
     let first = selected.saturating_sub(MAX_NODES / 2).min(nodes.len().saturating_sub(MAX_NODES));
     let visible = nodes.iter().skip(first).take(MAX_NODES);
     let items: Vec<ListEntry> = visible
-        .map(|node| ListEntry {
-            key: node.id.to_string(),
-            selection: Selection::Node(node.id),
-            label: describe_node(session, node, lang),
+        .map(|(&id, line)| ListEntry {
+            key: id.to_string(),
+            selection: Selection::Node(id),
+            label: line.clone(),
         })
         .collect();
     let omitted = nodes.len() - items.len();
     (items, omitted)
-}
-
-/// Describes a node's name, role, status and annotation.
-pub(crate) fn describe_node(session: &Session, node: &Node, lang: Lang) -> String {
-    let appearance = session.variant().appearance(session.world(), node, lang);
-    let status = i18n::status_label(node.status).get(lang);
-    let mut parts = vec![name_and_id(session, node.id, lang)];
-    parts.extend(
-        [appearance.role, status.to_owned(), appearance.remark].into_iter().filter(|part| !part.is_empty()),
-    );
-    // A lab's annotation may repeat the status.
-    parts.dedup();
-    parts.join(strings::LIST_SEPARATOR.get(lang))
 }
 
 fn message_items(session: &Session, lang: Lang) -> (Vec<ListEntry>, usize) {

@@ -10,5 +10,4 @@ mod pointer;
 mod popover;
 
 pub(crate) use canvas::{DiagramCanvas, PaintOptions};
-pub(crate) use list::accessible_list;
 pub(crate) use pointer::{PointerListeners, listen};

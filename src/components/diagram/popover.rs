@@ -1,6 +1,6 @@
 //! Positions the selection's popover so that it covers as little as possible and avoids the selected item.
 
-use faultscope_controller::view::diagram::geometry::center_of;
+use faultscope_controller::view::diagram::geometry::{center_of, subject_of};
 use faultscope_controller::view::diagram::popover::{PopoverSide, best_side, clearance_around, corner, fits};
 use faultscope_scene::{HitTarget, Point, Scene};
 use web_sys::HtmlElement;
@@ -64,12 +64,4 @@ fn canvas_offset(card: &HtmlElement) -> Point {
     canvas.map_or_else(Point::default, |canvas| {
         Point::new(f64::from(canvas.offset_left()), f64::from(canvas.offset_top()))
     })
-}
-
-fn subject_of(selection: Selection) -> Option<HitTarget> {
-    match selection {
-        Selection::Nothing => None,
-        Selection::Node(node) => Some(HitTarget::Node(node.code())),
-        Selection::Message(number) => Some(HitTarget::Message(number)),
-    }
 }

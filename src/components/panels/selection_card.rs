@@ -1,7 +1,7 @@
 //! The card of actions for the selection: a popover on wide screens and a bottom sheet on phones.
 
 use faultscope_controller::intent::Tab;
-use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
+use faultscope_controller::view::panels::context_actions::{NodeMenu, message_actions};
 use faultscope_sim::InFlightMessage;
 
 use super::sheet::Sheet;
@@ -57,18 +57,25 @@ fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
 
 fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(String, Html)> {
     let (node, name) = (session.world().node(id)?, session.node_name(id, props.lang));
-    let actions = node_actions(session, id, props.rules.as_ref(), props.lang);
+    let NodeMenu { lab_actions, actions } = NodeMenu::new(session, id, props.rules.as_ref(), props.lang);
     let inspect = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
         on_intent.emit(Intent::Tab(Tab::Inspect));
         on_intent.emit(Intent::Overlay(None::<Overlay>));
     });
     let (advanced, usual): (Vec<_>, Vec<_>) = actions.iter().partition(|action| action.is_advanced);
     let button = |action| context_actions::button(session, action, props.lang, &props.on_intent);
+    let lab_button = |(label, intent): (String, Intent)| {
+        let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
+        html! {
+            <li><button type="button" class="context-action lab-action" {onclick}>{ icon(Icon::Play) }<span>{ label }</span></button></li>
+        }
+    };
     let content = html! {
         <>
             { inspector::node_header(session, node, &name, props.lang) }
             if actions.is_empty() && props.rules.is_some() { { no_move_note(props) } }
             <ul class="context-actions">
+                { for lab_actions.into_iter().map(lab_button) }
                 { for usual.into_iter().map(button) }
                 if !advanced.is_empty() {
                     // The style sheet shows the advanced actions while this is open, wherever they are folded away.

@@ -1,12 +1,11 @@
 //! The canvases of the main run and the comparison: painting them, and turning gestures into inputs.
 
 use faultscope_controller::highlight::{Highlight, ResolvedHighlight};
-use faultscope_controller::intent::Tool;
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::diagram::geometry::selection_of;
-use faultscope_controller::view::diagram::gesture::GestureEvent;
+use faultscope_controller::view::diagram::surface::SurfaceEvent;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_controller::{Controller, Input, actions};
+use faultscope_controller::{Controller, Input};
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::interaction::Hotspot;
 use faultscope_scene::HitTarget;
@@ -14,6 +13,7 @@ use yew::Context;
 
 use super::{LabPage, Msg, listeners};
 use crate::components::diagram::{self, DiagramCanvas, PaintOptions, PointerListeners, list};
+use crate::components::panels::PanelProps;
 use crate::prelude::*;
 
 /// A canvas and its pointer listeners, which are added once it is rendered.
@@ -29,26 +29,25 @@ pub(super) struct Diagrams {
     listed_hotspots: RefCell<Vec<Hotspot>>,
     pub(super) main: Diagram,
     pub(super) comparison: Option<Diagram>,
-    /// The current tool, shared with the pointer listeners.
-    tool: Rc<Cell<Option<Tool>>>,
 }
 
 impl Diagrams {
     /// Adopts the controller's tool, and adds or removes the comparison's diagram.
     pub(super) fn follow(&mut self, controller: &Controller) {
-        self.tool.set(controller.selection().tool);
-        self.main.canvas.accepts_drags.set(controller.accepts_drags());
+        self.main.canvas.surface.borrow_mut().accepts_drags = controller.accepts_drags();
         let comparison = self.comparison.take();
         self.comparison = controller.comparison().map(|_| comparison.unwrap_or_default());
+        for diagram in [&self.main].into_iter().chain(&self.comparison) {
+            diagram.canvas.surface.borrow_mut().tool = controller.selection().tool;
+        }
     }
 
     /// Adds pointer listeners to the canvases that have none.
     pub(super) fn listen(&mut self, ctx: &Context<LabPage>) {
         for (diagram, is_main) in [(Some(&mut self.main), true), (self.comparison.as_mut(), false)] {
             let Some(diagram) = diagram.filter(|diagram| diagram.listeners.is_none()) else { continue };
-            let tool = self.tool.clone();
             let on_gesture = ctx.link().callback(move |event| Msg::Pointer(event, is_main));
-            diagram.listeners = diagram::listen(&diagram.canvas, Rc::new(move || tool.get()), &on_gesture);
+            diagram.listeners = diagram::listen(&diagram.canvas, &on_gesture);
             if !is_main {
                 diagram.canvas.fit();
             }
@@ -120,41 +119,41 @@ impl Diagrams {
 
 impl LabPage {
     /// Handles a gesture on either diagram. Returns whether the page should re-render.
-    pub(super) fn on_gesture(&mut self, ctx: &Context<Self>, event: GestureEvent, is_main: bool) -> bool {
+    pub(super) fn on_gesture(&mut self, ctx: &Context<Self>, event: SurfaceEvent, is_main: bool) -> bool {
         let diagram = if is_main { Some(&self.diagrams.main) } else { self.diagrams.comparison.as_ref() };
         let Some(Diagram { canvas, .. }) = diagram else { return false };
-        let input = match event {
-            GestureEvent::Nothing => None,
-            GestureEvent::Repaint => {
-                self.paint(ctx);
-                None
-            }
-            GestureEvent::Hover(subject) => {
-                show_tooltip(canvas, subject, &self.controller.session().read(), ctx.props().lang);
-                self.paint(ctx);
-                None
-            }
-            GestureEvent::Dropped(node, is_far) => Some(Input::DragNode { node, is_far }),
-            GestureEvent::Tap(HitTarget::Partition(id)) if is_main => Some(Input::TapPartition(id)),
-            GestureEvent::Tap(subject) => match selection_of(subject).unwrap_or_default() {
-                // The runs share nodes, but their message ids may differ.
-                Selection::Message(_) if !is_main => None,
-                target => Some(Input::Tap(target)),
-            },
-            GestureEvent::Hotspot(intent) => Some(Input::Intent(intent)),
-            GestureEvent::Cut(from, to) => {
-                Some(Input::Cut(actions::partition_along(from, to, &canvas.node_positions())))
-            }
-        };
-        input.is_some_and(|input| self.send(ctx, input))
+        match event {
+            // The runs share nodes, but the ids of their messages and partitions may differ.
+            SurfaceEvent::Input(Input::Tap(Selection::Message(_)) | Input::TapPartition(_)) if !is_main => {}
+            SurfaceEvent::Input(input) => return self.send(ctx, input),
+            SurfaceEvent::Hover(subject) => show_tooltip(canvas, subject, &self.controller),
+            SurfaceEvent::Repaint => {}
+        }
+        self.paint(ctx);
+        false
+    }
+
+    /// Renders the text view. The item whose button has the focus is marked in the diagram.
+    pub(super) fn text_view(&self, ctx: &Context<Self>, panel: &PanelProps) -> Html {
+        let canvas = self.diagrams.main.canvas.clone();
+        let view = self.controller.text_view(canvas.size());
+        let on_focus = ctx.link().callback(move |item| {
+            canvas.surface.borrow_mut().focused = item;
+            Msg::Pointer(SurfaceEvent::Repaint, true)
+        });
+        list::accessible_list(panel, &view, &self.diagrams.list_hotspots(), &on_focus)
     }
 }
 
 /// Sets the canvas tooltip to a description of the hovered item.
-fn show_tooltip(canvas: &DiagramCanvas, subject: HitTarget, session: &Session, lang: Lang) {
+fn show_tooltip(canvas: &DiagramCanvas, subject: HitTarget, controller: &Controller) {
+    let (session, lang) = (&*controller.session().read(), controller.environment.lang);
     let world = session.world();
     let tooltip = match selection_of(subject) {
-        Some(Selection::Node(node)) => world.node(node).map(|node| list::describe_node(session, node, lang)),
+        // A gesture's own label would compete with it.
+        Some(Selection::Node(node)) if !controller.shows_play_panel() => {
+            controller.text_view(canvas.size()).nodes.remove(&node)
+        }
         Some(Selection::Message(id)) => {
             world.message_in_flight(id).map(|flight| list::describe_message(session, flight, lang))
         }

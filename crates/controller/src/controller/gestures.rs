@@ -1,8 +1,12 @@
 //! Taps, hotspots, dragged nodes and partition lines on the diagram.
 
 use faultscope_core::NodeId;
+use faultscope_framework::render::diagram::TextView;
+use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::diagram::MAX_SIZE;
 use faultscope_lab::interaction::Interaction;
 use faultscope_sim::Action;
 
@@ -44,6 +48,9 @@ impl Controller {
             return;
         }
         match interaction {
+            Interaction::Act(actions) if actions.is_empty() => {
+                self.refuse_gesture(strings::NOTHING_TO_ACT_ON.get(self.environment.lang).to_owned())
+            }
             Interaction::Act(actions) => self.on_intent(Intent::ActAndPlay(actions)),
             Interaction::Insert(added) => {
                 let actions = self.run.read().actions_with(&added);
@@ -59,6 +66,7 @@ impl Controller {
                 self.reopen_at_same_time(reopened, VARIANT_KEY);
             }
             Interaction::Select(selection) => self.selection.in_picture = selection,
+            Interaction::Refuse(reason) => self.refuse_gesture(reason),
         }
     }
 
@@ -75,6 +83,26 @@ impl Controller {
         let is_inspecting =
             self.visible_mode() == ViewMode::Inspect && self.lesson.state == LessonState::About;
         is_inspecting || self.shows_play_panel()
+    }
+
+    /// Returns the diagram as text, without what a lesson's question masks. `size` is the canvas's, or zero without one.
+    pub fn text_view(&self, size: (f64, f64)) -> TextView {
+        let (width, height) = if size.0.min(size.1) > 0.0 { size } else { MAX_SIZE };
+        let lesson = self.lesson.state.lesson();
+        let options = RenderOptions {
+            width,
+            height,
+            class: ScreenClass::from_size(width, height),
+            lang: self.environment.lang,
+            selection: self.selection.in_picture.clone(),
+            exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
+            masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
+            masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
+            is_dashboard: self.is_on_call(),
+            accepts_gestures: self.accepts_drags(),
+            ..RenderOptions::default()
+        };
+        TextView::new(&self.run.read(), options)
     }
 
     pub(super) fn on_partition_tap(&mut self, id: u32) {

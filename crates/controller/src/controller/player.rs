@@ -28,7 +28,7 @@ pub(super) struct Player {
     pub(super) speed: i32,
     /// Whether the user has set the speed. Until then, playback is paced.
     pub(super) is_speed_chosen: bool,
-    /// Whether playback stopped only because no events remained, so that a move in *Play* starts it again.
+    /// Whether playback stopped only for a drag or because no events remained, so that a move in *Play* starts it again.
     pub(super) is_idle: bool,
     after_loading: AfterLoading,
     pub(super) clock: FrameClock,

@@ -3,6 +3,6 @@
 pub mod batching;
 pub mod damage;
 pub mod geometry;
-pub mod gesture;
-pub mod hotspots;
+mod gesture;
 pub mod popover;
+pub mod surface;

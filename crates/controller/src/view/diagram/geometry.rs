@@ -1,13 +1,15 @@
 //! Positions and hit targets in a painted diagram.
 
 use faultscope_core::NodeId;
+use faultscope_lab::interaction::{HotspotKind, PlacedHotspot};
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, TextStyle};
 
 use crate::actions;
 use crate::intent::Selection;
 
-/// The hit radius for touch, which gives a 44 px target.
-const TOUCH_HIT_RADIUS_PX: f64 = 22.0;
+/// The width and height to which a finger's target is enlarged.
+pub(super) const MIN_TOUCH_TARGET_PX: f64 = 44.0;
+const TOUCH_HIT_RADIUS_PX: f64 = MIN_TOUCH_TARGET_PX / 2.0;
 const MOUSE_HIT_RADIUS_PX: f64 = 8.0;
 /// The greatest width or height, whichever is less, of a node that can be dragged.
 const MAX_HANDLE_PX: f64 = 130.0;
@@ -55,6 +57,15 @@ pub fn selection_of(subject: HitTarget) -> Option<Selection> {
     }
 }
 
+/// Returns the subject that a selection refers to, if any.
+pub fn subject_of(selection: Selection) -> Option<HitTarget> {
+    match selection {
+        Selection::Nothing => None,
+        Selection::Node(node) => Some(HitTarget::Node(node.code())),
+        Selection::Message(number) => Some(HitTarget::Message(number)),
+    }
+}
+
 /// Returns the centre of every node in the scene.
 pub fn node_centers(scene: &Scene) -> Vec<(NodeId, Point)> {
     let mut positions: Vec<(NodeId, Point)> = Vec::new();
@@ -76,7 +87,7 @@ pub fn center_of(scene: &Scene, subject: HitTarget) -> Option<Point> {
 
 /// Returns the node that a drag from `at` pulls, and its centre. A node that is a large panel is no handle, so that a swipe
 /// can start on it.
-pub fn dragged_node(scene: &Scene, at: Point, is_touch: bool) -> Option<(NodeId, Point)> {
+pub(super) fn dragged_node(scene: &Scene, at: Point, is_touch: bool) -> Option<(NodeId, Point)> {
     let subject = owning_subject(target_at(scene, at, is_touch));
     let Selection::Node(node) = selection_of(subject)? else { return None };
     let body = scene.body_of(subject).filter(|body| body.width.min(body.height) <= MAX_HANDLE_PX)?;
@@ -84,23 +95,61 @@ pub fn dragged_node(scene: &Scene, at: Point, is_touch: bool) -> Option<(NodeId,
 }
 
 /// Draws a node's drag from its centre: a dashed tie and an outline, with `label` once a release would isolate it.
-pub fn draw_node_drag(scene: &mut Scene, from: Point, to: Point, label: Option<String>) {
+pub(super) fn draw_node_drag(scene: &mut Scene, from: Point, to: Point, label: Option<String>) {
     let color = if label.is_some() { ColorToken::Danger } else { ColorToken::InkSoft };
-    let view = scene.viewport();
     let mut pen = scene.pen(Layer::Selection, HitTarget::None);
     pen.identify(Identity::EXACT).line(from, to, Style::stroke(color, 1.5).dashed(2.0, 5.0));
     pen.circle(to, TOUCH_HIT_RADIUS_PX, Style::stroke(color, 2.0).dashed(8.0, 6.0));
     if let Some(label) = label {
-        let font = TextStyle::sans(13.0).bold().middle();
-        // The label stands clear of a finger.
-        let place =
-            Rect::from_center(to - Point::new(0.0, 36.0), font.width_of(&label), 24.0).moved_into(view);
-        pen.text(place.center(), label, font, Style::fill(color).with_halo(ColorToken::Sheet));
+        draw_tooltip(scene, to, &label);
     }
 }
 
+/// Says what a tap or a release at `at` would do.
+pub(super) fn draw_tooltip(scene: &mut Scene, at: Point, label: &str) {
+    let font = TextStyle::sans(13.0).middle();
+    // The label stands clear of a finger.
+    let center = at + Point::new(0.0, if at.y < 50.0 { 38.0 } else { -38.0 });
+    let place = Rect::from_center(center, font.width_of(label) + 10.0, 24.0).moved_into(scene.viewport());
+    let mut pen = scene.pen(Layer::Selection, HitTarget::None);
+    pen.identify(Identity::EXACT).rect(place, 5.0, Style::fill(ColorToken::Ink));
+    pen.text(place.center() + Point::new(0.0, 4.5), label.to_owned(), font, Style::fill(ColorToken::Sheet));
+}
+
+/// Outlines a hotspot that is hovered or has the focus. A gesture is also named, near `at`.
+pub(super) fn draw_hotspot(scene: &mut Scene, placed: &PlacedHotspot, at: Point) {
+    let (bounds, stroke) = (placed.bounds, |width: f64| Style::stroke(ColorToken::Accent, width as f32));
+    let mut pen = scene.pen(Layer::Selection, HitTarget::None);
+    pen.identify(Identity::EXACT);
+    if let HotspotKind::Band(inner) = placed.kind {
+        let radius = bounds.width / 2.0;
+        pen.circle(bounds.center(), radius * inner.midpoint(1.0), stroke(radius * (1.0 - inner)).faded(0.18));
+    } else {
+        pen.rect(bounds.inflated(1.0), 6.0, stroke(2.0).faded(0.6));
+    }
+    if placed.kind != HotspotKind::Control {
+        draw_tooltip(scene, at, &placed.hotspot.label);
+    }
+}
+
+/// Returns whether a pointer near a hotspot is rather on a message, a partition, or a node that does not contain the hotspot.
+pub(super) fn is_covered(scene: &Scene, placed: &PlacedHotspot, at: Point, is_touch: bool) -> bool {
+    let is_on_node = |(id, center): (NodeId, Point)| {
+        let Some(body) = scene.body_of(HitTarget::Node(id.code())) else { return false };
+        let min_radius = if is_touch && placed.owner != Some(id) { TOUCH_HIT_RADIUS_PX } else { 0.0 };
+        let is_inside = if body.width == body.height {
+            center.distance(at) < min_radius.max(body.width / 2.0)
+        } else {
+            body.contains(at)
+        };
+        is_inside && !body.inflated(1.0).contains_rect(placed.bounds)
+    };
+    matches!(scene.hit_test(at, 4.0), Some(HitTarget::Message(_) | HitTarget::Partition(_)))
+        || node_centers(scene).into_iter().any(is_on_node)
+}
+
 /// Draws the partition line being dragged, labelled with the nodes that it would isolate.
-pub fn draw_partition_line(
+pub(super) fn draw_partition_line(
     scene: &mut Scene,
     from: Point,
     to: Point,

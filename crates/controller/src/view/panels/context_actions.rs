@@ -2,14 +2,21 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
+use faultscope_framework::render::diagram::hotspots;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::diagram::MAX_SIZE;
 use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::{HotspotKind, Interaction};
 use faultscope_lab::units::format_time;
 use faultscope_sim::{Action, ArmedTimer, InFlightMessage, InboxOrder, Node, Status};
 use serde_json::Value;
 
 use crate::actions::isolate;
+use crate::intent::Intent;
 use crate::strings;
+use crate::view::diagram::surface::activate;
 use crate::view::icon::Icon;
 use crate::view::panels::exercise::ExerciseRules;
 
@@ -27,6 +34,9 @@ const SLOW_PROCESSOR_US: u64 = 20_000;
 
 /// The preset extra delay of a message.
 const DELAY_US: u64 = 50_000;
+
+/// The most actions of its own lab that a node's menu lists. Any others are buttons of the text view.
+const MAX_LAB_ACTIONS: usize = 5;
 
 /// A simulator action and its presentation as a button.
 #[derive(Clone, PartialEq)]
@@ -61,6 +71,54 @@ impl ContextAction {
     fn advanced(self) -> Self {
         Self { is_advanced: true, ..self }
     }
+}
+
+/// The menu of a node.
+pub struct NodeMenu {
+    /// The label and the intent of each of the lab's own actions, which come first.
+    pub lab_actions: Vec<(String, Intent)>,
+    /// The [`node_actions`] that those do not repeat.
+    pub actions: Vec<ContextAction>,
+}
+
+impl NodeMenu {
+    /// Creates the menu at the cursor. In an exercise, it has only the moves that that allows.
+    pub fn new(session: &Session, id: NodeId, rules: Option<&ExerciseRules>, lang: Lang) -> Self {
+        let lab_actions = if rules.is_none() { lab_actions(session, id, lang) } else { Vec::new() };
+        let mut actions = node_actions(session, id, rules, lang);
+        for (_, intent) in &lab_actions {
+            if let Intent::Interact { interaction: Interaction::Act(own), .. } = intent {
+                actions.retain(|item| own != std::slice::from_ref(&item.action));
+            }
+        }
+        Self { lab_actions, actions }
+    }
+}
+
+/// Returns a node's menu items and the hotspots that act on it or, without any, the lab's buttons that send it a command.
+fn lab_actions(session: &Session, id: NodeId, lang: Lang) -> Vec<(String, Intent)> {
+    let ((width, height), now_us) = (MAX_SIZE, session.now_us());
+    let options =
+        RenderOptions { width, height, lang, now_us, accepts_gestures: true, ..RenderOptions::default() };
+    let mut own = hotspots(session, &options);
+    own.retain(|it| {
+        it.owner == Some(id)
+            && (it.kind == HotspotKind::MenuItem || matches!(it.hotspot.interaction, Interaction::Act(_)))
+    });
+    sort_by_key(&mut own, |it| it.kind != HotspotKind::MenuItem);
+    if !own.is_empty() {
+        return own
+            .iter()
+            .take(MAX_LAB_ACTIONS)
+            .map(|it| (it.hotspot.label.clone(), activate(&it.hotspot)))
+            .collect();
+    }
+    let is_command = |action: &Action| matches!(action, Action::Command { node, .. } if *node == id);
+    let controls = session.variant().controls(session.world(), session.settings()).into_iter().enumerate();
+    controls
+        .filter(|(_, it)| matches!(&it.kind, ControlKind::Button(actions) if actions.first().is_some_and(is_command)))
+        .map(|(index, control)| (control.label.get(lang).to_owned(), Intent::Press(index)))
+        .collect()
 }
 
 /// Returns the actions available for a node at the cursor. In an exercise, these are the moves that it allows.
