@@ -37,7 +37,7 @@ use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::highlight::Highlight;
 use crate::input::{Environment, Input};
-use crate::intent::{Selection, Tool};
+use crate::intent::{Intent, Selection, Tool};
 use crate::layout::Layout;
 use crate::lesson::{LessonOrigin, LessonState, RECORDER_PARAM};
 use crate::live_region::LiveRegion;
@@ -153,7 +153,7 @@ impl Controller {
         let before = self.snapshot();
         (self.run.handle, self.lesson, self.beat_clip) = (run, CurrentLesson::default(), None);
         self.reset_for_run();
-        self.open_drawer_for_link();
+        self.open_view_for_link();
         self.open_requested_lesson(requested_lesson);
         self.restore_panels();
         self.leave_play_to_teach();
@@ -183,6 +183,12 @@ impl Controller {
     fn process(&mut self, input: Input) {
         let before = self.snapshot();
         let mut cause = self.cause_of(&input);
+        self.live_region.has_evidence = self.shows_evidence();
+        if cause == Cause::Request
+            && !matches!(input, Input::Frame(_) | Input::Intent(Intent::AdjustSetting(..)))
+        {
+            self.moves.adjusted = None;
+        }
         match input {
             Input::Intent(intent) => self.on_intent(intent),
             Input::Shortcut(shortcut) => self.on_shortcut(shortcut),

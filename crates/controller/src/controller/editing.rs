@@ -4,19 +4,20 @@ use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
 use faultscope_framework::run::session::{RandomFaults, Session};
+use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::open_error::OpenError;
-use faultscope_sim::{Action, ScheduledAction};
+use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 use super::Controller;
 use super::lessons::CurrentLesson;
 use super::player::AfterLoading;
 use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
-use crate::intent::{BranchIntent, Overlay};
+use crate::intent::BranchIntent;
 use crate::notice::Notice;
 use crate::program::spec_with_program;
-use crate::reopen::ReopenedRun;
+use crate::reopen::{self, ReopenedRun};
 use crate::session_handle::SessionHandle;
 use crate::strings;
 use crate::view_mode::ViewMode;
@@ -37,10 +38,8 @@ impl Controller {
                 self.notice =
                     self.mirror_actions(actions).or_else(|| self.take_notifications()).map(Notice::from);
                 self.on_exercise_action();
-                // The popover would cover the effects, and a phone's sheet the narrator.
                 if self.shows_play_panel() {
-                    self.selection.shows_popover = false;
-                    self.layout.overlay.take_if(|it| *it == Overlay::Actions);
+                    self.close_menu();
                 }
             }
             Err(error) => self.report_rejection(&error),
@@ -90,20 +89,48 @@ impl Controller {
 
     pub(super) fn undo(&mut self) {
         let before = self.run.read().run().actions().to_vec();
-        if self.run.edit(Session::undo) {
-            self.comparison.iter_mut().for_each(ComparisonRun::undo);
-            self.notice = None;
+        if self.step_history(Session::undo, ComparisonRun::undo) {
             let kind = MoveKind::undo(&before, &self.run.read(), &self.moves.log);
-            self.after_edit(kind);
+            self.after_edit(Some(kind));
         }
     }
 
     pub(super) fn redo(&mut self) {
-        if self.run.edit(Session::redo) {
-            self.comparison.iter_mut().for_each(ComparisonRun::redo);
-            self.notice = None;
+        if self.step_history(Session::redo, ComparisonRun::redo) {
             self.after_edit(None);
         }
+    }
+
+    /// Undoes or redoes an edit in both runs, and returns whether there was one.
+    fn step_history(&mut self, step: fn(&mut Session) -> bool, mirror: fn(&mut ComparisonRun)) -> bool {
+        let setup = |session: &Session| RunSpec { actions: Vec::new(), ..session.spec_without_cursor() };
+        let before = setup(&self.run.read());
+        if !self.run.edit(step) {
+            return false;
+        }
+        self.notice = None;
+        if setup(&self.run.read()) == before {
+            self.comparison.iter_mut().for_each(mirror);
+        } else {
+            self.moves.log.forget_changes();
+            self.live_region.reset();
+            self.open_comparison();
+        }
+        true
+    }
+
+    /// Changes a setting at the cursor's time. Consecutive values from one slider or text field are one edit.
+    pub(super) fn adjust_setting(&mut self, key: &'static str, value: &str) {
+        let session = self.run.read();
+        let is_gradual =
+            |it: &Control| it.setting_key() == Some(key) && !matches!(it.kind, ControlKind::Switch(_));
+        let is_gradual =
+            session.variant().controls(session.world(), session.settings()).iter().any(is_gradual);
+        let reopened = reopen::with_setting(&session, key, value);
+        drop(session);
+        self.moves.adjusted.take_if(|earlier| *earlier != key);
+        self.reopen_at_same_time(reopened, key);
+        self.moves.adjusted = is_gradual.then_some(key);
     }
 
     /// Drops what playback knew about the run before it was edited, records the move that edited it, if any, and
@@ -213,7 +240,7 @@ impl Controller {
         omitted.extend(session.restore_branches(self.run.read().saved_branches()));
         // A reopened comparison has no undo history, and would fall out of step.
         if self.comparison.is_none() {
-            session.inherit_undo(&self.run.read());
+            session.inherit_undo(&self.run.read(), self.moves.adjusted.is_some());
         }
         // Keep the comparison unless the run would be compared with itself.
         let versus = self.run.read().comparison().cloned();

@@ -73,7 +73,9 @@ impl Controller {
             Intent::RetryWith(action) => self.retry_with(action),
             Intent::Interact { interaction, keeps_selection } => self.interact(interaction, keeps_selection),
             Intent::PauseAndSelect(selection) => {
+                let was_running = self.player.is_continuous() || self.player.is_idle;
                 self.on_intent(Intent::Pause);
+                self.player.is_idle = was_running;
                 self.selection.in_picture = selection;
             }
             Intent::CancelDrag => {
@@ -102,10 +104,7 @@ impl Controller {
                 let reopened = reopen::with_seed(&self.run.read(), seed);
                 self.reopen(reopened, None);
             }
-            Intent::AdjustSetting(key, value) => {
-                let reopened = reopen::with_setting(&self.run.read(), key, &value);
-                self.reopen_at_same_time(reopened, key);
-            }
+            Intent::AdjustSetting(key, value) => self.adjust_setting(key, &value),
             Intent::OpenAndPlay(text) => self.open_and_play(&text),
             Intent::ShowRunAt(text, step) => self.show_spec(&text, step),
             Intent::RunProgram(code) => self.run_program(code),

@@ -11,7 +11,7 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
 use faultscope_sim::RunSpec;
 
-use super::Controller;
+use super::{Controller, SelectionState};
 use crate::effect::Effect;
 use crate::intent::{Overlay, Selection};
 use crate::narrator::{Narrator, NarratorView, Refusal};
@@ -28,6 +28,8 @@ pub(super) struct UserMoves {
     pub(super) log: MoveLog,
     /// The log of the next run to open, if that repeats the displayed run's actions.
     next_log: Option<MoveLog>,
+    /// The key of the setting whose slider or text field the user has used, with no other request since.
+    pub(super) adjusted: Option<&'static str>,
     /// The latest attempt, if it was impossible.
     refusal: Option<Refusal>,
     /// How the displayed run gives way to the lab's start, once the narrator's file has arrived.
@@ -141,15 +143,19 @@ impl Controller {
         reopen::with_variant(&self.run.read(), id, self.script())
     }
 
-    /// Displays another variant. In *Play*, that replays the user's moves, or else is at its start.
+    /// Displays another variant. In *Play*, that keeps the user's moves and the time, or else is at its start.
     pub(super) fn switch_variant(&mut self, id: &str) {
         let reopened = self.with_variant(id);
         let is_untouched = |script: &Script| {
             let session = self.run.read();
             script.start_actions(&session) == session.run().actions().len()
         };
-        if !self.script().is_some_and(is_untouched) {
+        let is_untouched = self.script().map(is_untouched);
+        if is_untouched.is_none() {
             self.reopen(reopened, Some(VARIANT_KEY));
+        } else if is_untouched == Some(false) {
+            (self.layout.overlay, self.selection) = (None, SelectionState::default());
+            self.reopen_at_same_time(reopened, VARIANT_KEY);
         } else if let Some(mut session) = self.adopt_reopened(reopened) {
             // Under the user's own settings the warm-up may never end, and the run then plays from its beginning.
             let _ = self.script().map(|script| script.warm_up(&mut session));
@@ -250,10 +256,22 @@ impl Controller {
         self.act_and_play(&actions, Some(label));
     }
 
+    /// Closes the selection's menu. Its popover would cover a move's effects, and a phone's sheet the narrator.
+    pub(super) fn close_menu(&mut self) {
+        self.selection.shows_popover = false;
+        self.layout.overlay.take_if(|it| *it == Overlay::Actions);
+    }
+
     /// Says why a gesture was impossible: in the narrator's panel if that is shown, and otherwise in a notice.
     pub(super) fn refuse_gesture(&mut self, reason: String) {
+        if self.player.is_idle && self.shows_play_panel() {
+            self.play();
+        }
         match self.script() {
-            Some(_) => self.moves.refusal = Some(Refusal::Gesture(reason)),
+            Some(_) => {
+                self.moves.refusal = Some(Refusal::Gesture(reason));
+                self.close_menu();
+            }
             None => self.notice = Some(reason.into()),
         }
     }

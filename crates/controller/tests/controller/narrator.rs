@@ -31,15 +31,15 @@ fn play(link: &str) -> Page {
 }
 
 impl Page {
-    fn remarks(&self) -> Vec<Remark> {
+    pub(crate) fn remarks(&self) -> Vec<Remark> {
         self.controller.narrator_view().remarks.clone()
     }
 
-    fn said(&self) -> String {
+    pub(crate) fn said(&self) -> String {
         Vec::from_iter(self.remarks().iter().map(Remark::text)).join(" ")
     }
 
-    fn refusal(&self) -> Option<String> {
+    pub(crate) fn refusal(&self) -> Option<String> {
         match self.controller.narrator_view().advice.clone()? {
             Advice::Refusal(reason) => Some(reason),
             Advice::Suggestion(_) => None,
@@ -335,8 +335,16 @@ fn slider_keeps_the_undo_history_and_undo_names_the_button() {
         page.send(Intent::AdjustSetting("virtual_nodes", value.to_owned()));
     }
     page.send(Intent::Undo);
+    assert!(
+        !page.url().contains("virtual_nodes=10") && !page.url().contains("virtual_nodes=20"),
+        "{}",
+        page.url()
+    );
+    page.send(Intent::Undo);
     assert!(page.said().starts_with("You took back “Remove server”"), "{}", page.said());
-    assert!(page.session().run().actions().len() == initial && page.url().contains("virtual_nodes=20"));
+    assert_eq!(page.session().run().actions().len(), initial);
+    (0..2).for_each(|_| page.send(Intent::Redo));
+    assert!(page.url().contains("virtual_nodes=20"), "{}", page.url());
 }
 
 #[test]

@@ -24,7 +24,7 @@ pub enum MoveKind {
     Change(&'static str, Vec<&'static str>),
     /// Removed or rescheduled actions, or added some in the future.
     Reschedule,
-    /// Took back an edit of the actions, which removed these, with the label of the button that applied them, if any.
+    /// Took back an edit, which removed these actions, with the label of the button that applied them, if any.
     Undo(Vec<ScheduledAction>, Option<LocalizedText>),
 }
 
@@ -50,15 +50,15 @@ impl MoveKind {
         (before != after).then_some(if is_insertion { Self::Actions(added, None) } else { Self::Reschedule })
     }
 
-    /// Creates the undo that turned the actions `before` into the session's. Returns `None` if they are equal.
-    pub fn undo(before: &[ScheduledAction], session: &Session, log: &MoveLog) -> Option<Self> {
+    /// Creates the undo that turned the actions `before` into the session's.
+    pub fn undo(before: &[ScheduledAction], session: &Session, log: &MoveLog) -> Self {
         let after = session.run().actions();
         let removed = before.strip_prefix(after).unwrap_or_default();
         let label = log.moves.iter().rev().find_map(|made| match made.kind {
             Self::Actions(ref actions, label) if actions == removed => label,
             _ => None,
         });
-        (before != after).then(|| Self::Undo(removed.to_vec(), label))
+        Self::Undo(removed.to_vec(), label)
     }
 
     /// Returns whether the move has effects to follow, and so can meet a challenge.
@@ -112,6 +112,11 @@ impl MoveLog {
             history: applied_actions(session).to_vec(),
         }));
         self.moves.drain(..self.moves.len().saturating_sub(MAX_MOVES));
+    }
+
+    /// Forgets the changes of settings and of the variant, because the run may no longer have them.
+    pub fn forget_changes(&mut self) {
+        self.moves.retain(|made| !matches!(made.kind, MoveKind::Change(..)));
     }
 
     /// Returns the log for the same actions in a run that starts again, with another variant, setting or seed.

@@ -13,6 +13,8 @@
 
 mod rewrite;
 
+use std::sync::Arc;
+
 use faultscope_lab::cursor::CursorPosition;
 use faultscope_lab::i18n::{self, Lang};
 use faultscope_lab::liveness_timeout_us;
@@ -142,8 +144,8 @@ struct Branch {
 enum Edit {
     /// An action that extended a branch, with the version to restore.
     Extended { branch: BranchId, other: BranchVersion },
-    /// An action from before the run was reopened, with the actions and the time in microseconds to return to.
-    Inherited { branch: BranchId, actions: Vec<ScheduledAction>, now_us: u64 },
+    /// A change of the variant, a setting or the seed. Holds the session on its other side, with the further history.
+    Reopened(Arc<Session>),
     /// An action that forked. Holds the new branch while the action is undone.
     Forked { from: BranchId, position: CursorPosition, branch: BranchId, detached: Option<DetachedBranch> },
     /// A deletion. Holds the deleted branch until undone, and every branch's previous parent.
@@ -158,10 +160,9 @@ enum Edit {
 impl Edit {
     fn affects(&self, id: BranchId) -> bool {
         match self {
-            Self::Extended { branch, .. } | Self::Inherited { branch, .. } | Self::Deleted { branch, .. } => {
-                *branch == id
-            }
+            Self::Extended { branch, .. } | Self::Deleted { branch, .. } => *branch == id,
             Self::Forked { from, branch, .. } => *from == id || *branch == id,
+            Self::Reopened(_) => false,
         }
     }
 }
@@ -377,7 +378,7 @@ impl Session {
         let Some(edit) = self.tree.undo.pop() else { return false };
         let redo = match edit {
             Edit::Extended { branch, other } => self.swap_version(branch, other),
-            Edit::Inherited { branch, actions, now_us } => self.revert_inherited(branch, actions, now_us),
+            Edit::Reopened(other) => self.swap_session(other),
             Edit::Forked { from, position, branch, .. } => {
                 self.activate(from);
                 self.active.set_position(position);
@@ -406,7 +407,7 @@ impl Session {
         let Some(edit) = self.tree.redo.pop() else { return false };
         let undo = match edit {
             Edit::Extended { branch, other } => self.swap_version(branch, other),
-            Edit::Inherited { branch, actions, now_us } => self.revert_inherited(branch, actions, now_us),
+            Edit::Reopened(other) => self.swap_session(other),
             Edit::Forked { from, position, branch, detached } => {
                 detached.into_iter().for_each(|detached| self.reattach(detached));
                 self.activate(branch);

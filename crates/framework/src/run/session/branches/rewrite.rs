@@ -1,5 +1,7 @@
 //! Editing a run's action list, and saving and restoring branches when a run is reopened.
 
+use std::sync::Arc;
+
 use faultscope_core::collections::sort_by_key;
 use faultscope_lab::config_builder::at;
 use faultscope_sim::{Action, RunSpec, ScheduledAction};
@@ -11,6 +13,9 @@ use super::{Branch, BranchId, BranchVersion, Edit, MAX_BRANCHES};
 
 /// The maximum number of steps simulated per restored branch, to keep the page responsive.
 const MAX_RESTORED_STEPS: u64 = 10_000;
+
+/// The number of changes of the variant, settings or seed that can be undone. Each keeps a whole run in memory.
+const MAX_REOPENINGS: usize = 12;
 
 /// An inactive branch in a form that can be stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,52 +64,34 @@ impl Session {
         Ok(())
     }
 
-    /// Lets [`Session::undo`] take back the latest actions of `previous`, which this run repeats under a different
-    /// variant, settings or seed. Does nothing if some of them were dropped.
-    pub fn inherit_undo(&mut self, previous: &Self) {
-        if self.run().actions() != previous.run().actions() {
-            return;
-        }
-        let mut edited = previous.tree.current;
-        for edit in previous.tree.undo.iter().rev() {
-            let (actions, now_us) = match edit {
-                Edit::Extended { branch, other } if *branch == edited => {
-                    (&other.actions[..], other.position.now_us)
-                }
-                Edit::Inherited { branch, actions, now_us } if *branch == edited => (&actions[..], *now_us),
-                Edit::Forked { from, position, branch, .. } if *branch == edited => {
-                    let Some(parent) = previous.tree.get(*from) else { break };
-                    edited = *from;
-                    (previous.branch_state(parent).run.actions(), position.now_us)
-                }
-                _ => break,
-            };
-            if validate_actions(self.run().config(), actions).is_err() {
-                break;
+    /// Lets [`Session::undo`] return to `previous`, which this run repeats under a different variant, settings or seed. If
+    /// the change `is_continued`, as while a slider is dragged, it is one edit with that which led to `previous`.
+    pub fn inherit_undo(&mut self, previous: &Self, is_continued: bool) {
+        self.tree.undo = match &previous.tree.undo[..] {
+            [edit @ Edit::Reopened(_)] if is_continued => vec![edit.clone()],
+            _ => {
+                let mut previous = previous.fork();
+                previous.tree.redo.clear();
+                previous.limit_reopenings(MAX_REOPENINGS - 1);
+                vec![Edit::Reopened(Arc::new(previous))]
             }
-            self.tree.undo.push(Edit::Inherited {
-                branch: self.tree.current,
-                actions: actions.to_vec(),
-                now_us,
-            });
-        }
-        self.tree.undo.reverse();
+        };
     }
 
-    /// Gives `branch` earlier actions, moves to `now_us` and returns the inverse edit. Step numbers from before the run
-    /// was reopened mean nothing in it.
-    pub(super) fn revert_inherited(
-        &mut self,
-        branch: BranchId,
-        actions: Vec<ScheduledAction>,
-        now_us: u64,
-    ) -> Edit {
-        self.activate(branch);
-        let other = BranchVersion::capture(&self.active);
-        self.active = self.active.with_actions(actions);
-        self.play_ahead(now_us.saturating_add(1), MAX_LOOKAHEAD_STEPS);
-        self.active.seek_time(now_us);
-        Edit::Extended { branch, other }
+    fn limit_reopenings(&mut self, count: usize) {
+        match self.tree.undo.first_mut() {
+            Some(Edit::Reopened(earlier)) if count > 0 => Arc::make_mut(earlier).limit_reopenings(count - 1),
+            Some(Edit::Reopened(_)) => drop(self.tree.undo.remove(0)),
+            _ => {}
+        }
+    }
+
+    /// Becomes `other`, but keeps what the page shows around the run. Returns the inverse edit.
+    pub(super) fn swap_session(&mut self, other: Arc<Self>) -> Edit {
+        let replaced = std::mem::replace(self, Arc::unwrap_or_clone(other));
+        (self.custom_names, self.focus) = (replaced.custom_names.clone(), replaced.focus.clone());
+        (self.comparison, self.hides_verdicts) = (replaced.comparison.clone(), replaced.hides_verdicts);
+        Edit::Reopened(Arc::new(replaced))
     }
 
     /// Returns all inactive branches, so that they can be restored after reopening the run.
