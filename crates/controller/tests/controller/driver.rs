@@ -54,6 +54,12 @@ pub(crate) fn lessons_of(lab: &Lab) -> impl Iterator<Item = Lesson> + use<> {
     lab.lessons.iter().map(|source| Lesson::parse(source.text).unwrap())
 }
 
+/// Returns the narrator's file of the lab with this id.
+pub(crate) fn narrator_text(lab: &str) -> String {
+    let path = format!("{}/../../labs/{lab}/lessons/{lab}.narrator", env!("CARGO_MANIFEST_DIR"));
+    std::fs::read_to_string(path).unwrap()
+}
+
 /// Opens the run of a history entry, as the application does.
 fn load(entry: &HistoryEntry) -> SessionHandle {
     let Route::Run(link) = Route::from_fragment(&entry.fragment) else { panic!("the URL should name a run") };
@@ -64,8 +70,10 @@ fn load(entry: &HistoryEntry) -> SessionHandle {
     SessionHandle::new(session)
 }
 
-fn is_lab_link(entry: &HistoryEntry) -> bool {
-    Route::from_fragment(&entry.fragment).is_lab_link()
+/// Returns the environment with the facts about an entry's URL.
+fn at_entry(entry: &HistoryEntry, environment: Environment) -> Environment {
+    let route = Route::from_fragment(&entry.fragment);
+    Environment { is_lab_link: route.is_lab_link(), is_play_link: route.is_play_link(), ..environment }
 }
 
 fn entry_for(link: &str) -> HistoryEntry {
@@ -85,7 +93,7 @@ impl Page {
 
     fn start(history: Vec<HistoryEntry>, requested_lesson: Option<&str>, environment: Environment) -> Self {
         let entry = history.last().unwrap();
-        let environment = Environment { is_lab_link: is_lab_link(entry), ..environment };
+        let environment = at_entry(entry, environment);
         let (controller, effects) = Controller::new(load(entry), requested_lesson, environment);
         let mut page = Self {
             controller,
@@ -120,7 +128,8 @@ impl Page {
 
     fn display(&mut self, run: SessionHandle) {
         self.is_url_update_pending = false;
-        self.controller.environment.is_lab_link = is_lab_link(self.history.last().unwrap());
+        self.controller.environment =
+            at_entry(self.history.last().unwrap(), self.controller.environment.clone());
         let effects = self.controller.open(run, None);
         self.perform(effects);
         self.wait_until(|page| !page.session().is_loading());
@@ -147,8 +156,7 @@ impl Page {
             }
         }
         if let Some(lab) = narrated_lab {
-            let path = format!("{}/../../labs/{lab}/lessons/{lab}.narrator", env!("CARGO_MANIFEST_DIR"));
-            self.input(Input::NarratorLoaded(lab, Some(std::fs::read_to_string(path).unwrap())));
+            self.input(Input::NarratorLoaded(lab, Some(narrator_text(lab))));
         }
         if let Some(run) = next_run {
             let previous = HistoryEntry::new(&self.session());

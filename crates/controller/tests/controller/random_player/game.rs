@@ -1,0 +1,253 @@
+//! Plays one list of moves, and checks the invariants after each move and in each frame.
+
+use std::fmt;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::rc::Rc;
+
+use faultscope_controller::narrator::{Advice, NarratorView};
+use faultscope_framework::render::diagram::render;
+use faultscope_framework::run::lesson::narrator::{Remark, RemarkKind, Script};
+use faultscope_scene::{Scene, SvgOptions, Theme, svg};
+
+use super::moves::{Move, UNDO, VARIANT};
+use super::{lab_rules, picture, wording};
+use crate::driver::narrator_text;
+use crate::prelude::*;
+use crate::screen::{DESKTOP, PHONE, Screen};
+
+/// The longest frame that the page plays in full, in milliseconds.
+const FRAME_MS: f64 = 50.0;
+/// The time within which a move's first consequence must be told, in milliseconds.
+const RESPONSE_MS: f64 = 3_000.0;
+/// The time within which the narrator must have finished, in milliseconds.
+const STORY_MS: f64 = 20_000.0;
+
+/// A violated invariant.
+pub(super) struct Problem {
+    /// What is wrong. Any details that vary between its examples follow a line break.
+    what: String,
+    pub(super) moves: Vec<String>,
+    link: String,
+    scene: Scene,
+}
+
+impl Problem {
+    /// Returns what the examples of this problem have in common.
+    pub(super) fn kind(&self) -> String {
+        self.what.chars().take_while(|&ch| ch != '\n').filter(|ch| !ch.is_ascii_digit()).collect()
+    }
+
+    pub(super) fn svg(&self) -> String {
+        svg(&self.scene, Theme::Light, &SvgOptions::default())
+    }
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { what, moves, link, scene } = self;
+        write!(
+            f,
+            "{} (at width {})\n    {}\n    {link}",
+            what.replace('\n', ": "),
+            scene.width,
+            moves.join("; ")
+        )
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Outcome {
+    pub(super) problems: Vec<Problem>,
+    /// The number of moves.
+    pub(super) made: usize,
+    /// The number of moves that changed the run and were watched to their end.
+    pub(super) followed: usize,
+    /// What was said after those of them that had no sentence of the lab's own.
+    pub(super) general: Vec<String>,
+}
+
+pub(super) struct Game {
+    screen: Screen,
+    script: Script,
+    lang: Lang,
+    moves: Vec<String>,
+    /// The panel whose wording was checked last.
+    checked_view: Rc<NarratorView>,
+    outcome: Outcome,
+}
+
+impl Game {
+    /// Plays `moves` in the variant, the language and on the screen that `seed` selects.
+    pub(super) fn play(lab: &'static Lab, seed: u64, moves: &[Move]) -> Outcome {
+        let (size, lang) = ([DESKTOP, PHONE][seed as usize % 2], Lang::ALL[seed as usize / 2 % 2]);
+        // Most users stay in the first variant, so it has a quarter of the games more.
+        let drawn = Move::draw(seed, 0).pick("variant", lab.variants).filter(|_| seed % 16 >= 4);
+        let link = format!("{}:{}", lab.id, drawn.unwrap_or(&lab.variants[0]).info().id);
+        let (screen, script) =
+            (Screen::open(&link, size, lang), Script::parse(&narrator_text(lab.id)).unwrap());
+        let mut game = Self {
+            screen,
+            script,
+            lang,
+            moves: Vec::new(),
+            checked_view: Rc::default(),
+            outcome: Outcome::default(),
+        };
+        game.screen.page.frame_ms = FRAME_MS;
+        let result = catch_unwind(AssertUnwindSafe(|| {
+            game.check_narrator();
+            game.check_rest();
+            moves.iter().for_each(|made| game.make(*made));
+            game.check_link();
+        }));
+        if result.is_err() {
+            game.moves.push("…".to_owned());
+            game.report("the page panics");
+        }
+        game.outcome
+    }
+
+    fn report(&mut self, what: impl Into<String>) {
+        let (link, scene) =
+            (self.screen.page.session().spec().to_string(), self.screen.surface.scene.clone());
+        self.outcome.problems.push(Problem { what: what.into(), moves: self.moves.clone(), link, scene });
+    }
+
+    fn frame_of(&self, session: &Session) -> Scene {
+        render(session, &self.screen.options(session))
+    }
+
+    fn make(&mut self, made: Move) {
+        // An earlier answer must not pass for this move's.
+        self.screen.page.input(Input::DismissNotice);
+        self.screen.page.send(Intent::Select(Selection::Nothing));
+        let before = self.screen.page.session().fork();
+        let selected = self.screen.page.controller.selection().in_picture.clone();
+        let description = made.make(&mut self.screen);
+        self.moves.push(
+            made.pace_ms()
+                .map_or(format!("{description}, wait"), |ms| format!("{description}, wait {ms} ms")),
+        );
+        self.outcome.made += 1;
+        let page = &mut self.screen.page;
+        // A long run takes several frames to be replayed with another setting.
+        page.wait_until(|page| page.is_playing() || !page.controller.playback().is_moving());
+        let (selection, first) = (page.controller.selection(), page.remarks().first().map(|it| it.kind));
+        let has_acted = page.session().spec_without_cursor() != before.spec_without_cursor();
+        let is_new_start = description.starts_with(VARIANT) && first == Some(RemarkKind::Opening);
+        let is_answered = match has_acted {
+            true => first == Some(RemarkKind::Move) || is_new_start,
+            false => {
+                let has_selected = selection.item != Selection::Nothing
+                    || !selection.in_picture.is_empty()
+                    || !selected.is_empty();
+                has_selected || page.refusal().is_some() || page.controller.notice().is_some()
+            }
+        };
+        if !is_answered {
+            self.report(format!("the move is neither acknowledged nor refused\n{}", self.screen.page.said()));
+        }
+        self.screen.page.send(Intent::Select(Selection::Nothing));
+        self.watch(made.pace_ms(), has_acted && !is_new_start);
+        if has_acted && description != UNDO && !is_new_start && made.pick("undo", 0..8) == Some(0) {
+            self.check_undo(before);
+        }
+    }
+
+    /// Plays for a time in milliseconds, or until the narrator has finished.
+    fn watch(&mut self, pace_ms: Option<f64>, has_acted: bool) {
+        let (start_ms, mut checked_step, mut is_late) = (self.screen.page.now_ms, None, false);
+        loop {
+            let step = self.screen.page.session().step();
+            if checked_step.replace(step) != Some(step) {
+                self.check_narrator();
+            }
+            let page = &mut self.screen.page;
+            let (view, elapsed_ms) = (page.controller.narrator_view(), page.now_ms - start_ms);
+            is_late |= elapsed_ms >= RESPONSE_MS && view.remarks.len() < 2;
+            if elapsed_ms >= pace_ms.unwrap_or(if view.is_finished { 0.0 } else { STORY_MS }) || !page.frame()
+            {
+                break;
+            }
+        }
+        self.screen.paint();
+        let (view, said) = (self.screen.page.controller.narrator_view(), self.screen.page.said());
+        if has_acted && pace_ms.is_none() {
+            if is_late || view.remarks.len() < 2 {
+                self.report(format!("no consequence is told within 3 s\n{said}"));
+            } else if !view.is_finished {
+                self.report(format!("the narrator does not finish\n{said}"));
+            }
+            self.outcome.followed += 1;
+            if view.remarks.iter().skip(1).all(|remark| remark.line.is_none()) {
+                self.outcome.general.push(format!("{said} {}", self.screen.page.session().spec()));
+            }
+        }
+        if view.is_finished {
+            self.check_rest();
+        }
+        let problems = lab_rules::problems(&self.screen.page.session(), &self.screen.surface.scene);
+        problems.into_iter().for_each(|problem| self.report(problem));
+    }
+
+    fn check_narrator(&mut self) {
+        let (view, session) = (self.screen.page.controller.narrator_view(), self.screen.page.session());
+        let mut problems = Vec::new();
+        for remark in &view.remarks {
+            let is_untrue = match remark.kind {
+                RemarkKind::Event(step) => step > session.step(),
+                RemarkKind::Situation => {
+                    self.script.situation(&session, self.lang).as_ref() != remark.line.map(|_| remark)
+                }
+                _ => false,
+            };
+            problems.extend(
+                is_untrue.then(|| format!("a sentence does not hold in its frame\n{}", remark.text())),
+            );
+        }
+        if !Rc::ptr_eq(&view, &self.checked_view) {
+            let advice =
+                view.advice.iter().map(|(Advice::Suggestion(text) | Advice::Refusal(text))| text.clone());
+            let sentences = view.remarks.iter().map(Remark::text).chain(advice);
+            problems.extend(sentences.filter_map(|text| wording::problem(&text, &session, self.lang)));
+        }
+        drop(session);
+        self.checked_view = view;
+        problems.into_iter().for_each(|problem| self.report(problem));
+    }
+
+    fn check_rest(&mut self) {
+        let (scene, view) =
+            (&self.screen.surface.scene, self.screen.page.controller.text_view(self.screen.size));
+        let problems = [picture::problems(scene), picture::omissions(scene, &view)].concat();
+        problems.into_iter().for_each(|problem| self.report(problem));
+    }
+
+    /// Undoes the move that was made in the run `before`. A press may have skipped ahead in it before it acted.
+    fn check_undo(&mut self, mut before: Session) {
+        let acted_us = self.screen.page.session().run().actions().last().map_or(0, |it| it.time.at_us);
+        self.screen.page.send(Intent::Undo);
+        self.screen.paint();
+        *self.moves.last_mut().unwrap() += ", undo";
+        let after = self.screen.page.session().fork();
+        if after.now_us() == acted_us && after.step() > before.step() {
+            before.go_to(after.cursor_position(), u64::MAX);
+        }
+        if after.spec_without_cursor() != before.spec_without_cursor()
+            || self.frame_of(&after) != self.frame_of(&before)
+        {
+            self.report(format!("undo does not restore the frame\n{}", before.spec()));
+        }
+    }
+
+    /// Opens the link, which names a step, and goes on to the cursor's time within it.
+    fn check_link(&mut self) {
+        let session = self.screen.page.session().fork();
+        let mut reopened = faultscope_catalogue::open(&session.link()).unwrap();
+        let is_at_step = reopened.step() == session.step();
+        reopened.go_to(session.cursor_position(), u64::MAX);
+        if !is_at_step || self.frame_of(&reopened) != self.frame_of(&session) {
+            self.report("the link opens another frame");
+        }
+    }
+}
