@@ -3,9 +3,9 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_lab::appearance::RenderOptions;
-use faultscope_lab::diagram::ChipState;
+use faultscope_lab::diagram::{ChipState, parts};
 use faultscope_lab::i18n::{Lang, fill, format_list, status_label};
-use faultscope_scene::{HitTarget, Layer, Mark, Shape, Text};
+use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Shape, Text};
 use faultscope_sim::{NetworkPartition, Status};
 
 use super::dimming::owner_of;
@@ -22,21 +22,22 @@ pub struct TextView {
 }
 
 impl TextView {
-    /// Reads the diagram at the session's cursor. Texts that were shortened to fit are given in full.
+    /// Reads the diagram at the session's cursor. Texts that end in an ellipsis for lack of room are given in full.
     pub fn new(session: &Session, options: RenderOptions) -> Self {
         let lang = options.lang;
         let options = RenderOptions { now_us: session.now_us(), is_text_view: true, ..options };
         let scene = super::render(session, &options);
         let separator = strings::MOVE_SEPARATOR.get(lang);
         let (mut owned, mut shared) = (VecMap::<NodeId, Vec<String>>::new(), Vec::<String>::new());
-        let (mut previous, mut row_y): (Option<&Mark>, Option<f64>) = (None, None);
+        let (mut previous, mut previous_shared): (Option<&Mark>, Option<&Mark>) = (None, None);
         for mark in
             [Layer::Nodes, Layer::Strips, Layer::Labels, Layer::Links].iter().flat_map(|it| scene.layer(*it))
         {
             let body = previous.replace(mark);
             let texts = owner_of(mark).map(|id| owned.entry(id).or_insert_with(Vec::new));
             let Shape::Text(text) = &mark.shape else { continue };
-            let whole = scene.shortened_texts.iter().find(|(_, shown)| *shown == text.content);
+            let whole =
+                scene.shortened_texts.iter().find(|(_, shown)| *shown == text.content && shown.contains('…'));
             let words = with_chip_state(whole.map_or(&text.content, |(whole, _)| whole), text, body, lang);
             if words.is_empty() || matches!(mark.hit_target, HitTarget::Partition(_)) {
                 continue;
@@ -45,9 +46,7 @@ impl TextView {
                 texts.push(words);
                 continue;
             }
-            let is_in_row =
-                row_y.is_some_and(|y| (y - text.at.y).abs() < f64::from(text.text_style.size) / 2.0);
-            row_y = mark.style.is_visible().then_some(text.at.y);
+            let is_in_row = previous_shared.replace(mark).is_some_and(|before| share_a_line(before, mark));
             match shared.last_mut().filter(|_| is_in_row) {
                 Some(row) => *row += &format!("{separator}{words}"),
                 None => shared.push(words),
@@ -62,6 +61,15 @@ impl TextView {
         };
         Self { nodes: owned.iter().map(line).collect(), shared }
     }
+}
+
+/// Returns whether two consecutive texts are read together: they are side by side, both chips, or both in the headline.
+fn share_a_line(one: &Mark, other: &Mark) -> bool {
+    let both = |test: &dyn Fn(&Mark) -> bool| test(one) && test(other);
+    let is_level = (one.bounds().center().y - other.bounds().center().y).abs() < other.bounds().height / 2.0;
+    (is_level && both(&|mark| mark.style.is_visible()))
+        || both(&|mark| matches!(mark.identity.role, MarkRole::Chip | MarkRole::Datum))
+        || both(&|mark| mark.groups & parts::group_of(&parts::STANDARD, "headline") != 0)
 }
 
 /// Adds to a label the state that its chip shows by its outline. `body` is the mark that was drawn just before.
