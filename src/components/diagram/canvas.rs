@@ -129,6 +129,10 @@ impl DiagramCanvas {
         surface.render(session.into(), self.frame(session, options));
         options.highlight.outline(&mut surface.scene, session);
         surface.draw_feedback(session, options.lang);
+        if surface.is_dragging() {
+            // What follows the pointer must not lag behind it.
+            self.motion.take();
+        }
         self.present(&surface.scene, session.cursor_position(), options);
     }
 
