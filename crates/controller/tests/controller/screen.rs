@@ -9,8 +9,8 @@ use faultscope_scene::{HitTarget, Point};
 use crate::prelude::*;
 
 /// The sizes of the diagram in *Play* at 1280 × 720 and at 390 × 844.
-pub(crate) const DESKTOP: (f64, f64) = (900.0, 620.0);
-pub(crate) const PHONE: (f64, f64) = (390.0, 400.0);
+pub(crate) const DESKTOP: (f64, f64) = (870.0, 588.0);
+pub(crate) const PHONE: (f64, f64) = (390.0, 444.0);
 
 pub(crate) struct Screen {
     pub(crate) page: Page,
