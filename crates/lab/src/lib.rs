@@ -170,6 +170,8 @@ pub struct Lab {
     /// without faults or a cursor. Early commands may start its load. Its settings are explicit, so that it can
     /// change without affecting defaults or links that name a run.
     pub opening: &'static str,
+    /// The virtual time of the opening that the page skips, in microseconds. It is one second unless the lab sets it.
+    pub warm_up_us: u64,
     /// The id of each variant that the opening's settings would spoil, with the keys of those settings. For example, its
     /// timeouts may be shorter than the opening's latency. See `faultscope_framework::run::opening`.
     pub opening_exceptions: &'static [(&'static str, &'static [&'static str])],

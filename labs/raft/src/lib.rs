@@ -38,6 +38,8 @@ pub static LAB: Lab = Lab {
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "raft:basic;r1;s1;servers=5;clients=1;think_us=100000-150000;@600000crash.n1;@1200000restart.n1;t16",
     opening: "raft:basic;r1;s1;servers=5;clients=1;think_us=150000-250000",
+    // The page opens on the first election.
+    warm_up_us: 150_000,
     ..strings::LAB
 };
 

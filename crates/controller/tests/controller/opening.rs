@@ -1,7 +1,6 @@
 //! Opening a lab by a link that names no run.
 
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_lab::control::ControlKind;
 
 use crate::prelude::*;
 
@@ -27,16 +26,13 @@ fn lab_link_plays_the_opening_scenario_and_keeps_its_url() {
 }
 
 #[test]
-fn raft_opens_with_a_leader_to_crash_even_under_reduced_motion() {
+fn raft_opens_on_an_election_even_under_reduced_motion() {
     for environment in [Environment::default(), reduced_motion()] {
         let should_play = !environment.prefers_reduced_motion;
         let page = Page::open_in("raft", None, environment);
         assert_eq!(page.is_playing(), should_play);
         let session = page.session();
-        let crashes = |kind: &ControlKind| matches!(kind, ControlKind::Button(actions) if matches!(actions[..], [Action::Crash { .. }]));
-        let controls = session.variant().controls(session.world(), session.settings());
-        assert!(controls.iter().any(|control| crashes(&control.kind)));
-        assert!(session.world().messages_in_flight().count() > 0);
+        assert!(session.world().messages_in_flight().any(|message| message.body.name() == "RequestVote"));
     }
 }
 

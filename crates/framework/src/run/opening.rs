@@ -9,8 +9,6 @@ use faultscope_sim::RunSpec;
 
 use crate::run::session::Session;
 
-/// The virtual time that is skipped, in microseconds.
-const WARM_UP_US: u64 = 1_000_000;
 /// The virtual time after the warm-up within which a message is looked for, in microseconds.
 const SEARCH_US: u64 = 1_000_000;
 /// The maximum number of steps in the warm-up, and in the search.
@@ -33,7 +31,7 @@ pub enum Traffic {
 ///
 /// An untested protocol has no warm-up, because it may be incomplete and soon fail.
 pub fn seek_start(session: &mut Session) {
-    let warm_up_us = if session.traits().is_untested { 0 } else { WARM_UP_US };
+    let warm_up_us = if session.traits().is_untested { 0 } else { session.lab().warm_up_us };
     session.advance(warm_up_us, MAX_STEPS);
     let last_step = session.step() + MAX_STEPS;
     let mut best = (Traffic::None, session.step());

@@ -103,6 +103,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     rule_counterexamples: "",
     preview_spec: "",
     opening: "",
+    warm_up_us: 0,
     opening_exceptions: &[],
 };
 
