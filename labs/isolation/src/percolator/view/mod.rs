@@ -11,7 +11,7 @@ use faultscope_protocol::isolation::percolator::{CLIENTS, Command, Message, ORAC
 use self::history::Recent;
 use super::model::PercolatorModel;
 use super::query::{self, TOTAL};
-use super::strings::{self, setting};
+use super::strings;
 use super::{Node, World};
 use crate::strings::evidence::{atomic_commit, first_committer_wins};
 
@@ -84,17 +84,8 @@ impl LabView for PercolatorModel {
         }
     }
 
-    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
-        let is_automatic = settings.read(setting::AUTOMATIC);
-        let set = |value: &str| Interaction::Set(setting::AUTOMATIC.key, value.to_owned());
-        vec![
-            Control::switch(
-                strings::MODE,
-                [(strings::AUTOMATIC, set("on"), is_automatic), (strings::MANUAL, set("off"), !is_automatic)],
-            ),
-            Control::crash(strings::CRASH_CLIENT, &world, Some(CLIENTS[0])),
-            Control::heal(&world),
-        ]
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        vec![Control::crash(strings::CRASH_CLIENT, &world, Some(CLIENTS[0])), Control::heal(&world)]
     }
 }
 
