@@ -10,6 +10,8 @@ const JAGS: [f64; 9] = [0.0, 0.03, -0.035, 0.04, -0.02, 0.04, -0.035, 0.03, 0.0]
 const RIM_PIECES: u8 = 24;
 /// The distance by which the line extends beyond the rim, or beyond a client, in pixels.
 const OVERHANG: f64 = 22.0;
+/// The distance that the line keeps from the corner of a panel, in pixels.
+const PANEL_CLEARANCE: f64 = 3.0;
 
 /// A line from rim to rim that separates some neighbouring servers from the others.
 pub(super) struct Crack {
@@ -38,7 +40,8 @@ impl Crack {
             let fraction = index as f64 / (JAGS.len() - 1) as f64;
             at(start.lerp(control, fraction).lerp(control.lerp(end, fraction), fraction) + inwards * *jag)
         };
-        let corners: Vec<Point> = JAGS.iter().enumerate().map(corner).collect();
+        let mut corners: Vec<Point> = JAGS.iter().enumerate().map(corner).collect();
+        avoid_panels(diagram, &mut corners);
         let rim = (1..RIM_PIECES).map(|piece| last - span * f64::from(piece) / f64::from(RIM_PIECES));
         let fragment = corners.iter().copied().chain(rim.map(|turn| at(unit_vector(turn)))).collect();
         let has_client = side.iter().any(|body| body.id.is_client());
@@ -61,14 +64,38 @@ impl Crack {
 
     /// Returns whether the straight path between two points ends on the other side of the line.
     pub(super) fn separates(&self, from: Point, to: Point) -> bool {
-        let is_left = |start: Point, end: Point, point: Point| {
-            (end.x - start.x) * (point.y - start.y) < (end.y - start.y) * (point.x - start.x)
-        };
-        let crosses = |piece: &&[Point]| {
-            is_left(from, to, piece[0]) != is_left(from, to, piece[1])
-                && is_left(piece[0], piece[1], from) != is_left(piece[0], piece[1], to)
-        };
-        self.line.windows(2).filter(crosses).count() % 2 == 1
+        separates(&self.line, from, to)
+    }
+}
+
+fn separates(line: &[Point], from: Point, to: Point) -> bool {
+    let is_left = |start: Point, end: Point, point: Point| {
+        (end.x - start.x) * (point.y - start.y) < (end.y - start.y) * (point.x - start.x)
+    };
+    let crosses = |piece: &&[Point]| {
+        is_left(from, to, piece[0]) != is_left(from, to, piece[1])
+            && is_left(piece[0], piece[1], from) != is_left(piece[0], piece[1], to)
+    };
+    line.windows(2).filter(crosses).count() % 2 == 1
+}
+
+/// Leads a line around each corner of a panel that it would cut off from the panel's node. Its ends stay.
+fn avoid_panels(diagram: &Diagram<'_>, line: &mut Vec<Point>) {
+    for &(panel, id) in &diagram.panels {
+        let Some(owner) = diagram.placement(id) else { continue };
+        let panel = panel.inflated(PANEL_CLEARANCE);
+        for corner in panel.corners() {
+            if separates(line, owner.bounds.center(), corner) {
+                let ends = [line[0], line[line.len() - 1]];
+                line.retain(|point| ends.contains(point) || !panel.inflated(-0.5).contains(*point));
+                let detour = |&index: &usize| {
+                    let (from, to) = (line[index - 1], line[index]);
+                    (from.distance(corner) + corner.distance(to) - from.distance(to)) as u32
+                };
+                let index = (1..line.len()).min_by_key(detour).unwrap_or(1);
+                line.insert(index, corner);
+            }
+        }
     }
 }
 
