@@ -47,6 +47,34 @@ fn label_width(cluster: &Cluster<'_>, layout: &Layout, index: u64) -> f64 {
     chips.map(|chip| chip.min_width()).fold(0.0, f64::max)
 }
 
+/// Marks that a log has entries before `first_index`. The dots lie left of its `strip`, so that they cost no entry.
+fn draw_ellipsis(diagram: &mut Diagram<'_>, id: NodeId, strip: Rect, first_index: u64) {
+    let lang = diagram.lang();
+    diagram.describe(id, || fill!(strings::EARLIER_ENTRIES, lang, index = first_index));
+    let mut widgets = diagram.widgets(id).named("earlier");
+    for offset in [1.0, 4.0, 7.0] {
+        widgets.pen().circle(
+            strip.at(0.0, 0.8) - Point::new(offset, 0.0),
+            1.0,
+            Style::fill(ColorToken::InkSoft),
+        );
+    }
+}
+
+/// Puts into words what an entry's position, colour and outline show.
+fn describe_entry(index: u64, chip: &Chip, lang: Lang) -> String {
+    let mut entry = fill!(strings::ENTRY, lang, index, label = &chip.label);
+    if let Tint::Epoch(term) = chip.tint {
+        entry = fill!(strings::ENTRY_OF_TERM, lang, entry, term);
+    }
+    let template = match chip.state {
+        ChipState::Pending => strings::ENTRY_PENDING,
+        ChipState::Lost => strings::ENTRY_LOST,
+        _ => strings::ENTRY_COMMITTED,
+    };
+    fill!(template, lang, entry)
+}
+
 impl<'a> Logs<'a> {
     pub(super) fn new(cluster: &'a Cluster<'a>, layout: &Layout, diagram: &Diagram<'_>) -> Self {
         let last_indexes = cluster.servers.iter().map(|server| server.log.last_index);
@@ -92,15 +120,24 @@ impl<'a> Logs<'a> {
                 return self.draw_lag(diagram, id, log.last_index, rect);
             }
             let snapshot = diagram.localize(strings::SNAPSHOT);
-            let mut widgets = diagram.widgets(id);
-            widgets.strip(rect, window, &|index| (self.cluster.entry)(position, index));
+            if window.first > log.snapshot_index.max(1) {
+                draw_ellipsis(diagram, id, rect, window.first);
+            }
+            let (entry, lang) = (|index| (self.cluster.entry)(position, index), diagram.lang());
+            if diagram.options.is_text_view {
+                for (index, chip) in window.indices().filter_map(|index| Some((index, entry(index)?))) {
+                    diagram.describe(id, || describe_entry(index, &chip, lang));
+                }
+            } else {
+                diagram.widgets(id).strip(rect, window, &entry);
+            }
             if log.snapshot_index >= window.first {
                 let width = window.edge_x(rect, log.snapshot_index + 1) - rect.x;
                 let range = format!("≤{}", log.snapshot_index);
                 let labels = [format!("{snapshot} {range}"), snapshot.to_owned()];
                 let fitting = labels.into_iter().find(|label| font::CAPTION.width_of(label) + 3.0 <= width);
                 let chip = Chip::new(fitting.unwrap_or(range), Tint::Neutral);
-                widgets.named("snapshot").chip(Rect { width, ..rect }.inset(1.5, 0.0), &chip);
+                diagram.widgets(id).named("snapshot").chip(Rect { width, ..rect }.inset(1.5, 0.0), &chip);
             }
             if log.is_lagging && log.last_index + 1 < window.indices().end {
                 let x = window.edge_x(rect, log.last_index + 1);

@@ -43,7 +43,9 @@ pub fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anch
     }
     picture.draw_zones(diagram);
     picture.draw_unplaced(diagram, &unplaced);
+    // A partition runs through the middle of the disc, and the seats show the same count.
     if let Some((_, tally)) = victory
+        && diagram.source.world.partitions().is_empty()
         && let Some(electorate) = tally.sole_electorate()
     {
         picture.draw_figure(diagram, electorate, tally.term);
@@ -280,6 +282,8 @@ impl<'a> Picture<'a> {
                 let mut widgets = diagram.widgets(id).named(text);
                 widgets.first_fitting(title_row.inset(1.5, 0.0), &[text], font.anchored(place.anchor), color);
             });
+        } else if let Some((text, ..)) = title {
+            diagram.part("roles", |diagram| diagram.describe(id, || text.to_owned()));
         }
         if has_log {
             self.logs.draw(diagram, position, panel.take_top(log_height).inset(0.0, 0.5), alignment);

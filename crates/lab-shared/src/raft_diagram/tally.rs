@@ -3,6 +3,7 @@
 use faultscope_lab::diagram::Seats;
 use faultscope_lab::prelude::*;
 
+use super::strings;
 use super::values::{Electorate, Server, Tally};
 
 impl Tally {
@@ -36,6 +37,14 @@ impl Tally {
                             is_reached,
                         );
                     });
+                });
+                let (count, lang) =
+                    (if self.is_vote { strings::VOTES } else { strings::REPLICAS }, diagram.lang());
+                diagram.part("votes", |diagram| {
+                    diagram.describe(id, || fill!(count, lang, n = supporters.len(), m = size));
+                    if supporters.contains(&id) {
+                        diagram.describe(id, || strings::ITSELF.get(lang).to_owned());
+                    }
                 });
                 for index in 0..*size {
                     let (vote, part) = match supporters.get(index) {
