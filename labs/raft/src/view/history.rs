@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{Command, Entry, LogOperation, MemberSet, Raft, Reply, Role, Server};
 
+use super::message_fault::MessageFault;
 use crate::query::is_writing;
 use crate::strings::timer_name;
 use crate::{Node, Step, World};
@@ -78,6 +79,7 @@ pub(crate) struct RaftHistory {
     servers: VecMap<NodeId, ServerRecord>,
     pub(super) requests: VecMap<NodeId, LatestCommand>,
     pub(super) arrivals: VecMap<NodeId, Arrivals>,
+    pub(super) message_fault: Option<MessageFault>,
 }
 
 impl RaftHistory {
@@ -149,6 +151,11 @@ impl RaftHistory {
 
 impl History<Raft> for RaftHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        // After another action, the awaited delivery may come too late to be related to the fault.
+        self.message_fault = match step.action {
+            Some(_) => MessageFault::of(world, step),
+            None => self.message_fault.take().and_then(|fault| fault.after(step)),
+        };
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
         if let Some(server) = node.machine().and_then(Raft::as_server) {
             self.record_server(node, server, step);

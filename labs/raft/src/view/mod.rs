@@ -9,8 +9,10 @@
 
 mod appearance;
 mod fields;
+mod gestures;
 mod history;
 mod log;
+mod message_fault;
 mod messages;
 mod picture;
 mod remark;
@@ -23,6 +25,7 @@ use faultscope_protocol::raft::{Message, Raft, Role};
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
 use self::fields::{state, state_with};
 use self::history::RaftHistory;
+use self::message_fault::MessageFault;
 use super::model::RaftModel;
 use super::strings::{self, command};
 use super::{Node, World, query};
@@ -54,18 +57,29 @@ impl LabView for RaftModel {
     }
 
     /// Returns `has_majority`: whether some running server can exchange messages with a majority of its voters.
-    /// It adds the figures of [`leader_summary`], which are `null` while no leader is running.
-    fn summary(&self, world: World<'_>, _: &RaftHistory, _: &Settings) -> Map<String, Value> {
+    /// It adds the [`delivery`](MessageFault::delivery), and the figures of [`leader_summary`], which are
+    /// `null` while no leader is running.
+    fn summary(&self, world: World<'_>, history: &RaftHistory, _: &Settings) -> Map<String, Value> {
         let has_majority = world.servers().filter(|node| node.status == Status::Up).any(|node| {
             let server = node.machine().and_then(Raft::as_server);
             server.is_some_and(|it| it.config.is_majority(|other| tally::is_reachable(world, node.id, other)))
         });
         let leader = leader_summary(world).unwrap_or_else(|| {
-            let keys =
-                ["leader", "term", "reaches_majority", "follows", "cut_off", "uncommitted", "old_leader"];
+            let keys = [
+                "leader",
+                "term",
+                "reaches_majority",
+                "reaches_client",
+                "follows",
+                "cut_off",
+                "unreachable",
+                "uncommitted",
+                "old_leader",
+            ];
             keys.into_iter().map(|key| (key, Value::Null)).collect()
         });
-        merge_fields([json!({ "has_majority": has_majority }), leader])
+        let delivery = history.message_fault.as_ref().and_then(MessageFault::delivery);
+        merge_fields([json!({ "has_majority": has_majority, "delivery": delivery }), leader])
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -82,6 +96,9 @@ impl LabView for RaftModel {
 
     fn draw(&self, world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
         picture::draw(world, history, diagram);
+        if diagram.accepts_gestures() {
+            gestures::declare(world, diagram);
+        }
     }
 
     fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
@@ -91,13 +108,11 @@ impl LabView for RaftModel {
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
         let leader = query::leader(world).map(|(id, _)| id);
         let writer = world.clients().next().map(|node| node.id).or(leader);
-        let logs = world.servers().filter_map(|node| node.machine()?.as_server());
-        let value = logs.map(|server| server.log.last_index()).max().unwrap_or(0) % 99 + 1;
         let label = raft_diagram::strings::SEND_WRITE;
         raft_diagram::controls(
             &world,
             leader,
-            Control::command(label, &world, writer, &format!("write.x.{value}")),
+            Control::command(label, &world, writer, &gestures::write_command(world)),
         )
     }
 
@@ -106,9 +121,13 @@ impl LabView for RaftModel {
     }
 }
 
-/// Describes the running `leader` with the highest term, if any: its `term`, whether it `reaches_majority`, whether a
-/// majority that it reaches `follows` it, which running voters are `cut_off` from it, how many of its entries are
-/// `uncommitted`, and any `old_leader`, running or frozen, of an earlier term.
+/// Describes the running `leader` with the highest term, if any, and its `term`:
+///
+/// - `reaches_majority`, `reaches_client`: whether a majority, and the first client, can exchange messages with it.
+/// - `follows`: whether a majority that it reaches follows it.
+/// - `unreachable`, `cut_off`: the voters that cannot answer it, and those of them that are running.
+/// - `uncommitted`: the number of its entries that it does not know to be committed.
+/// - `old_leader`: any leader, running or frozen, of an earlier term.
 fn leader_summary(world: World<'_>) -> Option<Value> {
     let (id, term) = query::leader(world)?;
     let server = |id: NodeId| world.node(id)?.machine()?.as_server();
@@ -119,15 +138,17 @@ fn leader_summary(world: World<'_>) -> Option<Value> {
     };
     let is_old_leader =
         |other: &NodeId| server(*other).is_some_and(|it| it.role == Role::Leader && it.current_term < term);
-    let running = world.servers().filter(|node| node.status == Status::Up).map(|node| node.id);
-    let cut_off: Vec<NodeId> =
-        running.filter(|&other| leader.config.voters().contains(other) && !reaches(other)).collect();
+    let unreachable: Vec<NodeId> = leader.config.voters().iter().filter(|&other| !reaches(other)).collect();
+    let is_running = |other: &NodeId| world.node(*other).is_some_and(|node| node.status == Status::Up);
+    let cut_off: Vec<NodeId> = unreachable.iter().copied().filter(is_running).collect();
     Some(json!({
         "leader": id,
         "term": term,
         "reaches_majority": leader.config.is_majority(reaches),
+        "reaches_client": reaches(NodeId::client(1)),
         "follows": leader.config.is_majority(follows),
         "cut_off": cut_off,
+        "unreachable": unreachable,
         "uncommitted": leader.log.last_index().saturating_sub(leader.commit_index),
         "old_leader": world.servers().map(|node| node.id).find(is_old_leader),
     }))

@@ -1,0 +1,52 @@
+//! The gestures: a tap on a server's timer fires it, and a tap on a client sends a write.
+
+use std::ops::Range;
+
+use faultscope_lab::prelude::*;
+
+use crate::strings::{self, timer_name};
+use crate::{Node, World};
+
+/// The band around a server in which a tap fires its timer, in radii of the server. It starts just outside the body.
+const TIMER_BAND: Range<f64> = 0.82..1.16;
+
+/// Declares the gestures of the nodes that have been drawn.
+pub(super) fn declare(world: World<'_>, diagram: &mut Diagram<'_>) {
+    let lang = diagram.lang();
+    for node in world.servers().chain(world.clients()) {
+        let Some(bounds) = diagram.placement(node.id).map(|placement| placement.bounds) else { continue };
+        let name = diagram.custom_name(node.id).map_or_else(|| node.id.to_string(), str::to_owned);
+        let about = |text: LocalizedText| fill!(text, lang, node = &name);
+        if let Some(timeout) = timeout(node) {
+            let interaction = match node.status {
+                Status::Up => Interaction::Act(vec![timeout]),
+                _ => Interaction::Refuse(about(strings::FROZEN_TIMER)),
+            };
+            let (radius, hotspot) =
+                (bounds.width / 2.0, Hotspot::new(about(strings::TIME_OUT_NOW), interaction));
+            let radii = TIMER_BAND.start * radius..TIMER_BAND.end * radius;
+            diagram.band_gesture(Some(node.id), bounds.center(), radii, hotspot);
+        } else if node.id.is_client() && node.status == Status::Up {
+            // A tap on any other client opens its menu, which can bring it back.
+            let request =
+                |label, command: &str| Hotspot::new(about(label), Interaction::command(node.id, command));
+            diagram.gesture(node.id, bounds, request(strings::WRITE_FROM, &write_command(world)));
+            diagram.menu_item(node.id, request(strings::READ_FROM, "read.x"));
+        }
+    }
+}
+
+/// Returns the action that fires a node's election timer, if that is armed.
+fn timeout(node: Node<'_>) -> Option<Action> {
+    let index = node.timers().position(|timer| node.timer_name(timer) == timer_name::ELECTION_TIMEOUT)?;
+    Some(Action::Fire { node: node.id, index: index as u32 })
+}
+
+/// Returns a write whose value rises with the log and with the requests, so that entries can be told apart.
+pub(super) fn write_command(world: World<'_>) -> String {
+    let servers = world.servers().filter_map(|node| node.machine()?.as_server());
+    let last_index = servers.map(|server| server.log.last_index()).max().unwrap_or(0);
+    let clients = world.clients().filter_map(|node| node.machine()?.as_client());
+    let requests = clients.map(|client| client.last_serial + client.queue.len() as u64).max().unwrap_or(0);
+    format!("write.x.{}", last_index.max(requests) % 99 + 1)
+}
