@@ -84,7 +84,7 @@ impl CommitModel {
     }
 }
 
-/// Parses `refuse` or a transfer. In `transfer.10.n2.n3.n4`, n2 pays 10 each to n3 and n4, using account 1
+/// Parses `refuse`, `accept` or a transfer. In `transfer.10.n2.n3.n4`, n2 pays 10 each to n3 and n4, using account 1
 /// throughout.
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match command::parse_listed(tokens)? {
@@ -92,6 +92,7 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
             Command::Transfer { parts: transfer_parts(from, &to, amount.into(), |_| 1) }
         }
         Parsed::Refuse => Command::RefuseNext,
+        Parsed::Accept => Command::CancelRefusal,
     })
 }
 

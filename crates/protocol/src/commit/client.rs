@@ -59,7 +59,7 @@ impl Client {
             Input::Timer(Timer::Begin(transaction)) => self.on_begin_timeout(transaction, fx),
             Input::Timer(_) => {}
             Input::Command { op, body: Command::Transfer { parts } } => self.on_transfer(op, parts, fx),
-            Input::Command { op, body: Command::RefuseNext } => fx.reply(op, Reply::WrongRole),
+            Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),
         }
     }
 

@@ -417,6 +417,8 @@ pub enum Command {
     },
     /// To a participant: make its next vote NO.
     RefuseNext,
+    /// To a participant: cancel [`Command::RefuseNext`].
+    CancelRefusal,
 }
 
 /// The reason a client rejects a transfer without starting it.
@@ -465,4 +467,7 @@ pub enum Reply {
     /// The node's role does not support the command.
     #[reply(fail)]
     WrongRole,
+    /// The participant's next vote depends only on its accounts.
+    #[reply(ok)]
+    WillNotRefuse,
 }

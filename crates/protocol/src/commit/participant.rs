@@ -94,6 +94,10 @@ impl Participant {
                 self.refuse_next = true;
                 fx.reply(op, Reply::WillRefuse);
             }
+            Input::Command { op, body: Command::CancelRefusal } => {
+                self.refuse_next = false;
+                fx.reply(op, Reply::WillNotRefuse);
+            }
             Input::Command { op, body: Command::Transfer { .. } } => fx.reply(op, Reply::WrongRole),
         }
     }

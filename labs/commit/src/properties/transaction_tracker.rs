@@ -197,7 +197,11 @@ impl TransactionTracker {
             Reply::Aborted { transaction } => {
                 self.record_decision(transaction, from, Decision::Abort, events);
             }
-            Reply::Unknown { .. } | Reply::Malformed(_) | Reply::WillRefuse | Reply::WrongRole => {}
+            Reply::Unknown { .. }
+            | Reply::Malformed(_)
+            | Reply::WillRefuse
+            | Reply::WillNotRefuse
+            | Reply::WrongRole => {}
         }
     }
 

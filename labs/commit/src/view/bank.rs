@@ -10,7 +10,13 @@ use crate::Node;
 use crate::query::{self, EntryKind, TransactionStatus};
 use crate::strings::{self, bank_letter, dollars, signed_dollars};
 
-/// Draws a bank whose accounts hold `balance` dollars together.
+/// Returns the name by which sentences refer to a bank.
+pub(super) fn name(diagram: &Diagram<'_>, id: NodeId) -> String {
+    let own = || fill!(strings::BANK, diagram.lang(), letter = bank_letter(id));
+    diagram.custom_name(id).map_or_else(own, str::to_owned)
+}
+
+/// Draws a bank whose accounts hold `balance` dollars together. Returns the bounds of its coins, if it has room for them.
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
     rect: Rect,
@@ -18,7 +24,7 @@ pub(super) fn draw(
     transfer: Option<&Transfer>,
     balance: i64,
     money: &Money,
-) {
+) -> Option<Rect> {
     let lang = diagram.lang();
     let part = transfer.and_then(|transfer| transfer.part(node.id));
     let transfer = transfer.filter(|_| part.is_some());
@@ -52,10 +58,9 @@ pub(super) fn draw(
     let mut inside = diagram.node(node.id, rect, &style);
 
     let has_several_accounts = money.accounts > 1;
-    if !has_several_accounts && inside.height >= 86.0 && inside.width >= 80.0 {
-        let row = inside.take_bottom(22.0);
-        diagram.part("logs", |diagram| draw_record(diagram, row.inset(0.0, 2.0), node, transfer));
-    }
+    let has_record = !has_several_accounts && inside.height >= 86.0 && inside.width >= 80.0;
+    let row = has_record.then(|| inside.take_bottom(22.0).inset(0.0, 2.0));
+    diagram.part("logs", |diagram| draw_record(diagram, row, node, transfer));
     let is_pending = status.is_some() && status != Some(TransactionStatus::Committed) && !is_aborted;
     let is_pending = is_pending && transfer.is_some_and(|transfer| holds_changes(node, transfer));
     let locks = node.machine().and_then(Commit::as_participant).map_or(0, |bank| bank.locks.len());
@@ -63,13 +68,13 @@ pub(super) fn draw(
     let lock_color = if is_blocked { ColorToken::Warn } else { ColorToken::InkSoft };
     let mut widgets = diagram.widgets(node.id);
     let has_coins = inside.width >= 66.0 && inside.height >= 40.0;
-    if has_coins {
-        let column = inside.take_left((0.36 * inside.width).min(70.0));
-        let stack = column.centered(56.0, column.height - 4.0);
+    let column = has_coins.then(|| inside.take_left((0.36 * inside.width).min(70.0)));
+    let stack = column.map(|column| column.centered(56.0, column.height - 4.0));
+    if let Some(stack) = stack {
         widgets.coins(stack, balance.unsigned_abs(), if is_pending { amount } else { 0 }, money.full_stack());
         if is_locked {
             let radius = (0.25 * stack.width).clamp(9.0, 14.0);
-            let at = stack.at(1.0, 1.0) - Point::new(0.9 * radius, radius);
+            let at = stack.at(1.0, 1.0) - Point::new(0.9 * radius, radius + 5.0);
             let (fill, ink) =
                 if is_blocked { (lock_color, ColorToken::Sheet) } else { (ColorToken::Sheet, lock_color) };
             widgets.pen().circle(at, radius, Style::fill(fill).with_stroke(lock_color, 1.5));
@@ -119,16 +124,25 @@ pub(super) fn draw(
         let choices = [was.as_str(), &signed_dollars(amount)];
         widgets.first_fitting(row, &choices[usize::from(has_several_accounts)..], small, ColorToken::InkSoft);
     }
-    if is_locked && has_coins {
-        let label = if has_several_accounts { strings::SOME_LOCKED } else { strings::LOCKED };
-        widgets.first_fitting(text, &[&fill!(label, lang, count = locks)], small, lock_color);
-    } else if is_locked {
-        widgets.icon(text.centered(16.0, 16.0), Icon::Lock, lock_color);
+    if is_locked {
+        let label = fill!(
+            if has_several_accounts { strings::SOME_LOCKED } else { strings::LOCKED },
+            lang,
+            count = locks
+        );
+        if !has_coins {
+            widgets.icon(text.centered(16.0, 16.0), Icon::Lock, lock_color);
+        }
+        if !has_coins || widgets.first_fitting(text, &[&label], small, lock_color) == 0.0 {
+            diagram.describe(node.id, || label);
+        }
     }
+    stack
 }
 
-/// Draws the bank's latest log record for a transfer, which is dashed until it is on disk.
-fn draw_record(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, transfer: Option<&Transfer>) {
+/// Draws the bank's latest log record for a transfer, which is dashed until it is on disk. The text view has it even
+/// without a `row`.
+fn draw_record(diagram: &mut Diagram<'_>, row: Option<Rect>, node: Node<'_>, transfer: Option<&Transfer>) {
     let id = transfer.map(|transfer| transfer.id);
     let Some(entry) = query::entries(node).into_iter().rfind(|entry| Some(entry.transaction) == id) else {
         return;
@@ -139,6 +153,12 @@ fn draw_record(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, transf
         EntryKind::PreCommitted => ("PRE-COMMIT", Tint::Epoch(1)),
         _ => ("PREPARED", Tint::Neutral),
     };
+    let (storage, lang) =
+        (if entry.is_durable { strings::ON_DISK } else { strings::NOT_ON_DISK }, diagram.lang());
+    diagram.describe(node.id, || {
+        fill!(strings::DESCRIBED_RECORD, lang, record = label, storage = storage.get(lang))
+    });
+    let Some(mut rect) = row.filter(|_| !diagram.options.is_text_view) else { return };
     let mut widgets = diagram.widgets(node.id);
     if rect.width >= font::CAPTION.width_of(label) + 20.0 {
         widgets.icon(rect.take_left(16.0), Icon::Cylinder, ColorToken::InkSoft);

@@ -7,6 +7,7 @@ use faultscope_protocol::commit::{
 };
 use faultscope_scene::{Identity, MarkRole, digest};
 
+use super::bank;
 use super::history::Transfer;
 use crate::Node;
 use crate::query::{self, EntryKind};
@@ -39,9 +40,12 @@ pub(super) fn draw(
                 Some(Vote::No) => VoteState::No,
                 None => VoteState::Missing,
             };
-            // A renamed bank no longer shows its letter.
-            let label =
-                if diagram.custom_name(bank).is_some() { bank.to_string() } else { bank_letter(bank) };
+            // A renamed bank no longer shows its letter, and the text view has each vote in words.
+            let label = match diagram.custom_name(bank) {
+                _ if diagram.options.is_text_view => String::new(),
+                Some(_) => bank.to_string(),
+                None => bank_letter(bank),
+            };
             TallyVote { label, state, tint: Tint::Ok }
         })
         .collect();
@@ -63,6 +67,9 @@ pub(super) fn draw(
     let style =
         NodeStyle { status: status.unwrap_or_default(), ..diagram.node_style(node.id, NodeShape::Box) };
     let mut inside = diagram.node(node.id, rect, &style);
+    if diagram.options.is_text_view {
+        diagram.part("votes", |diagram| describe_votes(diagram, node, &voters, &votes));
+    }
     let draw_summary = |diagram: &mut Diagram<'_>, rect| {
         diagram.part("votes", |diagram| {
             diagram.widgets(node.id).first_fitting(
@@ -116,6 +123,27 @@ pub(super) fn draw(
     }
     if inside.height >= 10.0 {
         diagram.widgets(node.id).tally(inside.centered(inside.width, 32.0), &tally, tally.len());
+    }
+}
+
+fn describe_votes(
+    diagram: &mut Diagram<'_>,
+    node: Node<'_>,
+    voters: &[NodeId],
+    votes: &VecMap<NodeId, Vote>,
+) {
+    let lang = diagram.lang();
+    for voter in voters {
+        let vote = match (votes.get(voter), query::is_one_phase(node)) {
+            (Some(Vote::Yes), false) => "YES",
+            (Some(Vote::No), false) => "NO",
+            (None, false) => strings::NO_VOTE.get(lang),
+            (Some(Vote::Yes), true) => strings::COMMITTED.get(lang),
+            (Some(Vote::No), true) => strings::FAILED.get(lang),
+            (None, true) => strings::UNCONFIRMED.get(lang),
+        };
+        let bank = bank::name(diagram, *voter);
+        diagram.describe(node.id, || fill!(strings::DESCRIBED_VOTE, lang, bank, vote));
     }
 }
 

@@ -5,6 +5,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     Commit, Decision, Message, NoVoteReason, Note, ParticipantTransaction, Reply, TransactionId, TransferPart,
 };
+use faultscope_scene::digest;
 
 use crate::{Node, Step, World, query};
 
@@ -12,6 +13,8 @@ use crate::{Node, Step, World, query};
 const MAX_TRANSFERS: usize = 12;
 /// The size above which finished transactions are removed from [`TransferHistory::committed`].
 const MAX_COMMITTED: usize = 32;
+/// The number of deliveries among which a repeat is recognised.
+const MAX_DELIVERIES: usize = 32;
 
 /// The recorded progress of one transfer.
 #[derive(Clone, Debug)]
@@ -129,6 +132,10 @@ pub(crate) struct TransferHistory {
     requested: Option<TransactionId>,
     /// Committed transactions, including all that some bank is still in doubt about.
     pub(super) committed: VecSet<TransactionId>,
+    /// The receivers of the latest messages, unless they have crashed since, each with a digest of the sender and the body.
+    deliveries: Vec<(NodeId, u32)>,
+    /// Whether the latest step delivered one of those again.
+    pub(super) is_repeat: bool,
 }
 
 impl TransferHistory {
@@ -225,6 +232,20 @@ impl TransferHistory {
         }
     }
 
+    fn record_delivery(&mut self, receiver: NodeId, step: Step<'_>) {
+        match (step.kind, step.message_body()) {
+            (StepKind::Crash, _) => self.deliveries.retain(|(node, _)| *node != receiver),
+            // Each of these belongs to a new round of questions, although it looks like the last.
+            (_, Some(Message::Inquiry { .. } | Message::StateReport { .. })) => {}
+            (StepKind::Deliver, Some(message)) => {
+                let delivery = (receiver, digest((step.from, message)));
+                self.is_repeat = self.deliveries.contains(&delivery);
+                self.deliveries.push_bounded(delivery, MAX_DELIVERIES);
+            }
+            _ => {}
+        }
+    }
+
     fn on_note(&mut self, world: World<'_>, node: Node<'_>, note: &Note, at_us: u64) {
         match *note {
             Note::CommitsNext { transaction, .. } => {
@@ -277,7 +298,9 @@ impl TransferHistory {
 
 impl History<Commit> for TransferHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        self.is_repeat = false;
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
+        self.record_delivery(node.id, step);
         if node.id.is_client() && matches!(step.action, Some(Action::Command { .. })) {
             self.requested = open_transfers(world, node.id).last();
         }

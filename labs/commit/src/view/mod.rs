@@ -4,18 +4,22 @@
 mod bank;
 mod coordinator;
 mod fields;
+mod gestures;
 mod history;
 mod money;
+mod summary;
 
 use faultscope_lab::prelude::*;
 use faultscope_lab::units::format_time;
 use faultscope_protocol::commit::{
-    ACCEPTOR, COORDINATOR, Commit, Coordinator, CoordinatorTransaction, Decision, Message, PARTICIPANT,
-    Phase, Reply, State, TransactionId, Variant, Vote,
+    ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
+    TransactionId, Variant, Vote,
 };
 
+use self::gestures::DrawnBank;
 use self::history::{Transfer, TransferHistory, followed_client};
 use self::money::Money;
+use self::summary::blocked_count;
 use super::model::CommitModel;
 use super::query::{self, TransactionStatus, transaction_to_epoch};
 use super::strings::{self, bank_letter, command, command_name, dollars, signed_dollars};
@@ -45,12 +49,16 @@ impl Layout {
         let (is_wide, is_short) = (diagram.is_wide(), diagram.is_short());
         let footer = area.take_bottom(if is_short { 18.0 } else { 24.0 });
         area.take_bottom(if is_short { 4.0 } else { 12.0 });
+        let switches = if diagram.accepts_gestures() { gestures::SWITCH_HEIGHT } else { 0.0 };
         let mut header = area.take_top(if is_short { 24.0 } else { 28.0 });
         area.take_top(if is_short { 8.0 } else { 16.0 });
         // Acceptors that stand above each other need room for their messages.
         let least = if acceptors > 0 && !is_wide { (0.35 * area.height).clamp(92.0, 112.0) } else { 86.0 };
         let mut top = area.take_top((0.29 * area.height).clamp(least, 116.0));
-        let row = area.take_bottom((0.66 * area.height).min(area.height - 48.0).min(200.0));
+        // The banks and the messages each give up half of the switches' room.
+        let height = (0.66 * area.height).min(area.height - 48.0).min(200.0) - switches / 2.0;
+        area.take_bottom(switches);
+        let row = area.take_bottom(height).inset(if is_wide && banks <= 3 { 16.0 } else { 0.0 }, 0.0);
         let width = top.width;
         let (left, right) = match (is_wide, acceptors > 0) {
             (true, false) => [((width - 360.0) / 2.0).max(150.0); 2].into(),
@@ -100,13 +108,17 @@ impl LabView for CommitModel {
         }
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         let focus = query::focused_transaction(node);
         let mut appearance = NodeAppearance::default();
         if let Some((transaction, status)) = focus {
             set_tint(&mut appearance, transaction);
             // A bank's status is a record on its disk. That of a coordinator is an activity, which a crash ends.
-            if node.role() == PARTICIPANT || node.machine().is_some() {
+            let is_current = match node.role() {
+                PARTICIPANT => !is_superseded(world, node, transaction, status),
+                _ => node.machine().is_some(),
+            };
+            if is_current {
                 appearance.role = strings::role(&status, lang);
             }
         }
@@ -175,13 +187,20 @@ impl LabView for CommitModel {
         }
 
         let gap = if diagram.is_wide() { 0.2 * layout.banks.width / banks.len() as f64 } else { 6.0 };
+        let mut drawn = Vec::new();
         for (index, (&node, &balance)) in banks.iter().zip(&money.balances).enumerate() {
             // A bank that is down keeps its undecided transfer, while others come and go.
             let in_doubt = || query::in_doubt_on_disk(node).first().map(|&(id, _)| id);
             let stuck = if node.machine().is_some() { query::blocked_transaction(node) } else { in_doubt() };
             let transfer = stuck.and_then(|id| history.transfer(id)).or(focus);
             let rect = layout.banks.column(index, banks.len(), gap);
-            diagram.part("banks", |diagram| bank::draw(diagram, rect, node, transfer, balance, &money));
+            diagram.part("banks", |diagram| {
+                let coins = bank::draw(diagram, rect, node, transfer, balance, &money);
+                drawn.push(DrawnBank { node, name: bank::name(diagram, node.id), bounds: rect, coins });
+            });
+        }
+        if diagram.accepts_gestures() {
+            gestures::draw(diagram, world, &drawn);
         }
         let is_committed =
             |transfer: &Transfer| transfer.decisions.get(&coordinator.id) == Some(&Decision::Commit);
@@ -219,37 +238,14 @@ impl LabView for CommitModel {
         }
     }
 
-    /// Returns the banks' `total` and the amount `missing` from it, in dollars, and the numbers of banks that are
-    /// `blocked` or have `committed` or `aborted` the transfer in focus. `in_doubt` counts those with an undecided
-    /// YES on disk. `missing_votes` and `missing_acks` list the nodes that the coordinator has not heard from, if any.
     fn summary(
         &self,
         world: World<'_>,
         history: &TransferHistory,
         settings: &Settings,
     ) -> Map<String, Value> {
-        let mut figures = Map::new();
-        let Some(money) = Money::new(world, history, settings) else { return figures };
-        let banks_with = |decision| {
-            history.focus(world).map_or(0, |transfer| {
-                let decisions = transfer.parts.iter().map(|part| transfer.decisions.get(&part.participant));
-                decisions.filter(|&known| known == Some(&decision)).count() as u64
-            })
-        };
-        let mut put = |key: &str, value: Value| drop(figures.insert(key.to_owned(), value));
-        put("total", money.total().into());
-        put("missing", (money.expected() - money.total()).into());
-        put("blocked", blocked_count(world).into());
-        put("committed", banks_with(Decision::Commit).into());
-        put("aborted", banks_with(Decision::Abort).into());
-        let in_doubt = world.servers().filter(|&node| !query::in_doubt_on_disk(node).is_empty());
-        put("in_doubt", (in_doubt.count() as u64).into());
-        let (votes, acks) = missing_responses(world);
-        for (key, nodes) in [("missing_votes", votes), ("missing_acks", acks)] {
-            let ids: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
-            put(key, if ids.is_empty() { Value::Null } else { json!(ids) });
-        }
-        figures
+        Money::new(world, history, settings)
+            .map_or_else(Map::new, |money| summary::figures(world, history, &money))
     }
 
     /// Labels a message and adds the amount or vote that it carries. Transfers of clients that the diagram does
@@ -306,13 +302,7 @@ impl LabView for CommitModel {
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
         let refuse =
             if self.protocol == Variant::OnePhase { strings::CONTROL_FAIL } else { strings::CONTROL_VOTE_NO };
-        // The diagram follows one transfer, and a second one would only find the accounts locked.
-        // The client has its answer before the banks unlock, unless a fault keeps them from doing so at all.
-        let has_locks = |node: Node<'_>| {
-            node.machine().and_then(Commit::as_participant).is_some_and(|bank| !bank.locks.is_empty())
-        };
-        let is_unlocking = world.active_faults().is_empty() && world.servers().any(has_locks);
-        let is_busy = world.clients().len() == 1 && (is_unlocking || world.live_commands().next().is_some());
+        let is_busy = gestures::is_transfer_open(world);
         let command_at = |id: NodeId, command: &str| {
             world.node(id).filter(|node| node.status == Status::Up).map(|_| Action::command(id, command))
         };
@@ -412,6 +402,10 @@ fn draw_phases(
     }
     let names = names.each_ref().map(String::as_str);
     diagram.widgets(None).phases_skipping(rect, &names, current, skipped);
+    if let Some(name) = current.and_then(|index| names.get(index)) {
+        diagram
+            .part("phases", |diagram| diagram.describe(None, || fill!(strings::CURRENT_PHASE, lang, name)));
+    }
 }
 
 /// Returns whether a decided transfer was pre-committed in 3PC, or otherwise decided by a node that is not a bank.
@@ -515,23 +509,16 @@ fn headline(
     ))
 }
 
-fn blocked_count(world: World<'_>) -> u64 {
-    world.servers().filter_map(query::blocked_transaction).count() as u64
-}
-
-/// Returns the banks whose votes the coordinator lacked at its latest decision, and the nodes that have yet to
-/// acknowledge a COMMIT.
-fn missing_responses(world: World<'_>) -> (VecSet<NodeId>, VecSet<NodeId>) {
-    let Some(Commit::Coordinator(coordinator)) = world.servers().next().and_then(Node::machine) else {
-        return (VecSet::new(), VecSet::new());
-    };
-    let latest = coordinator.transactions.values().rfind(|txn| txn.state().is_decided());
-    let votes = latest.into_iter().flat_map(|txn| txn.votes.iter());
-    let committing = coordinator.transactions.values().filter(|txn| txn.phase == Phase::Committing);
-    (
-        votes.filter(|(_, vote)| vote.is_none()).map(|(&bank, _)| bank).collect(),
-        committing.flat_map(CoordinatorTransaction::missing_acks).collect(),
-    )
+/// Returns whether a bank has nothing left to do for a transaction, and its client has gone on to another. The diagram then
+/// no longer shows its outcome.
+fn is_superseded(world: World<'_>, node: Node<'_>, id: TransactionId, status: TransactionStatus) -> bool {
+    let client = world.node(id.client).and_then(|client| client.machine()?.as_client());
+    matches!(
+        status,
+        TransactionStatus::Committed | TransactionStatus::Aborted | TransactionStatus::AbortedUnilaterally
+    ) && client.is_none_or(|client| client.next_serial - 1 > id.serial)
+        && node.pending_writes().len() == 0
+        && !world.messages_in_flight().any(|sent| sent.from == node.id && sent.body.transaction() == id)
 }
 
 fn set_tint(appearance: &mut NodeAppearance, transaction: TransactionId) {

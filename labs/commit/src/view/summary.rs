@@ -1,0 +1,81 @@
+//! The figures of a run that lessons and the narrator test and quote.
+
+use faultscope_lab::prelude::*;
+use faultscope_protocol::commit::{Commit, CoordinatorTransaction, Decision, PARTICIPANT, Phase};
+
+use super::history::TransferHistory;
+use super::money::Money;
+use crate::{Node, World, query};
+
+/// Returns these figures. A list of nodes is `null` if it is empty.
+///
+/// - `total`, `missing`: the banks' money, and what it lacks of the original, in dollars.
+/// - `blocked`, `in_doubt`: the numbers of banks that are blocked, and that have an undecided YES on disk.
+/// - `committed`, `aborted`: the numbers of banks that have decided so on the transfer in focus.
+/// - `committed_banks`, `committed_down`: the banks that have committed it, and whether they are all down.
+/// - `declined`: whether it was not begun, because it was addressed to an earlier incarnation of the coordinator.
+/// - `missing_votes`, `missing_acks`: the nodes that the coordinator has not heard from.
+/// - `down_in_doubt`: the banks that are down with an undecided YES.
+/// - `unreachable`: the banks that are not running, or are partitioned from the coordinator.
+/// - `has_majority`: whether a running acceptor reaches a majority of them. The coordinator counts as one.
+/// - `repeat`: whether the latest step delivered a message that its receiver already had.
+pub(super) fn figures(world: World<'_>, history: &TransferHistory, money: &Money) -> Map<String, Value> {
+    let focus = history.focus(world);
+    let banks = |test: &dyn Fn(Node<'_>) -> bool| -> VecSet<NodeId> {
+        world.servers().filter(|&node| node.role() == PARTICIPANT && test(node)).map(|node| node.id).collect()
+    };
+    let list = |nodes: VecSet<NodeId>| if nodes.is_empty() { Value::Null } else { json!(nodes) };
+    let decision = |bank: Node<'_>| focus?.decisions.get(&bank.id).copied();
+    let has_committed = |bank: Node<'_>| decision(bank) == Some(Decision::Commit);
+    let is_in_doubt = |bank: Node<'_>| !query::in_doubt_on_disk(bank).is_empty();
+    let is_cut_off = |bank: Node<'_>| !is_connected(world, NodeId::server(1), bank.id);
+    let (votes, acks) = missing_responses(world);
+    merge_fields([json!({
+        "total": money.total(),
+        "missing": money.expected() - money.total(),
+        "blocked": blocked_count(world),
+        "in_doubt": banks(&is_in_doubt).len() as u64,
+        "committed": banks(&has_committed).len() as u64,
+        "aborted": banks(&|bank| decision(bank) == Some(Decision::Abort)).len() as u64,
+        "committed_banks": list(banks(&has_committed)),
+        "committed_down": banks(&|bank| has_committed(bank) && bank.status != Status::Down).is_empty(),
+        "declined": focus.is_some_and(|transfer| transfer.is_stale && !transfer.has_begun),
+        "missing_votes": list(votes),
+        "missing_acks": list(acks),
+        "down_in_doubt": list(banks(&|bank| bank.status == Status::Down && is_in_doubt(bank))),
+        "unreachable": list(banks(&|bank| bank.status != Status::Up || is_cut_off(bank))),
+        "has_majority": has_majority(world),
+        "repeat": history.is_repeat,
+    })])
+}
+
+fn is_connected(world: World<'_>, one: NodeId, other: NodeId) -> bool {
+    one == other || !world.is_partitioned(one, other) && !world.is_partitioned(other, one)
+}
+
+fn has_majority(world: World<'_>) -> bool {
+    let acceptors = || world.servers().filter(|node| node.role() != PARTICIPANT);
+    let running = || acceptors().filter(|node| node.status == Status::Up).map(|node| node.id);
+    running().any(|one| {
+        2 * running().filter(|&other| is_connected(world, one, other)).count() > acceptors().count()
+    })
+}
+
+pub(super) fn blocked_count(world: World<'_>) -> u64 {
+    world.servers().filter_map(query::blocked_transaction).count() as u64
+}
+
+/// Returns the banks whose votes the coordinator lacked at its latest decision, and the nodes that have yet to
+/// acknowledge a COMMIT.
+fn missing_responses(world: World<'_>) -> (VecSet<NodeId>, VecSet<NodeId>) {
+    let Some(Commit::Coordinator(coordinator)) = world.servers().next().and_then(Node::machine) else {
+        return (VecSet::new(), VecSet::new());
+    };
+    let latest = coordinator.transactions.values().rfind(|txn| txn.state().is_decided());
+    let votes = latest.into_iter().flat_map(|txn| txn.votes.iter());
+    let committing = coordinator.transactions.values().filter(|txn| txn.phase == Phase::Committing);
+    (
+        votes.filter(|(_, vote)| vote.is_none()).map(|(&bank, _)| bank).collect(),
+        committing.flat_map(CoordinatorTransaction::missing_acks).collect(),
+    )
+}
