@@ -142,10 +142,11 @@ impl<D> LabModel for ChallengeModel<D> {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<PlaygroundNode> {
         let params = self.params(settings);
         let groups = [(params.servers, 0), (params.services.len() as u16, SERVICE_ROLE)];
+        let requests = if settings.read(setting::AUTOMATIC) { u64::MAX } else { 0 };
         let workload = Some(ClientWorkload {
             gate: (params.is_maelstrom || params.rate > 0).then_some(gate),
             is_colocated: params.rate > 0,
-            ..settings.workload(10_000..100_000, setting::THINK_US, u64::MAX, next_request)
+            ..settings.workload(10_000..100_000, setting::THINK_US, requests, next_request)
         });
         let factory = TypedFactory { params: Arc::new(params), workload, parse_command: self.parse_command };
         ClusterSpec::new(&groups, settings.read(setting::CLIENTS), factory)
@@ -163,9 +164,9 @@ impl<D> LabModel for ChallengeModel<D> {
             ),
             false => (code.monitors)(&self.params(settings), model),
         };
-        // Without clients there are no requests, so liveness has no obligation to meet.
+        // Without the clients' own requests, liveness has no obligation to meet.
         for property in &mut properties {
-            property.had_obligation &= settings.read(setting::CLIENTS) > 0;
+            property.had_obligation &= settings.read(setting::CLIENTS) > 0 && settings.read(setting::AUTOMATIC);
         }
         properties
     }

@@ -115,7 +115,17 @@ fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>,
     if let Some((observation, params)) = observation.zip(node.params()) {
         let ([long, short], tint) = describe(observation, params, lang);
         let (line, font) = (lines.take_top(LINE_HEIGHT), font::BODY.anchored(slot.anchor));
-        if widgets.first_fitting(line, &[&long], font, tint.text()) == 0.0 {
+        // Half of a long result would mislead, so only its success is shown.
+        let reply = &observation.reply;
+        let success = (reply.is_ok() && tint == Tint::Neutral)
+            .then(|| format!("{}: ok", reply.request.operation.kind()));
+        if widgets.first_fitting(
+            line,
+            &[&long, &short, success.as_ref().unwrap_or(&short)],
+            font,
+            tint.text(),
+        ) == 0.0
+        {
             widgets.text(line, &short, font, tint.text());
         }
     }
