@@ -35,6 +35,8 @@ fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
         Parsed::Get { key } => Command::Get { key },
         Parsed::Put { key, value } => Command::Put { key, value },
         Parsed::Read { key } => Command::Get { key: FIRST_NAMED_KEY + key },
+        Parsed::Add { node, position } => Command::Add { node, position },
+        Parsed::Move { node, token, position } => Command::Move { node, token, position },
     })
 }
 
@@ -96,7 +98,12 @@ impl RingModel {
 impl LabModel for RingModel {
     type Machine = Ring;
 
-    const COMMANDS: &'static [CommandSchema] = command::ALL;
+    fn commands(&self) -> &'static [CommandSchema] {
+        match self.algorithm {
+            Algorithm::Ring => command::ALL,
+            _ => &[command::JOIN, command::LEAVE, command::REMOVE, command::GET, command::PUT, command::READ],
+        }
+    }
 
     fn settings(&self) -> Vec<Setting> {
         setting::all()

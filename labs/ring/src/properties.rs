@@ -93,17 +93,26 @@ fn one_owner(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obser
     })
 }
 
+fn has_same_read_placement(one: &View, other: &View) -> bool {
+    read_members(one) == read_members(other) && one.read_tokens() == other.read_tokens()
+}
+
 fn minimal_movement(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(Some(before)) = latest.update(world, step) else { return Observation::NotApplicable };
     let (Some(after), Some(params)) = (&latest.view, world.params()) else {
         return Observation::NotApplicable;
     };
     let (old, new) = (read_members(&before), read_members(after));
-    if old == new {
+    if has_same_read_placement(&before, after) {
         return Observation::NotApplicable;
     }
     let moved = before.owners_changed(after);
-    match moved.iter().find(|moved| new.contains(&moved.from) && old.contains(&moved.to)) {
+    let stays = |node: NodeId| {
+        old.contains(&node)
+            && new.contains(&node)
+            && before.read_tokens().of(node).eq(after.read_tokens().of(node))
+    };
+    match moved.iter().find(|moved| stays(moved.from) && stays(moved.to)) {
         None => Observation::Held,
         Some(wrong) => Observation::violated(evidence::OnlyWhatMust {
             key: &key_name(wrong.key),
@@ -250,12 +259,12 @@ fn fully_placed(monitor: &mut PlacementMonitor, world: World<'_>, step: Step<'_>
     if monitor.is_met { Observation::Held } else { Observation::NotApplicable }
 }
 
-/// When the set of serving members changes, returns the most loaded node, its key count, the total keys and
+/// When the placement that reads use changes, returns the most loaded node, its key count, the total keys and
 /// the node count.
 fn most_loaded(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Option<(NodeId, u64, u64, u64)> {
     let before = latest.update(world, step)?;
     let (view, params) = (latest.view.as_ref()?, world.params()?);
-    if before.is_some_and(|before| read_members(&before) == read_members(view)) {
+    if before.is_some_and(|before| has_same_read_placement(&before, view)) {
         return None;
     }
     let mut owned: VecMap<NodeId, u64> = VecMap::new();

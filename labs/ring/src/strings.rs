@@ -13,6 +13,8 @@ include!(concat!(env!("OUT_DIR"), "/ring.rs"));
 pub(super) const fn change_name(kind: ChangeKind) -> &'static str {
     match kind {
         ChangeKind::Join => "join",
+        ChangeKind::Add { .. } => "add",
+        ChangeKind::Move { .. } => "move",
         ChangeKind::Leave => "leave",
         ChangeKind::Remove => "remove",
         ChangeKind::Split { .. } => "split",

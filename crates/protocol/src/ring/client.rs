@@ -182,7 +182,12 @@ impl Client {
                 self.scan = Some(PendingScan { op, request, orders, tries: 0, answers: VecMap::new() });
                 return self.send_request(fx);
             }
-            Command::Join | Command::Leave | Command::Remove { .. } | Command::Split { .. } => return,
+            Command::Join
+            | Command::Leave
+            | Command::Remove { .. }
+            | Command::Split { .. }
+            | Command::Add { .. }
+            | Command::Move { .. } => return,
         };
         let missing = VecSet::new();
         self.call = Some(Operation { op, request, key, item, tries: 0, target: None, missing });

@@ -234,6 +234,22 @@ pub enum Command {
         /// The server that gets the upper part. If it is not a member, it joins.
         node: NodeId,
     },
+    /// Makes the coordinator add a server at a chosen position, after any earlier changes.
+    Add {
+        /// The new server.
+        node: NodeId,
+        /// The position of its first token.
+        position: u32,
+    },
+    /// Makes the coordinator move a member's token, after any earlier changes.
+    Move {
+        /// The member.
+        node: NodeId,
+        /// The zero-based number of the token among the member's.
+        token: u32,
+        /// The new position.
+        position: u32,
+    },
 }
 
 /// The reason a command was rejected.
@@ -241,7 +257,7 @@ pub enum Command {
 #[serde(rename_all = "kebab-case")]
 pub enum RejectReason {
     /// The command was sent to the wrong role. Clients accept reads, writes and scans, servers accept `Join` and
-    /// `Leave`, and only the coordinator accepts `Remove` and `Split`.
+    /// `Leave`, and only the coordinator accepts the rest.
     WrongNode,
     /// The node is neither a member nor joining.
     NotAMember,
@@ -257,6 +273,12 @@ pub enum RejectReason {
     NotTheLast,
     /// A range already starts at the key, or no further range can be created.
     CannotSplit,
+    /// The algorithm derives every position from a hash.
+    FixedPositions,
+    /// A token is already at the position, or will be after the queued changes.
+    PositionTaken,
+    /// The member has no token with that number.
+    NoSuchToken,
 }
 
 /// The result of a command.
@@ -315,6 +337,9 @@ pub enum Reply {
         /// The number of servers that answered.
         servers: u32,
     },
+    /// The change is in the coordinator's durable queue.
+    #[reply(ok)]
+    Queued,
 }
 
 /// A protocol event reported by a node.
@@ -396,7 +421,8 @@ pub enum Note {
 /// Returns the name of the note for the start of a change.
 fn start_name(kind: ChangeKind) -> &'static str {
     match kind {
-        ChangeKind::Join => "join started",
+        ChangeKind::Join | ChangeKind::Add { .. } => "join started",
+        ChangeKind::Move { .. } => "move started",
         ChangeKind::Leave => "leave started",
         ChangeKind::Remove => "removal started",
         ChangeKind::Split { .. } => "split started",
@@ -406,7 +432,8 @@ fn start_name(kind: ChangeKind) -> &'static str {
 /// Returns the name of the note for the end of a change.
 fn finish_name(kind: ChangeKind) -> &'static str {
     match kind {
-        ChangeKind::Join => "join finished",
+        ChangeKind::Join | ChangeKind::Add { .. } => "join finished",
+        ChangeKind::Move { .. } => "move finished",
         ChangeKind::Leave => "leave finished",
         ChangeKind::Remove => "node removed",
         ChangeKind::Split { .. } => "split finished",

@@ -35,6 +35,11 @@
 //! while a replica is down, no guarantee after disk loss (remove that node instead), and no load balancing
 //! for a hot key.
 //!
+//! # Explicit tokens
+//!
+//! On a plain ring, the coordinator can add a server at a chosen position, or move one of a member's points. The view's
+//! [`TokenTable`] records them. Both are changes like any other: they wait in the same queue, and have the same phases.
+//!
 //! # Naive placement
 //!
 //! With mod-n, mod-360, off-by-ring and by-position, a change can move nearly all keys, mostly between
@@ -63,6 +68,7 @@ mod names;
 pub mod placement;
 mod range;
 mod store;
+mod tokens;
 mod view;
 
 use std::ops::Range;
@@ -76,6 +82,7 @@ use placement::{Algorithm, Placement, PlacementScheme, Proxy};
 pub use range::{FIRST_ORDER, KeyPrefix, MAX_ORDER, OrderKey, Orders, RangeTable};
 pub use store::coordinator::ViewCoordinator;
 pub use store::{Items, OutgoingTransfer, Store};
+pub use tokens::{RING_SIZE, TokenTable, hash_at, position_of};
 pub use view::{
     ChangeKind, InitialViewCache, KeyTransfer, Membership, MembershipChange, Phase, SlotTable, View,
 };
@@ -157,6 +164,11 @@ impl Params {
         }
     }
 
+    /// Returns whether servers can be given explicit tokens.
+    pub fn accepts_tokens(&self) -> bool {
+        self.algorithm == Algorithm::Ring && self.proxy == Proxy::None && !self.by_range
+    }
+
     /// Returns whether only the last member can leave or be removed.
     fn only_last_can_leave(&self) -> bool {
         self.algorithm.only_last_can_leave() && self.is_enabled(Rule::LastBucket)
@@ -179,7 +191,8 @@ impl Params {
 
     /// Returns the name by which a server is hashed.
     pub fn server_name(&self, node: NodeId) -> String {
-        names::server_name(node, self.named_servers)
+        let host = if self.by_range { "db" } else { "cache" };
+        if self.named_servers { format!("{host}-{}", node.number()) } else { node.to_string() }
     }
 
     /// Returns the placement of the preloaded keys on a new cluster of `members`.

@@ -1,6 +1,4 @@
-//! The names of keys and servers, which are the strings that placement hashes.
-
-use faultscope_core::NodeId;
+//! The names of keys, which are the strings that placement hashes.
 
 use super::range::OrderKey;
 
@@ -23,9 +21,4 @@ pub fn key_name(key: u32) -> String {
 /// Returns the zero-based position of a key in the list of preloaded keys.
 pub(super) fn key_index(key: u32) -> u64 {
     u64::from(key.checked_sub(FIRST_NAMED_KEY).unwrap_or(key))
-}
-
-/// Returns the name of a server: a host name such as `cache-2` if `is_host_name` is set, or else its ID.
-pub(super) fn server_name(node: NodeId, is_host_name: bool) -> String {
-    if is_host_name { format!("cache-{}", node.number()) } else { node.to_string() }
 }

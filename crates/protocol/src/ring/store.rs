@@ -139,6 +139,12 @@ impl Store {
             Input::Command { op, body: Command::Leave } => self.leave(op, fx),
             Input::Command { op, body: Command::Remove { node } } => self.remove_node(op, node, fx),
             Input::Command { op, body: Command::Split { at, node } } => self.split(op, at, node, fx),
+            Input::Command { op, body: Command::Add { node, position } } => {
+                self.place_token(op, node, None, position, fx)
+            }
+            Input::Command { op, body: Command::Move { node, token, position } } => {
+                self.place_token(op, node, Some(token), position, fx)
+            }
             Input::Command {
                 op,
                 body:

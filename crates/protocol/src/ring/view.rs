@@ -14,6 +14,7 @@ use serde::Serialize;
 use super::names::{FIRST_NAMED_KEY, key_index, key_name};
 use super::placement::{Algorithm, MovedKey, Placement, PlacementScheme, Proxy, VirtualNode};
 use super::range::{Orders, RangeTable};
+use super::tokens::TokenTable;
 use super::{Params, Rule};
 
 /// The type of a membership change.
@@ -30,6 +31,18 @@ pub enum ChangeKind {
     Split {
         /// The first key of the upper part.
         at: u32,
+    },
+    /// A new node joins with its first token at a chosen position.
+    Add {
+        /// The position, below [`RING_SIZE`](super::RING_SIZE).
+        position: u32,
+    },
+    /// One token of a member moves.
+    Move {
+        /// The zero-based number of the token among the member's.
+        token: u32,
+        /// The new position, below [`RING_SIZE`](super::RING_SIZE).
+        position: u32,
     },
 }
 
@@ -51,7 +64,7 @@ pub enum Phase {
 pub struct MembershipChange {
     /// The type of change.
     pub kind: ChangeKind,
-    /// The node that is joining, leaving, being removed or taking over a range.
+    /// The node that is joining, leaving, moving, being removed or taking over a range.
     pub node: NodeId,
     /// The current phase.
     pub phase: Phase,
@@ -99,6 +112,41 @@ pub struct Membership {
     /// The assignment of key ranges to members before the pending change.
     #[serde(skip_serializing_if = "RangeTable::is_empty")]
     pub ranges: RangeTable,
+    /// The explicit tokens before the pending change.
+    #[serde(skip_serializing_if = "TokenTable::is_empty")]
+    pub tokens: TokenTable,
+}
+
+impl Membership {
+    /// Returns the membership once the pending change and then the `queued` ones are complete. Slots and ranges are left as
+    /// they are.
+    #[must_use]
+    pub fn after(&self, queued: &[(ChangeKind, NodeId)]) -> Self {
+        let mut next = self.clone();
+        let pending = next.change.take().map(|change| (change.kind, change.node));
+        for &(kind, node) in pending.iter().chain(queued) {
+            match kind {
+                ChangeKind::Leave | ChangeKind::Remove => {
+                    next.members.retain(|&member| member != node);
+                    next.dead.remove(&node);
+                    next.retired.insert(node);
+                }
+                ChangeKind::Move { token, position } => next.tokens.set(node, token, position),
+                _ if next.members.contains(&node) => {}
+                ChangeKind::Join | ChangeKind::Split { .. } => next.members.push(node),
+                ChangeKind::Add { position } => {
+                    next.members.push(node);
+                    next.tokens.set(node, 0, position);
+                }
+            }
+        }
+        next
+    }
+
+    /// Returns the placement that the members' names and tokens give.
+    pub fn placement(&self, params: &Params) -> Placement {
+        self.tokens.apply(params.placement(&self.members), &self.members)
+    }
 }
 
 /// The assignment of hash slots, as the last slot and the owner of each contiguous range.
@@ -150,7 +198,7 @@ struct PlacementTables {
     /// The IDs of the preloaded keys.
     keys: Range<u32>,
     current: Placement,
-    next: Option<(Vec<NodeId>, Placement)>,
+    next: Option<(Membership, Placement)>,
     ranges_next: RangeTable,
     moves: OnceLock<Vec<KeyTransfer>>,
     /// Cached replicas of each preloaded key before and after the change, since every request needs them.
@@ -187,14 +235,14 @@ impl View {
     }
 
     /// Creates a view and builds its lookup tables.
-    pub(super) fn new(params: &Params, version: u64, membership: Membership) -> Arc<Self> {
+    pub fn new(params: &Params, version: u64, membership: Membership) -> Arc<Self> {
         let members = &membership.members;
         let current = if membership.slots.is_empty() {
-            params.placement(members)
+            membership.placement(params)
         } else {
             membership.slots.placement(params, members)
         };
-        let next = membership.change.map(|change| apply_change(members, change));
+        let next = membership.change.map(|_| membership.after(&[]));
         let tables = PlacementTables {
             scheme: params.scheme(),
             replication_factor: params.replication_factor.max(1),
@@ -202,7 +250,7 @@ impl View {
             writes_both: params.is_enabled(Rule::PendingRanges),
             only_last_can_leave: params.only_last_can_leave(),
             keys: params.key_ids(),
-            next: next.map(|nodes| (nodes.clone(), current.rebalance_to(params.placement(&nodes)))),
+            next: next.map(|next| (next.clone(), current.rebalance_to(next.placement(params)))),
             current,
             ranges_next: ranges_after_change(&membership),
             moves: OnceLock::new(),
@@ -228,7 +276,17 @@ impl View {
 
     /// Returns the members after the pending change, or the current members if there is none.
     pub fn members_next(&self) -> &[NodeId] {
-        self.tables.0.next.as_ref().map_or(self.members(), |(members, _)| members)
+        self.tables.0.next.as_ref().map_or(self.members(), |(next, _)| &next.members)
+    }
+
+    /// Returns the explicit tokens after the pending change.
+    pub fn tokens_next(&self) -> &TokenTable {
+        self.tables.0.next.as_ref().map_or(&self.membership.tokens, |(next, _)| &next.tokens)
+    }
+
+    /// Returns the explicit tokens of the placement that reads use.
+    pub fn read_tokens(&self) -> &TokenTable {
+        if self.phase() == Some(Phase::Copy) { &self.membership.tokens } else { self.tokens_next() }
     }
 
     /// Returns the members declared dead whose removal is incomplete.
@@ -305,7 +363,7 @@ impl View {
     /// Returns [`View::replicas_next`], without allocating if the key is preloaded.
     pub(super) fn new_replicas(&self, key: u32) -> Cow<'_, [NodeId]> {
         match &self.tables.0.next {
-            Some((members, placement)) => self.cached_replicas(1, (members, placement), key),
+            Some((next, placement)) => self.cached_replicas(1, (&next.members, placement), key),
             None => self.old_replicas(key),
         }
     }
@@ -376,7 +434,7 @@ impl View {
     }
 
     /// Returns whether `node` may leave. With numbered buckets, only the last one may.
-    pub(super) fn can_leave(&self, node: NodeId) -> bool {
+    pub fn can_leave(&self, node: NodeId) -> bool {
         !self.tables.0.only_last_can_leave || self.members_next().last() == Some(&node)
     }
 
@@ -444,17 +502,6 @@ impl View {
     }
 }
 
-/// Returns the members after `change` completes.
-fn apply_change(members: &[NodeId], change: MembershipChange) -> Vec<NodeId> {
-    let mut members = members.to_vec();
-    match change.kind {
-        ChangeKind::Leave | ChangeKind::Remove => members.retain(|&member| member != change.node),
-        _ if members.contains(&change.node) => {}
-        ChangeKind::Join | ChangeKind::Split { .. } => members.push(change.node),
-    }
-    members
-}
-
 /// Returns the ranges after the pending change. The coordinator inherits those of a departing member.
 fn ranges_after_change(membership: &Membership) -> RangeTable {
     let mut ranges = membership.ranges.clone();
@@ -462,7 +509,7 @@ fn ranges_after_change(membership: &Membership) -> RangeTable {
         match change.kind {
             ChangeKind::Split { at } => ranges.split(at, change.node),
             ChangeKind::Leave | ChangeKind::Remove => ranges.reassign(change.node, coordinator),
-            ChangeKind::Join => {}
+            ChangeKind::Join | ChangeKind::Add { .. } | ChangeKind::Move { .. } => {}
         }
     }
     ranges

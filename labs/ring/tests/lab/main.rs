@@ -5,6 +5,7 @@ mod diagram;
 mod experiments;
 mod range;
 mod skills;
+mod tokens;
 mod tool;
 
 use std::collections::{BTreeMap, BTreeSet};

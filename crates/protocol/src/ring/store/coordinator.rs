@@ -9,8 +9,9 @@ use faultscope_core::{Effects, NodeId};
 use super::Store;
 use crate::ring::message::{Message, Note, RejectReason, Reply, Timer};
 use crate::ring::range::RangeTable;
+use crate::ring::tokens::hash_at;
 use crate::ring::view::{ChangeKind, Membership, MembershipChange, Phase, View};
-use crate::ring::{Ring, Rule, coordinator_id};
+use crate::ring::{Params, Ring, Rule, coordinator_id};
 
 type NodeEffects<'a> = Effects<'a, Ring>;
 
@@ -43,8 +44,9 @@ impl ViewCoordinator {
         &self.acks
     }
 
+    /// Returns whether a change other than a move is queued for `node`.
     fn is_queued(&self, node: NodeId) -> bool {
-        self.queue.iter().any(|&(_, queued)| queued == node)
+        self.queue.iter().any(|&(kind, queued)| queued == node && !matches!(kind, ChangeKind::Move { .. }))
     }
 }
 
@@ -59,7 +61,10 @@ enum Transition {
 impl Store {
     /// Queues a join or leave request. Idempotent, since nodes retry.
     pub(super) fn on_change_request(&mut self, kind: ChangeKind, node: NodeId, fx: &mut NodeEffects<'_>) {
-        let is_in_progress = self.view.change().is_some_and(|change| change.node == node);
+        let is_in_progress = self
+            .view
+            .change()
+            .is_some_and(|it| it.node == node && !matches!(it.kind, ChangeKind::Move { .. }));
         let is_possible = self.is_possible(kind, node);
         let Some(coordinator) = &mut self.coordinator else { return };
         if node.is_client() || !is_possible || is_in_progress || coordinator.is_queued(node) {
@@ -85,13 +90,17 @@ impl Store {
         let mut next = self.view.membership().clone();
         let is_aborted = match own_change.map(|change| (change.kind, change.phase)) {
             // No reads go to the joining node yet, so the join can be rolled back.
-            Some((ChangeKind::Join, Phase::Copy)) => {
+            Some((ChangeKind::Join | ChangeKind::Add { .. }, Phase::Copy)) => {
                 next.change = None;
                 true
             }
             None if !self.view.involves(node) => true,
             Some((ChangeKind::Leave, _)) => false,
-            _ => {
+            other => {
+                // Completing the move would hand further keys to the dead node.
+                if matches!(other, Some((ChangeKind::Move { .. }, Phase::Copy))) {
+                    next.change = None;
+                }
                 coordinator.queue.insert(0, (ChangeKind::Remove, node));
                 false
             }
@@ -105,6 +114,30 @@ impl Store {
         if is_aborted {
             fx.note(Note::JoinAborted { node });
         }
+        self.advance(fx);
+    }
+
+    /// Queues the move of a member's `token` or, without one, the addition of a server.
+    pub(super) fn place_token(
+        &mut self,
+        op: u64,
+        node: NodeId,
+        token: Option<u32>,
+        position: u32,
+        fx: &mut NodeEffects<'_>,
+    ) {
+        let Some(coordinator) = &mut self.coordinator else {
+            return self.reject(op, RejectReason::WrongNode, fx);
+        };
+        let planned = self.view.membership().after(&coordinator.queue);
+        if let Some(reason) = token_rejection(fx.params(), &planned, node, token, position) {
+            return self.reject(op, reason, fx);
+        }
+        let kind = token.map_or(ChangeKind::Add { position }, |token| ChangeKind::Move { token, position });
+        coordinator.queue.push((kind, node));
+        self.refused = None;
+        self.persist(fx);
+        fx.reply(op, Reply::Queued);
         self.advance(fx);
     }
 
@@ -155,7 +188,10 @@ impl Store {
     fn is_possible(&self, kind: ChangeKind, node: NodeId) -> bool {
         let is_member = self.view.members().contains(&node);
         match kind {
-            ChangeKind::Join => !is_member && !self.view.membership().retired.contains(&node),
+            ChangeKind::Move { .. } => is_member,
+            ChangeKind::Join | ChangeKind::Add { .. } => {
+                !is_member && !self.view.membership().retired.contains(&node)
+            }
             ChangeKind::Leave | ChangeKind::Remove => is_member && self.view.can_leave(node),
             ChangeKind::Split { at } => {
                 let Membership { ranges, retired, .. } = self.view.membership();
@@ -258,14 +294,9 @@ impl Store {
                 fx.note(Note::ReadsSwitched { node: change.node });
             }
             Transition::Finish(MembershipChange { kind, node, .. }) => {
-                next.change = None;
-                next.members = self.view.members_next().to_vec();
+                next = next.after(&[]);
                 next.slots = self.view.slots_next();
                 next.ranges = self.view.ranges_next().clone();
-                if matches!(kind, ChangeKind::Leave | ChangeKind::Remove) {
-                    next.dead.remove(&node);
-                    next.retired.insert(node);
-                }
                 if fx.params().only_last_can_leave() {
                     self.drop_invalid_leaves(next.members.last().copied());
                 }
@@ -330,6 +361,27 @@ impl Store {
         {
             fx.reply(op, Reply::Changed { view: view.version() });
         }
+    }
+}
+
+/// Returns why [`Store::place_token`] is impossible in the `planned` membership, which follows all earlier changes.
+fn token_rejection(
+    params: &Params,
+    planned: &Membership,
+    node: NodeId,
+    token: Option<u32>,
+    position: u32,
+) -> Option<RejectReason> {
+    let placement = planned.placement(params);
+    let token_count = |index| placement.points().iter().filter(|point| point.node as usize == index).count();
+    let is_taken = placement.points().iter().any(|point| point.position == hash_at(position));
+    match (planned.members.iter().position(|&member| member == node), token) {
+        _ if !params.accepts_tokens() => Some(RejectReason::FixedPositions),
+        (None, Some(_)) => Some(RejectReason::NotAMember),
+        (None, None) if planned.retired.contains(&node) => Some(RejectReason::Retired),
+        (Some(_), None) => Some(RejectReason::AlreadyAMember),
+        (Some(index), Some(token)) if token as usize >= token_count(index) => Some(RejectReason::NoSuchToken),
+        _ => is_taken.then_some(RejectReason::PositionTaken),
     }
 }
 

@@ -40,7 +40,7 @@ fn run(cluster: &mut Cluster, node: NodeId, command: Command) -> Reply {
     cluster.oracle.replies.remove(0)
 }
 
-/// Returns `cache-1` to `cache-3` with orders 1001 to 1012, and a spare server.
+/// Returns three members with orders 1001 to 1012, and a spare server.
 fn cluster(by_range: bool) -> Cluster {
     let params = Params {
         by_range,
