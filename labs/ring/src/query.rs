@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_protocol::ring::placement::Algorithm;
-use faultscope_protocol::ring::{Items, Phase, StableStore, Store, View};
+use faultscope_protocol::ring::{ChangeKind, Items, Phase, Ring, StableStore, Store, View};
 
 use super::{Node, World};
 
@@ -16,6 +16,11 @@ pub(super) fn has_ring(algorithm: Algorithm) -> bool {
 /// Returns whether an algorithm claims to keep every server's load within a bound.
 pub(super) fn has_load_bound(algorithm: Algorithm) -> bool {
     matches!(algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed)
+}
+
+/// Returns whether no partition separates two nodes in either direction.
+pub(super) fn is_connected(world: World<'_>, one: NodeId, other: NodeId) -> bool {
+    !world.is_partitioned(one, other) && !world.is_partitioned(other, one)
 }
 
 /// Returns a server's durable state.
@@ -42,6 +47,15 @@ pub(super) fn items_of(node: Node<'_>) -> Option<&Items> {
 /// Returns the newest view held by any server.
 pub(super) fn newest_view(world: World<'_>) -> Option<&Arc<View>> {
     world.servers().filter_map(view_of).max_by_key(|view| view.version())
+}
+
+/// Returns the changes that wait at the coordinator, from disk if it is down.
+pub(super) fn queued_changes(world: World<'_>) -> &[(ChangeKind, NodeId)] {
+    let Some(node) = world.servers().next() else { return &[] };
+    match node.machine().and_then(Ring::as_store).and_then(Store::coordinator) {
+        Some(coordinator) => coordinator.queue(),
+        None => durable_store(node).map_or(&[], |store| &store.queue),
+    }
 }
 
 /// Returns the members that serve reads.

@@ -1,11 +1,12 @@
 //! Summaries of servers and clients.
 
-use faultscope_lab::i18n::status_label;
+use faultscope_lab::i18n::{format_list, status_label};
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::{Client, Ring, Store, key_name};
+use faultscope_protocol::ring::{Client, Ring, Store, key_name, position_of};
 
-use super::ownership::RingHistory;
-use crate::query::{MemberStatus, items_of, newest_view, view_of};
+use super::cluster::Cluster;
+use super::ownership::{MAX_NAMED_KEYS, RingHistory};
+use crate::query::{MemberStatus, has_ring, items_of, newest_view, view_of};
 use crate::{Node, World, strings};
 
 /// Returns a server's status in the newest view.
@@ -43,6 +44,38 @@ pub(super) fn server_appearance(world: World<'_>, node: Node<'_>, lang: Lang) ->
         },
         ..NodeAppearance::default()
     }
+}
+
+/// Adds a server's position, share and keys to the text view. A bucket needs none, because it holds its keys' names.
+pub(super) fn describe_server(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, node: Node<'_>) {
+    if !diagram.options.is_text_view || !has_ring(cluster.params.algorithm) {
+        return;
+    }
+    let lang = diagram.lang();
+    if cluster.has_free_positions() && cluster.members().contains(&node.id) {
+        let position = position_of(cluster.token(cluster.view.read_tokens(), node.id));
+        let planned = cluster.planned_position(node.id);
+        diagram.describe(node.id, || fill!(strings::AT_POSITION, lang, position));
+        if planned != position {
+            diagram.describe(node.id, || fill!(strings::MOVING_TO, lang, position = planned));
+        }
+    }
+    if let Some(percent) = cluster.share_percent(node.id) {
+        diagram.describe(node.id, || fill!(strings::OWNS_SHARE, lang, percent));
+    }
+    describe_keys(diagram, node);
+}
+
+/// Adds the keys that a server stores to the text view, or their number if there are many.
+pub(crate) fn describe_keys(diagram: &mut Diagram<'_>, node: Node<'_>) {
+    let (Some(items), lang) = (items_of(node), diagram.lang()) else { return };
+    diagram.describe(node.id, || {
+        let keys = match items.len() as u32 {
+            1..=MAX_NAMED_KEYS => format_list(&Vec::from_iter(items.keys().copied().map(key_name)), lang),
+            count => key_count(count.into(), lang),
+        };
+        fill!(strings::STORES_KEYS, lang, keys)
+    });
 }
 
 /// Formats a number of stored or copied items with its unit. With replication they are called replicas, because the

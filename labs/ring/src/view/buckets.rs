@@ -7,6 +7,7 @@ use faultscope_scene::{Identity, MarkRole, digest};
 
 use super::appearance::{key_count, status_remark};
 use super::cluster::{Cluster, KeyLookup, tint};
+use super::gestures::Gestures;
 use super::parts::owned_by;
 use super::{panel, servers};
 use crate::strings;
@@ -171,7 +172,7 @@ fn draw_slots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, 
     let mut widgets = diagram.widgets(None);
     widgets.text(labels, first, font::CAPTION, ColorToken::Quiet);
     widgets.text(labels, "16383", font::CAPTION.end(), ColorToken::Quiet);
-    for arc in cluster.ownership.arcs() {
+    for arc in cluster.ownership.arcs(cluster.params) {
         let start = arc.start.max(0.0);
         let range =
             Rect { x: bar.at(start, 0.0).x, width: bar.width * (arc.start + arc.sweep - start), ..bar };
@@ -247,6 +248,9 @@ fn draw_bucket(
             diagram.part("keys", |diagram| {
                 owned_by(diagram, server, key.moves(), &mut |diagram| {
                     diagram.widgets(server).nested("keys").chip(slot.inset(0.0, 1.5), &chip);
+                    if let Some(gestures) = Gestures::new(cluster, diagram) {
+                        gestures.offer_key(diagram, slot, key.key);
+                    }
                 });
             });
         }

@@ -2,16 +2,15 @@
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::Placement;
-use faultscope_protocol::ring::{FIRST_NAMED_KEY, KEY_NAMES, Params, Phase, View, key_name};
+use faultscope_protocol::ring::{
+    FIRST_NAMED_KEY, KEY_NAMES, Membership, Params, Phase, RING_SIZE, TokenTable, View, key_name, position_of,
+};
 
-use super::ownership::{KeyOwners, KeyTable, Ownership, RingHistory};
+use super::ownership::{KeyOwners, KeyTable, MAX_NAMED_KEYS, Ownership, RingHistory};
 use crate::World;
 use crate::model::HOT_KEY;
-use crate::query::{has_load_bound, items_of, newest_view, read_members, view_of};
+use crate::query::{has_load_bound, items_of, newest_view, queued_changes, read_members, view_of};
 use crate::strings::{evidence, setting};
-
-/// The largest number of keys that are drawn with their names.
-pub(super) const MAX_NAMED_KEYS: u32 = 16;
 
 /// Returns a server's colour.
 pub(crate) fn tint(server: NodeId) -> Tint {
@@ -67,6 +66,10 @@ pub(super) struct Cluster<'a> {
     /// The moving keys that their new owner does not have, in the table's order.
     pub(super) absent: Vec<&'a KeyOwners>,
     pub(super) lookup: Option<KeyLookup>,
+    /// The membership after the pending change and all queued ones.
+    pub(super) planned: Membership,
+    /// Whether the view is only what a drag would lead to.
+    pub(super) is_preview: bool,
 }
 
 impl<'a> Cluster<'a> {
@@ -74,10 +77,58 @@ impl<'a> Cluster<'a> {
     pub(super) fn new(world: World<'a>, history: &'a RingHistory) -> Option<Self> {
         let (params, view, ownership) = (world.params()?, newest_view(world)?, history.ownership.as_deref()?);
         let table = ownership.keys(params);
-        let mut cluster =
-            Self { world, params, history, view, ownership, table, absent: Vec::new(), lookup: None };
+        let planned = view.membership().after(queued_changes(world));
+        let mut cluster = Self {
+            world,
+            params,
+            history,
+            view,
+            ownership,
+            table,
+            absent: Vec::new(),
+            lookup: None,
+            planned,
+            is_preview: false,
+        };
         cluster.absent = table.keys.iter().filter(|key| !cluster.has_arrived(key)).collect();
         Some(cluster)
+    }
+
+    /// Returns the cluster as it would be in `view`, after the change that `ownership` describes.
+    pub(super) fn preview(&self, view: &'a View, ownership: &'a Ownership) -> Self {
+        let (table, planned) = (ownership.keys(self.params), view.membership().clone());
+        Self { view, ownership, table, absent: Vec::new(), lookup: None, planned, is_preview: true, ..*self }
+    }
+
+    /// Returns whether each server has one position, which commands can choose.
+    pub(super) fn has_free_positions(&self) -> bool {
+        self.params.accepts_tokens() && self.params.virtual_nodes == 1
+    }
+
+    /// Returns whether positions are numbered. Lessons explain the ring without numbers.
+    pub(super) fn shows_positions(&self, diagram: &Diagram<'_>) -> bool {
+        self.has_free_positions() && (diagram.accepts_gestures() || !self.planned.tokens.is_empty())
+    }
+
+    /// Returns the hash value of a server's only point under `tokens`, whether or not it is a member.
+    pub(super) fn token(&self, tokens: &TokenTable, server: NodeId) -> u64 {
+        let hashed = Placement::new(self.params.scheme(), [self.params.server_name(server)]);
+        tokens.apply(hashed, &[server]).points().first().map_or(0, |point| point.position)
+    }
+
+    /// Returns the position that a server's only point has after all queued changes.
+    pub(super) fn planned_position(&self, server: NodeId) -> u32 {
+        position_of(self.token(&self.planned.tokens, server))
+    }
+
+    /// Returns the first and last position of a member's only arc.
+    pub(super) fn span(&self, server: NodeId) -> Option<(u32, u32)> {
+        let points = self.placement().points();
+        let index =
+            points.iter().position(|point| self.members().get(point.node as usize) == Some(&server))?;
+        let [previous, last] =
+            [index + points.len() - 1, index].map(|it| position_of(points[it % points.len()].position));
+        (previous != last || points.len() == 1).then_some(((previous + 1) % RING_SIZE, last))
     }
 
     /// Chooses the key whose lookup the diagram traces.
@@ -90,6 +141,9 @@ impl<'a> Cluster<'a> {
     /// Returns the name of the key to trace, and whether it has too few replicas.
     fn traced_key(&self, diagram: &Diagram<'_>) -> Option<(String, bool)> {
         let typed = diagram.settings().read(setting::LOOK_UP);
+        if let Some(read) = self.history.user_read.filter(|it| it.pending_op.is_some() && !typed.is_empty()) {
+            return Some((key_name(read.key), false));
+        }
         if !typed.is_empty() {
             return Some((typed.to_owned(), false));
         }
@@ -128,19 +182,21 @@ impl<'a> Cluster<'a> {
         if self.is_switched() { self.view.placement_next() } else { self.view.placement() }
     }
 
+    /// Returns the percentage of the ring that a member owns. A numbered arc is measured in whole positions, so that the two
+    /// agree.
+    pub(super) fn share_percent(&self, server: NodeId) -> Option<u32> {
+        let index = self.members().iter().position(|&member| member == server)?;
+        if self.has_free_positions() {
+            let length =
+                self.span(server).map_or(0, |(first, last)| (last + RING_SIZE - first) % RING_SIZE + 1);
+            return Some(100 * length / RING_SIZE);
+        }
+        Some(((self.placement().shares_ppb()?.get(index)? + 5_000_000) / 10_000_000) as u32)
+    }
+
     /// Returns the smallest and largest percentage of the ring that a member owns.
     pub(super) fn share_range_percent(&self) -> (u32, u32) {
-        let points = self.placement().points();
-        let mut shares = vec![0.0; self.members().len()];
-        let mut start = points.last().map_or(0.0, |last| self.ownership.turn(last.position) - 1.0);
-        for point in points {
-            let end = self.ownership.turn(point.position);
-            if let Some(share) = shares.get_mut(point.node as usize) {
-                *share += end - start;
-            }
-            start = end;
-        }
-        let percents = shares.into_iter().map(|share| (100.0 * share + 0.5) as u32);
+        let percents = self.members().iter().filter_map(|&server| self.share_percent(server));
         percents.fold((100, 0), |(low, high), percent| (low.min(percent), high.max(percent)))
     }
 
@@ -156,6 +212,7 @@ impl<'a> Cluster<'a> {
     /// Returns whether there is a change to report, in progress or complete.
     pub(super) fn has_change(&self) -> bool {
         self.ownership.members_before() != self.ownership.members_after()
+            || self.ownership.moved_token().is_some()
     }
 
     /// Returns whether reads go to the owners after the change.
@@ -194,10 +251,11 @@ impl<'a> Cluster<'a> {
         if self.is_switched() { self.absent.len() as u64 } else { 0 }
     }
 
-    /// Counts the keys that move between servers that are members both before and after the latest change.
+    /// Counts the keys that move between servers that neither join, leave nor move in the latest change.
     pub(super) fn needless_moves(&self) -> u64 {
         let (old, new) = (self.ownership.members_before(), self.ownership.members_after());
-        let stays = |server| old.contains(&server) && new.contains(&server);
+        let mover = self.ownership.moved_token().map(|(server, _)| server);
+        let stays = |server| old.contains(&server) && new.contains(&server) && Some(server) != mover;
         self.table.count(&|before, after| before != after && stays(before) && stays(after))
     }
 
@@ -213,6 +271,10 @@ impl<'a> Cluster<'a> {
         self.view.membership().retired.contains(&server)
     }
 
+    pub(super) fn is_running(&self, id: NodeId) -> bool {
+        self.world.node(id).is_some_and(|node| node.status == Status::Up)
+    }
+
     pub(super) fn is_down(&self, server: NodeId) -> bool {
         self.world.node(server).is_none_or(|node| node.status == Status::Down)
     }
@@ -220,13 +282,15 @@ impl<'a> Cluster<'a> {
     /// Returns a key's chip, in the colour of the owner that serves reads.
     pub(super) fn chip(&self, key: &KeyOwners) -> Chip {
         let is_traced = self.lookup.as_ref().is_some_and(|lookup| lookup.key == Some(key.key));
+        let owner = self.serving(key.before, key.after);
+        let items = self.world.node(owner).and_then(items_of).filter(|_| !self.is_preview);
         let state = match self.is_switched() {
-            true if !self.has_arrived(key) => ChipState::Lost,
+            _ if items.is_some_and(|items| !items.contains_key(&key.key)) => ChipState::Lost,
             true if key.moves() => ChipState::Emphasized,
             _ if is_traced => ChipState::Emphasized,
             _ => ChipState::Stored,
         };
-        Chip::new(key_name(key.key), tint(self.serving(key.before, key.after))).with_state(state)
+        Chip::new(key_name(key.key), tint(owner)).with_state(state)
     }
 
     pub(super) fn load(&self, server: NodeId) -> ServerLoad {

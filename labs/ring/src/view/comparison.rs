@@ -19,7 +19,6 @@ const MIN_PAIR_WIDTH: f64 = 540.0;
 const MIN_SERVERS_RADIUS: f64 = 60.0;
 
 pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {
-    let modulo = cluster.ownership.keys_under_mod_n(cluster.params);
     let mut has_phases = false;
     let (modulo_header, circle, ring_header) = if area.width > (1.25 * area.height).max(MIN_PAIR_WIDTH) {
         area = area.centered(2.0 * area.height + 40.0, area.height);
@@ -54,14 +53,16 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
         top.take_left(10.0);
         (top.take_top(HEADER_HEIGHT), circle, top.take_bottom(HEADER_HEIGHT))
     };
-    diagram.part("modulo", |diagram| {
-        draw_header(cluster, diagram, modulo_header, strings::MOD_N_TITLE, modulo);
-        draw_modulo(cluster, diagram, circle, modulo);
+    hash_ring::draw(cluster, diagram, area, &|cluster, diagram| {
+        let modulo = cluster.ownership.keys_under_mod_n(cluster.params);
+        diagram.part("modulo", |diagram| {
+            draw_header(cluster, diagram, modulo_header, strings::MOD_N_TITLE, modulo);
+            draw_modulo(cluster, diagram, circle, modulo);
+        });
+        diagram.part("headline", |diagram| {
+            draw_header(cluster, diagram, ring_header, strings::RING_TITLE, cluster.table);
+        });
     });
-    diagram.part("headline", |diagram| {
-        draw_header(cluster, diagram, ring_header, strings::RING_TITLE, cluster.table);
-    });
-    hash_ring::draw(cluster, diagram, area);
     if !has_phases {
         panel::draw_current_phase(cluster, diagram, area);
     }

@@ -1,39 +1,49 @@
 //! The direct controls beside the diagram.
 
-use std::sync::Arc;
-
+use faultscope_core::Timer as _;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::View;
+use faultscope_protocol::ring::{Timer, View};
 
-use crate::query::newest_view;
+use crate::query::{newest_view, queued_changes};
 use crate::strings::command_name;
 use crate::{Node, World};
 
 /// Returns whether no change of members is under way. A request may be on its way before any view shows it.
 fn is_settled(world: World<'_>, view: &View) -> bool {
-    view.change().is_none() && world.live_commands().all(|it| it.node.is_client())
+    // A scheduled change has no command, so only its node's timer shows it.
+    let is_asking =
+        |node: Node<'_>| node.timers().any(|timer| node.timer_name(timer) == Timer::Membership.name());
+    !world.servers().any(is_asking)
+        && view.change().is_none()
+        && queued_changes(world).is_empty()
+        && world.live_commands().all(|it| it.node.is_client())
 }
 
-/// Makes a spare server join, or else starts a new one, unless the cluster is full or is already changing.
-pub(super) fn add_server(world: World<'_>) -> Vec<Action> {
-    if newest_view(world).is_some_and(|view| !is_settled(world, view)) {
-        return Vec::new();
-    }
+/// Returns a spare server, or else a new one with the action that starts it, unless the cluster is full.
+pub(super) fn next_server(world: World<'_>) -> Option<(NodeId, Option<Action>)> {
+    let planned = newest_view(world).map(|view| view.membership().after(queued_changes(world)));
     let is_spare = |node: &Node<'_>| {
-        let is_initial = world.config().servers.contains(&node.id);
-        let is_unused =
-            |view: &Arc<View>| !view.involves(node.id) && !view.membership().retired.contains(&node.id);
-        is_initial && node.status == Status::Up && newest_view(world).is_some_and(is_unused)
+        let is_unused = planned
+            .as_ref()
+            .is_some_and(|it| !it.members.contains(&node.id) && !it.retired.contains(&node.id));
+        let is_idle = world.live_commands().all(|it| it.node != node.id);
+        world.config().servers.contains(&node.id) && node.status == Status::Up && is_unused && is_idle
     };
     if let Some(spare) = world.servers().find(is_spare) {
-        return vec![Action::command(spare.id, command_name::JOIN)];
+        return Some((spare.id, None));
     }
-    let next = world.servers().len() + 1;
-    if next > world.config().max_servers {
-        return Vec::new();
+    let server = NodeId::server(world.servers().len() as u16 + 1);
+    (world.servers().len() < world.config().max_servers).then_some((server, Some(Action::Join(server))))
+}
+
+/// Makes the next server join, unless the cluster is already changing.
+pub(super) fn add_server(world: World<'_>) -> Vec<Action> {
+    match next_server(world).filter(|_| newest_view(world).is_none_or(|view| is_settled(world, view))) {
+        Some((server, start)) => {
+            start.into_iter().chain([Action::command(server, command_name::JOIN)]).collect()
+        }
+        None => Vec::new(),
     }
-    let server = NodeId::server(next as u16);
-    vec![Action::Join(server), Action::command(server, command_name::JOIN)]
 }
 
 /// Removes a crashed member, or else makes the newest member leave. The coordinator always stays.
@@ -49,4 +59,9 @@ pub(super) fn remove_server(world: World<'_>, view: &View) -> Option<Action> {
             (status(newest) == Some(Status::Up)).then(|| Action::command(newest, command_name::LEAVE))
         }
     }
+}
+
+/// Returns the button for a change or, during a partition, *Heal*. A change needs every member, and there is no room for both.
+pub(crate) fn change_or_heal(world: World<'_>, label: LocalizedText, change: Option<Action>) -> Control {
+    if world.partitions().is_empty() { Control::button(label, change) } else { Control::heal(&world) }
 }

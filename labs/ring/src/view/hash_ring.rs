@@ -4,10 +4,12 @@ use std::f64::consts::TAU;
 
 use faultscope_lab::diagram::HashRingArc;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::key_name;
+use faultscope_protocol::ring::{key_name, position_of};
+use faultscope_scene::{MarkRole, Shape};
 
 use super::appearance::status_remark;
 use super::cluster::{Cluster, KeyLookup, tint};
+use super::gestures::{Drag, Gestures};
 use super::ownership::{ArcOwners, KeyOwners, KeyTable};
 use super::parts::owned_by;
 use super::servers::{NodePositions, ServerDisc};
@@ -125,12 +127,17 @@ impl RingGeometry {
         let is_at_end = |disc: &ServerDisc| {
             disc.turn.is_some_and(|turn| (arc.start + arc.sweep - turn).abs() < 1e-9)
                 && self.holds(disc)
+                && disc.origin.is_none()
                 && cluster.members().contains(&disc.server)
         };
         let (rim, head) = (self.turns(places.diameter / 2.0), self.turns(1.5 * self.width));
         let has_head = arc.sweep > 2.0 * rim + head && places.discs.iter().any(is_at_end);
         let sweep = arc.sweep - if has_head { rim + head - self.turns(2.0) } else { 0.0 };
         let (mut widgets, size) = (diagram.widgets(None).behind(), self.width as f32);
+        if cluster.is_preview && arc.before != arc.after {
+            let wash = Style::stroke(tint(arc.after).fill(), 3.0 * size);
+            widgets.pen().arc(self.center, self.radius, arc.start, arc.sweep, wash);
+        }
         widgets.hash_ring(self.center, self.radius, size, &[HashRingArc { sweep, ..whole }]);
         if has_head {
             let base = arc.start + sweep - self.turns(2.0);
@@ -149,7 +156,7 @@ impl RingGeometry {
             diagram.widgets(None).behind().pen().circle(self.center, self.radius, style);
         }
         diagram.part("arcs", |diagram| {
-            for arc in cluster.ownership.arcs() {
+            for arc in cluster.ownership.arcs(cluster.params) {
                 let (owner, moves) = (cluster.serving(arc.before, arc.after), arc.before != arc.after);
                 owned_by(diagram, owner, moves, &mut |diagram| self.draw_arc(cluster, diagram, arc, places));
             }
@@ -187,6 +194,51 @@ impl RingGeometry {
         }
     }
 
+    /// Outlines the place from which each moving server comes.
+    fn draw_origins(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
+        for (server, hash) in places.discs.iter().filter_map(|disc| Some((disc.server, disc.origin?))) {
+            let (at, radius) =
+                (self.center.polar(self.radius, cluster.ownership.turn(hash)), 0.44 * places.diameter);
+            let text = fill!(strings::WAS_AT, diagram.lang(), position = position_of(hash));
+            let label = Rect::from_center(at, 2.0 * radius, 14.0);
+            let has_label = cluster.shows_positions(diagram) && diagram.is_free(label);
+            let outline = Style::stroke(tint(server).stroke(), 1.5).dashed(4.0, 3.0);
+            let mut widgets = diagram.widgets(None).behind();
+            widgets.pen().circle(at, radius, outline.with_fill(ColorToken::Sheet));
+            if has_label {
+                diagram.widgets(None).first_fitting(
+                    label,
+                    &[&text],
+                    font::CAPTION.middle(),
+                    ColorToken::InkSoft,
+                );
+            }
+        }
+    }
+
+    /// Marks position 0, unless something covers it.
+    fn draw_zero(self, diagram: &mut Diagram<'_>) {
+        let [from, to, below] =
+            [0.0, 6.0, 14.0].map(|depth| self.center.polar(self.radius - self.width / 2.0 - depth, 0.0));
+        let label = Rect::from_center(below, 12.0, 14.0);
+        if diagram.is_free(label) {
+            diagram.widgets(None).behind().pen().line(from, to, Style::stroke(ColorToken::Ink, 1.5));
+            diagram.widgets(None).text(label, "0", font::CAPTION.middle(), ColorToken::InkSoft);
+        }
+    }
+
+    /// Gives a halo to the labels within the ring, behind which the lines of lookups and transfers pass.
+    fn add_halos(self, diagram: &mut Diagram<'_>) {
+        for mark in diagram.scene.marks_mut().filter(|mark| mark.identity.role != MarkRole::Chip) {
+            if let Shape::Text(text) = &mark.shape
+                && text.at.distance(self.center) < self.radius + self.band
+                && !diagram.placements.iter().any(|node| node.bounds.contains(text.at))
+            {
+                mark.style.halo = Some(ColorToken::Sheet);
+            }
+        }
+    }
+
     /// Marks the hash of each server that is drawn off the ring.
     fn draw_positions(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
         for disc in places.discs.iter().filter(|disc| !self.holds(disc) && !cluster.has_left(disc.server)) {
@@ -208,14 +260,14 @@ impl RingGeometry {
     }
 
     /// Draws a key as a point on the ring with its chip outside, at the nearest free place, and adds that to
-    /// the chips that have been `placed`.
+    /// the chips that have been `placed`. Returns the chip's bounds, if there is room for it.
     fn draw_named_key(
         self,
         diagram: &mut Diagram<'_>,
         direction: Point,
         chip: &Chip,
         placed: &mut Vec<Rect>,
-    ) {
+    ) -> Option<Rect> {
         let point = self.center + direction * self.radius;
         let turn = self.center.turn_to(point);
         let (width, height) =
@@ -251,6 +303,7 @@ impl RingGeometry {
         if let Some(rect) = free {
             diagram.widgets(None).named("ring").chip(rect, chip);
         }
+        free
     }
 
     /// Draws a label `depth` pixels inside the ring, as near to the angle `turn` as it fits.
@@ -268,7 +321,7 @@ impl RingGeometry {
             let reach = (outwards.x.abs() * width + outwards.y.abs() * height) / 2.0;
             Rect::from_center(self.center + outwards * (self.radius - depth - extra - reach), width, height)
         };
-        let nearby = [(0.0, 0.0), (0.0, -14.0), (0.0, 14.0), (16.0, 0.0), (16.0, -28.0)];
+        let nearby = [(0.0, 0.0), (0.0, -14.0), (0.0, 14.0), (16.0, 0.0), (16.0, -28.0), (16.0, 28.0)];
         let is_inside =
             |rect: &Rect| rect.corners().iter().all(|corner| corner.distance(self.center) < self.radius);
         if let Some(rect) =
@@ -337,7 +390,7 @@ impl RingGeometry {
     /// Names the owners of long arcs, so that colour is not the only cue.
     fn draw_arc_labels(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
         let depth = self.width / 2.0 + if cluster.is_switched() { 3.0 } else { self.width + 1.0 };
-        for arc in cluster.ownership.arcs().iter().filter(|arc| arc.sweep > self.turns(26.0)) {
+        for arc in cluster.ownership.arcs(cluster.params).iter().filter(|arc| arc.sweep > self.turns(26.0)) {
             let owner = cluster.serving(arc.before, arc.after);
             let color = if cluster.is_down(owner) { ColorToken::Danger } else { ColorToken::Quiet };
             let middle = arc.start + arc.sweep / 2.0;
@@ -348,27 +401,43 @@ impl RingGeometry {
         }
     }
 
-    /// Explains the arc that changes owner. Applies only without virtual nodes.
+    /// Explains the arcs that change owner. Applies only without virtual nodes.
     fn draw_handover(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
-        let Some(arc) = cluster.ownership.arcs().iter().find(|arc| arc.before != arc.after) else { return };
+        for arc in cluster.ownership.arcs(cluster.params).iter().filter(|arc| arc.before != arc.after) {
+            self.draw_heir(cluster, diagram, arc, places);
+        }
+    }
+
+    fn draw_heir(
+        self,
+        cluster: &Cluster<'_>,
+        diagram: &mut Diagram<'_>,
+        arc: &ArcOwners,
+        places: &NodePositions,
+    ) {
         let heir = cluster.params.server_name(arc.after);
-        let is_departure = !cluster.view.members_next().contains(&arc.before);
+        let is_departure = !cluster.is_preview && !cluster.view.members_next().contains(&arc.before);
         let depth = 2.0 * self.width + 10.0;
         let mut sweep = arc.sweep;
         let text = if is_departure && cluster.lookup.is_none() {
-            let end = places.discs.iter().find(|disc| disc.server == arc.after).and_then(|disc| disc.turn);
+            let end = places
+                .discs
+                .iter()
+                .find(|disc| disc.server == arc.after && disc.origin.is_none())
+                .and_then(|disc| disc.turn);
             let Some(end) = end else { return };
             sweep = (end - arc.start).rem_euclid(1.0);
             self.draw_departure(cluster, diagram, (arc.start, sweep), places.diameter / 2.0);
             fill!(strings::CLOCKWISE_TO, diagram.lang(), server = heir)
-        } else if cluster.is_switched() {
+        } else if cluster.is_switched() && !cluster.is_preview {
             return;
         } else {
             fill!(strings::TAKES_ARC, diagram.lang(), server = heir)
         };
         if self.radius >= 150.0 {
             let depth = if is_departure { places.diameter / 2.0 + 38.0 } else { depth };
-            let style = (NOTE_FONT, ColorToken::InkSoft);
+            let style =
+                (NOTE_FONT, if cluster.is_preview { ColorToken::Accent } else { ColorToken::InkSoft });
             self.draw_inner_label(diagram, arc.start + sweep / 2.0, depth, &text, style);
         }
     }
@@ -404,12 +473,18 @@ impl RingGeometry {
     }
 }
 
-/// Writes a server's status beside its disc, preferably towards the centre.
-fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingGeometry, server: NodeId) {
+/// Writes a server's status, or the effect of dropping it, beside its disc and preferably towards the centre.
+fn draw_status(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    geometry: RingGeometry,
+    server: NodeId,
+    drag: Option<&Drag>,
+) {
     let Some(disc) = diagram.placement(server).map(|placement| placement.bounds) else { return };
-    let Some((text, color)) = status_remark(cluster.world, cluster.history, server, diagram.lang()) else {
-        return;
-    };
+    let caption = drag.filter(|drag| drag.server == server).and_then(|drag| drag.caption.clone());
+    let status = || status_remark(cluster.world, cluster.history, server, diagram.lang());
+    let Some((text, color)) = caption.map(|text| (text, ColorToken::Danger)).or_else(status) else { return };
     let (width, height) = (font::BODY.width_of(&text), 14.0);
     let inwards = geometry.center - disc.center();
     let across = Point::new(((disc.width + width) / 2.0 + 3.0).copysign(inwards.x), 0.0);
@@ -419,27 +494,52 @@ fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingG
     } else {
         [down, across, down * -1.0]
     };
-    let mut places =
-        offsets.into_iter().map(|offset| Rect::from_center(disc.center() + offset, width, height));
-    if let Some(rect) = places.find(|rect| geometry.bounds.contains_rect(*rect) && diagram.is_free(*rect)) {
+    let mut places = offsets
+        .into_iter()
+        .map(|offset| Rect::from_center(disc.center() + offset, width, height).moved_into(geometry.bounds));
+    if let Some(rect) = places.find(|rect| diagram.is_free(*rect)) {
         diagram.widgets(server).text(rect, &text, font::BODY.middle(), color);
     }
 }
 
-/// Draws the ring with all nodes in `bounds`.
-pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect) {
-    let has_names = cluster.has_few_keys() && bounds.width.min(bounds.height) >= MIN_NAMED_SIZE;
+/// Draws the ring with all nodes in `bounds`. While a server is dragged, it shows the cluster that would result, and so do the
+/// figures that `draw_panel` draws first.
+pub(super) fn draw(
+    actual: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    bounds: Rect,
+    draw_panel: &dyn Fn(&Cluster<'_>, &mut Diagram<'_>),
+) {
+    let has_names = actual.has_few_keys() && bounds.width.min(bounds.height) >= MIN_NAMED_SIZE;
     let geometry = RingGeometry::new(bounds, has_names);
-    let on_ring = NodePositions::on_ring(cluster, bounds, geometry.radius);
+    let on_ring = NodePositions::on_ring(actual, diagram, bounds, geometry.radius);
     let is_on_ring = on_ring.is_some();
-    let places =
-        on_ring.unwrap_or_else(|| NodePositions::inside(cluster, geometry.center, geometry.inner_radius()));
+    let mut places =
+        on_ring.unwrap_or_else(|| NodePositions::inside(actual, geometry.center, geometry.inner_radius()));
+    let drag = Gestures::new(actual, diagram).and_then(|gestures| {
+        gestures.offer_ring(diagram, geometry.center, geometry.radius);
+        gestures.offer_drop(diagram, geometry.center, geometry.radius)
+    });
+    if let Some(drag) = &drag {
+        places.follow(actual, drag, bounds);
+    }
+    let preview = drag.as_ref().and_then(|drag| drag.preview.as_ref());
+    let preview = preview.map(|(view, ownership)| actual.preview(view, ownership));
+    let cluster = preview.as_ref().unwrap_or(actual);
+    draw_panel(cluster, diagram);
     places.draw(cluster, diagram, geometry.center);
     diagram.part("ring", |diagram| geometry.draw_arcs(cluster, diagram, &places));
-    diagram.part("positions", |diagram| geometry.draw_positions(cluster, diagram, &places));
+    diagram.part("positions", |diagram| {
+        geometry.draw_origins(cluster, diagram, &places);
+        geometry.draw_positions(cluster, diagram, &places);
+    });
     diagram.part("keys", |diagram| draw_keys(cluster, diagram, geometry, has_names));
     for disc in &places.discs {
-        diagram.part("servers", |diagram| draw_status(cluster, diagram, geometry, disc.server));
+        diagram
+            .part("servers", |diagram| draw_status(cluster, diagram, geometry, disc.server, drag.as_ref()));
+    }
+    if cluster.shows_positions(diagram) {
+        diagram.part("ring", |diagram| geometry.draw_zero(diagram));
     }
     if let Some(lookup) = &cluster.lookup {
         geometry.draw_lookup(cluster, diagram, lookup, &places);
@@ -457,6 +557,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rec
             diagram.part("moving", |diagram| RingGeometry::draw_flows(diagram, cluster.table, &places));
         }
     }
+    geometry.add_halos(diagram);
 }
 
 /// Draws the keys as chips if there is room for their names, and otherwise as dots. The traced key always has a chip.
@@ -474,7 +575,10 @@ fn draw_keys(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingGeo
             let is_traced = cluster.lookup.as_ref().is_some_and(|lookup| lookup.key == Some(key.key));
             owned_by(diagram, cluster.serving(key.before, key.after), key.moves(), &mut |diagram| {
                 diagram.part(if is_traced { "hash" } else { "keys" }, |diagram| {
-                    geometry.draw_named_key(diagram, key.direction, &chip, &mut placed);
+                    let rect = geometry.draw_named_key(diagram, key.direction, &chip, &mut placed);
+                    if let Some((rect, gestures)) = rect.zip(Gestures::new(cluster, diagram)) {
+                        gestures.offer_key(diagram, rect, key.key);
+                    }
                 });
             });
         }

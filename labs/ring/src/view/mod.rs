@@ -7,6 +7,7 @@ mod cluster;
 mod comparison;
 mod controls;
 mod fields;
+mod gestures;
 mod hash_ring;
 mod ownership;
 mod panel;
@@ -18,11 +19,14 @@ use faultscope_lab::control::ControlKind;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{Client, Command, Message, Ring, key_name};
 
-use self::appearance::{client_appearance, item_count, server_appearance};
+pub(super) use self::appearance::describe_keys;
+use self::appearance::{client_appearance, describe_server, item_count, server_appearance};
+use self::cluster::Cluster;
 pub(super) use self::cluster::tint;
-use self::cluster::{Cluster, MAX_NAMED_KEYS};
+pub(super) use self::controls::change_or_heal;
 use self::controls::{add_server, remove_server};
-use self::ownership::RingHistory;
+use self::gestures::Gestures;
+use self::ownership::{MAX_NAMED_KEYS, RingHistory};
 pub(super) use self::panel::draw_phase_bar;
 use super::model::RingModel;
 use super::query::{has_ring, newest_view};
@@ -30,7 +34,9 @@ use super::strings::{self, command, setting};
 use super::{Node, World};
 
 /// The height that the ring keeps before the panel below it grows, in pixels.
-const PREFERRED_DIAL_HEIGHT: f64 = 300.0;
+const NAMED_RING_HEIGHT: f64 = 300.0;
+/// The same for a ring whose keys are dots.
+const DOTTED_RING_HEIGHT: f64 = 250.0;
 /// The smallest width of the panel beside the ring, in pixels.
 const MIN_PANEL_WIDTH: f64 = 176.0;
 
@@ -75,28 +81,15 @@ impl LabView for RingModel {
         // No server has a view before the first has booted.
         let Some(mut cluster) = Cluster::new(world, history) else { return diagram.peers() };
         cluster.trace(diagram);
-        let mut area = diagram.area();
-        if !has_ring(cluster.params.algorithm) {
-            return buckets::draw(&cluster, diagram, area);
+        diagram.encloses_partitions = true;
+        draw_cluster(&cluster, diagram);
+        if let Some(gestures) = Gestures::new(&cluster, diagram) {
+            gestures.offer_menus(diagram);
         }
-        if diagram.settings().read(setting::COMPARE) == setting::Compare::ModN {
-            return comparison::draw(&cluster, diagram, area);
-        }
-        if area.width > (1.25 * area.height).max(hash_ring::MIN_NAMED_SIZE + MIN_PANEL_WIDTH + 12.0) {
-            area = area.centered(1.2 * area.height + 360.0, area.height);
-            panel::draw_beside(
-                &cluster,
-                diagram,
-                area.take_right((0.34 * area.width).clamp(MIN_PANEL_WIDTH, 330.0)),
-            );
-            area.take_right(12.0);
-            hash_ring::draw(&cluster, diagram, area);
-        } else {
-            let height =
-                (area.height - PREFERRED_DIAL_HEIGHT).min(150.0).max(panel::min_height_below(&cluster));
-            panel::draw_below(&cluster, diagram, area.take_bottom(height));
-            hash_ring::draw(&cluster, diagram, area);
-            panel::draw_current_phase(&cluster, diagram, area);
+        for node in world.servers().filter(|node| cluster.view.involves(node.id)) {
+            diagram.part("arcs", |diagram| {
+                diagram.part("keys", |diagram| describe_server(&cluster, diagram, node))
+            });
         }
     }
 
@@ -143,10 +136,10 @@ impl LabView for RingModel {
                     None => MessageStyle::background(),
                 }
             }
-            Message::Missing { .. }
-            | Message::WrongOwner { .. }
-            | Message::JoinRequest
-            | Message::LeaveRequest => MessageStyle::labeled(strings::message(message, true)),
+            Message::WrongOwner { .. } => MessageStyle::labeled(strings::OWNERS_CHANGED.get(lang)),
+            Message::Missing { .. } | Message::JoinRequest | Message::LeaveRequest => {
+                MessageStyle::labeled(strings::message(message, true))
+            }
             _ => MessageStyle::background(),
         }
     }
@@ -159,7 +152,8 @@ impl LabView for RingModel {
         };
         vec![
             Control::button(strings::ADD_SERVER, add_server(world)),
-            Control::button(
+            change_or_heal(
+                world,
                 strings::REMOVE_SERVER,
                 newest_view(world).and_then(|view| remove_server(world, view)),
             ),
@@ -170,5 +164,30 @@ impl LabView for RingModel {
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         newest_view(world).map_or(0, |view| view.version())
+    }
+}
+
+fn draw_cluster(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
+    let mut area = diagram.area();
+    if !has_ring(cluster.params.algorithm) {
+        buckets::draw(cluster, diagram, area);
+    } else if diagram.settings().read(setting::COMPARE) == setting::Compare::ModN {
+        comparison::draw(cluster, diagram, area);
+    } else if area.width > (1.25 * area.height).max(hash_ring::MIN_NAMED_SIZE + MIN_PANEL_WIDTH + 12.0) {
+        area = area.centered(1.2 * area.height + 360.0, area.height);
+        let beside = area.take_right((0.34 * area.width).clamp(MIN_PANEL_WIDTH, 330.0));
+        area.take_right(12.0);
+        hash_ring::draw(cluster, diagram, area, &|cluster, diagram| {
+            panel::draw_beside(cluster, diagram, beside)
+        });
+    } else {
+        // Dots need less room than names, and say less than the bars below them.
+        let ring_height = if cluster.has_few_keys() { NAMED_RING_HEIGHT } else { DOTTED_RING_HEIGHT };
+        let below =
+            area.take_bottom((area.height - ring_height).min(150.0).max(panel::min_height_below(cluster)));
+        hash_ring::draw(cluster, diagram, area, &|cluster, diagram| {
+            panel::draw_below(cluster, diagram, below)
+        });
+        panel::draw_current_phase(cluster, diagram, area);
     }
 }

@@ -7,17 +7,30 @@ use std::sync::{Arc, OnceLock};
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme};
-use faultscope_protocol::ring::{Command, Params, Ring, View, key_name};
+use faultscope_protocol::ring::{Command, Message, Params, Reply, Ring, View, key_name};
 use faultscope_scene::unit_vector;
 
 use crate::query::newest_view;
 use crate::{Step, World};
+
+/// The largest number of keys that are drawn with their names.
+pub(super) const MAX_NAMED_KEYS: u32 = 16;
 
 /// The number of arcs above which the ring is sampled, since they would be thinner than two pixels.
 const MAX_ARCS: usize = 600;
 
 /// The number of recent reads whose servers are kept.
 const RECENT_READS: usize = 10;
+
+/// A read that the user asked for.
+#[derive(Clone, Copy)]
+pub(super) struct UserRead {
+    pub(super) key: u32,
+    /// The operation, until it completes.
+    pub(super) pending_op: Option<u64>,
+    /// The server that returned the value.
+    pub(super) server: Option<NodeId>,
+}
 
 /// The history that the diagram records during a run.
 #[derive(Clone, Default)]
@@ -28,6 +41,10 @@ pub(crate) struct RingHistory {
     view: Option<Arc<View>>,
     /// The key last requested since that change started.
     pub(super) requested_key: Option<u32>,
+    /// The user's latest read, unless a change has started since it completed.
+    pub(super) user_read: Option<UserRead>,
+    /// The sender of the latest value.
+    responder: Option<NodeId>,
     /// The key that the user last wrote.
     pub(super) written_key: Option<u32>,
     /// The owners of the keys that were read last, oldest first.
@@ -42,10 +59,22 @@ impl History<Ring> for RingHistory {
             }
             Some(&Command::Get { key }) => {
                 self.requested_key = Some(key);
+                if matches!(step.action, Some(Action::Command { .. })) {
+                    self.user_read = Some(UserRead { key, pending_op: step.op, server: None });
+                }
                 self.read_owners.extend(newest_view(world).and_then(|view| view.owner(key)));
                 self.read_owners.drain(..self.read_owners.len().saturating_sub(RECENT_READS));
             }
             _ => {}
+        }
+        if let Some(Message::Value { .. }) = step.delivered() {
+            self.responder = step.from;
+        }
+        if let (Some(read), Some(reply)) =
+            (self.user_read.as_mut().filter(|it| it.pending_op == step.op), step.reply())
+        {
+            read.pending_op = None;
+            read.server = self.responder.filter(|_| matches!(reply, Reply::Value { .. }));
         }
         // A new server is the next subject, and the trace of an earlier lookup would compete with it.
         if step.kind == StepKind::Boot {
@@ -63,6 +92,7 @@ impl History<Ring> for RingHistory {
             let before = previous.filter(|it| view.change().is_none() && it.version() < view.version());
             self.ownership = Some(Arc::new(Ownership::new(before.as_ref().unwrap_or(view), view)));
             self.requested_key = None;
+            self.user_read.take_if(|read| read.pending_op.is_none());
         }
     }
 }
@@ -145,7 +175,7 @@ pub(super) struct Ownership {
 }
 
 impl Ownership {
-    fn new(before: &Arc<View>, after: &Arc<View>) -> Self {
+    pub(super) fn new(before: &Arc<View>, after: &Arc<View>) -> Self {
         let (keys, keys_under_mod_n, arcs) = Default::default();
         Self { before: before.clone(), after: after.clone(), keys, keys_under_mod_n, arcs }
     }
@@ -167,8 +197,20 @@ impl Ownership {
 
     /// Returns whether `view` is a phase or the result of the same change.
     fn describes(&self, view: &View) -> bool {
+        let has_same_start = view.members() == self.members_before()
+            && view.membership().tokens == self.before.membership().tokens;
         view.members_next() == self.members_after()
-            && (view.change().is_none() || view.members() == self.members_before())
+            && view.tokens_next() == self.after.tokens_next()
+            && (view.change().is_none() || has_same_start)
+    }
+
+    /// Returns the member whose token the change moves, and that token's new hash value.
+    pub(super) fn moved_token(&self) -> Option<(NodeId, u64)> {
+        self.members_before().iter().find_map(|&node| {
+            let is_new =
+                |token: &(u32, u64)| self.before.membership().tokens.of(node).all(|old| old != *token);
+            Some((node, self.after.tokens_next().of(node).find(is_new)?.1))
+        })
     }
 
     /// Converts a position to turns. Positions of algorithms without a ring are taken as 64-bit hashes.
@@ -211,7 +253,7 @@ impl Ownership {
     }
 
     /// Returns the arcs in clockwise order. Each ends at a virtual node, unless there are too many to draw.
-    pub(super) fn arcs(&self) -> &[ArcOwners] {
+    pub(super) fn arcs(&self, params: &Params) -> &[ArcOwners] {
         self.arcs.get_or_init(|| {
             let (old, new) = (self.before.placement(), self.after.placement_next());
             let mut ends: Vec<u64> =
@@ -221,6 +263,11 @@ impl Ownership {
             if ends.len() > MAX_ARCS {
                 let end = |sample: u128| (((sample << self.ring_bits()) - 1) / MAX_ARCS as u128) as u64;
                 ends = (1..=MAX_ARCS as u128).map(end).collect();
+                // A named key must lie on an arc of its own colour, however thin that is.
+                if params.key_count() <= MAX_NAMED_KEYS {
+                    ends.extend(params.key_ids().map(|key| self.before.position(key)));
+                    sort(&mut ends);
+                }
             }
             // An arc belongs to the server of its virtual node, even if that is full and its keys overflow.
             let owner = |placement: &Placement, members: &[NodeId], position: u64| {

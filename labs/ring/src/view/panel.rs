@@ -37,7 +37,11 @@ pub(super) fn draw_beside(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut 
     let heading = rect.take_top(18.0);
     diagram.part("loads", |diagram| {
         let has_chips = draw_servers(cluster, diagram, rect);
-        let title = diagram.localize(if has_chips { strings::KEYS_STORED } else { strings::KEYS_OWNED });
+        let title = diagram.localize(match has_chips {
+            true if cluster.is_preview => strings::KEYS_WOULD_BE_STORED,
+            true => strings::KEYS_STORED,
+            false => strings::KEYS_OWNED,
+        });
         diagram.widgets(None).text(heading, title, font::CAPTION.bold(), ColorToken::Quiet);
     });
 }
@@ -60,31 +64,38 @@ pub(super) fn draw_below(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut r
     });
 }
 
-/// Draws each server's key count as a chip in its colour, with the effect of the latest change if that fits.
+/// Draws each server's key count above a thin bar, with the effect of the latest change if that fits.
 fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[ServerLoad]) {
     let lines = loads.len().div_ceil(COUNTS_PER_LINE);
+    let full = full_load(cluster, loads);
     for (index, load) in loads.iter().enumerate() {
-        let line = rect.row(index / COUNTS_PER_LINE, lines, 0.0).centered(rect.width, MIN_LINE_PITCH - 2.0);
-        let cell = line.column(index % COUNTS_PER_LINE, COUNTS_PER_LINE, 3.0);
+        let line = rect.row(index / COUNTS_PER_LINE, lines, 0.0).centered(rect.width, MIN_LINE_PITCH);
+        let mut cell = line.column(index % COUNTS_PER_LINE, COUNTS_PER_LINE, 3.0);
         // Like the lists of named keys, these counts leave a copied key with its old owner until reads switch.
         let held = match cluster.has_few_keys() && !cluster.is_switched() && load.gained == 0 {
             true => cluster.table.count(&|before, _| before == load.server),
             false => load.held,
         };
         let count = format!("{}: {}", cluster.params.server_name(load.server), format_thousands(held));
-        let full = format!("{count} ({})", format_delta(load));
-        let has_delta = load.gained != load.lost && font::CAPTION.width_of(&full) <= cell.width;
-        let state = match () {
-            () if is_over_bound(cluster, diagram, load) => ChipState::Lost,
-            () if cluster.is_down(load.server) => ChipState::Absent,
-            () if load.awaited > 0 => ChipState::Pending,
-            () => ChipState::Stored,
-        };
-        let chip = Chip::new(if has_delta { full } else { count }, tint(load.server)).with_state(state);
+        let with_delta = format!("{count} ({})", format_delta(load));
+        let has_delta = load.gained != load.lost && font::CAPTION.width_of(&with_delta) <= cell.width;
+        let is_faulty = is_over_bound(cluster, diagram, load) || cluster.is_down(load.server);
+        let color = if is_faulty { ColorToken::Danger } else { ColorToken::Ink };
+        let bar = cell.take_bottom(4.0);
         owned_by(diagram, load.server, load.changes(), &mut |diagram| {
-            diagram.widgets(None).chip(cell, &chip);
+            let mut widgets = diagram.widgets(None).named(("count", load.server));
+            widgets.text(cell, if has_delta { &with_delta } else { &count }, font::CAPTION, color);
+            widgets.bar(bar, held as f64 / full, load.awaited as f64 / full, tint(load.server));
         });
     }
+}
+
+/// Returns the key count of a full bar. It covers both sides of a change, so that it is constant while keys move.
+fn full_load(cluster: &Cluster<'_>, loads: &[ServerLoad]) -> f64 {
+    let peak = |load: &ServerLoad| {
+        cluster.table.count(&|before, after| before == load.server || after == load.server)
+    };
+    loads.iter().map(peak).chain(cluster.load_bound()).max().unwrap_or(0).max(1) as f64
 }
 
 /// Formats the effect of the latest change on a server's key count.
@@ -116,8 +127,20 @@ pub(super) fn draw_summary(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut
 fn draw_headline(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let all = format_thousands(u64::from(cluster.params.key_count()));
     let (figure, caption) = if cluster.has_change() {
-        let moved = format_thousands(cluster.table.moved());
-        let caption = if cluster.missing_keys() > 0 {
+        let is_doomed = |key: &&KeyOwners| {
+            let is_kept = || cluster.members().iter().any(|&server| cluster.stores(server, key.key));
+            cluster.is_preview
+                && cluster.is_down(key.before)
+                && cluster.stores(key.before, key.key)
+                && !is_kept()
+        };
+        let doomed = cluster.table.keys.iter().filter(is_doomed).count() as u64;
+        let moved = format_thousands(if doomed > 0 { doomed } else { cluster.table.moved() });
+        let caption = if doomed > 0 {
+            strings::KEYS_WOULD_BE_LOST
+        } else if cluster.is_preview {
+            strings::KEYS_WOULD_MOVE
+        } else if cluster.missing_keys() > 0 {
             strings::KEYS_REASSIGNED
         } else if cluster.is_changing() {
             strings::KEYS_MOVE
@@ -183,7 +206,8 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
         let count = cluster.placement().points().len() / cluster.placement().nodes().len().max(1);
         remarks.push((counted(strings::VIRTUAL_NODES_EACH, count as u64), ColorToken::InkSoft));
     }
-    if cluster.has_change() && cluster.params.algorithm.copies_first() && !diagram.is_hidden("modulo") {
+    let is_resized = cluster.ownership.members_before() != cluster.ownership.members_after();
+    if is_resized && cluster.params.algorithm.copies_first() && !diagram.is_hidden("modulo") {
         let moved = cluster.ownership.keys_under_mod_n(cluster.params).moved();
         remarks.push((fitting(strings::MOD_N_WOULD_MOVE, strings::MOD_N_MOVES, moved), ColorToken::InkSoft));
     }
@@ -237,7 +261,7 @@ fn request_remark(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Option<(Strin
 /// Returns the index of the phase of rebalancing, which is 3 after the last, or `None` if reads switch at once.
 fn current_phase(cluster: &Cluster<'_>) -> Option<usize> {
     match cluster.view.change().map(|change| change.phase) {
-        _ if !cluster.has_change() || !cluster.params.algorithm.copies_first() => None,
+        _ if cluster.is_preview || !cluster.has_change() || !cluster.params.algorithm.copies_first() => None,
         Some(Phase::Move) => None,
         Some(Phase::Copy) => Some(0),
         Some(Phase::Switch) => Some(1),
@@ -293,6 +317,8 @@ fn draw_servers(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) ->
 fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
     let chip = |key: &KeyOwners| {
         let state = match cluster.stores(server, key.key) {
+            _ if cluster.is_preview && !cluster.view.replicas(key.key).contains(&server) => return None,
+            false if cluster.is_preview => ChipState::Pending,
             true if key.moves() && key.after == server => ChipState::Emphasized,
             true => ChipState::Stored,
             false if key.after == server && cluster.is_switched() => ChipState::Lost,
@@ -362,7 +388,9 @@ fn draw_key_rows(
             let rule = Style::stroke(ColorToken::Hair, 1.0);
             diagram.widgets(None).pen().line(outer.at(0.0, 0.0), outer.at(1.0, 0.0), rule);
         }
-        let first = Rect { height: pitch, ..outer.inset(0.0, padding / 2.0) };
+        let has_spans = cluster.shows_positions(diagram) && padding >= 18.0;
+        let above = Rect { height: padding / 2.0 + if has_spans { 7.0 } else { 0.0 }, ..outer };
+        let first = Rect { y: above.bottom(), height: pitch, ..outer };
         owned_by(diagram, load.server, load.changes(), &mut |diagram| {
             let line = draw_row_ends(cluster, diagram, first, load, name_width).inset(0.0, 1.5);
             for (index, chip) in chips.iter().enumerate() {
@@ -373,6 +401,18 @@ fn draw_key_rows(
                     .chip(line.column(index % columns, columns, 3.0), chip);
             }
         });
+        if has_spans
+            && let Some(((from, to), percent)) =
+                cluster.span(load.server).zip(cluster.share_percent(load.server))
+        {
+            let mut widgets = diagram.widgets(None).named(("span", load.server));
+            widgets.text(
+                above,
+                &format!("{from}–{to} · {percent}%"),
+                font::CAPTION.end(),
+                ColorToken::InkSoft,
+            );
+        }
     }
     true
 }
@@ -385,11 +425,7 @@ fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads
         return;
     }
     let bound = cluster.load_bound();
-    // The scale covers both sides of a change, so that it is constant while keys move.
-    let peak = |load: &ServerLoad| {
-        cluster.table.count(&|before, after| before == load.server || after == load.server)
-    };
-    let full = loads.iter().map(peak).chain(bound).max().unwrap_or(0).max(1) as f64;
+    let full = full_load(cluster, loads);
     let name_width = name_width(cluster, loads);
     for (index, load) in loads.iter().enumerate() {
         let row = rect.column(index / lines, columns, 14.0).row(index % lines, lines, 0.0);

@@ -1,12 +1,13 @@
-//! Places servers on or inside a ring, and clients at its centre. A server's place does not depend on those
-//! that join after it.
+//! Places servers on or inside a ring, and clients at its centre. Unless the ring is crowded, a server's place does not
+//! depend on those that join after it.
 
 use std::f64::consts::TAU;
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::placement::{Algorithm, Placement, Proxy};
+use faultscope_protocol::ring::placement::{Algorithm, Proxy};
 
 use super::cluster::{Cluster, tint};
+use super::gestures::Drag;
 
 /// The diameter of a disc that holds a host name, in pixels.
 const NAMED_DIAMETER: f64 = 50.0;
@@ -20,6 +21,8 @@ pub(super) struct ServerDisc {
     pub(super) center: Point,
     /// The server's only position on the ring, in turns, if it has no virtual nodes.
     pub(super) turn: Option<f64>,
+    /// The hash value from which the server is being dragged, or at which it still serves reads during a move.
+    pub(super) origin: Option<u64>,
 }
 
 /// The positions of the servers, and the central space left for clients.
@@ -31,10 +34,13 @@ pub(super) struct NodePositions {
 }
 
 impl NodePositions {
-    /// Puts each server at its hash, if it has only one. A server that has not joined waits in the nearest corner of
-    /// `bounds`. One that would cover another goes just inside the ring.
-    pub(super) fn on_ring(cluster: &Cluster<'_>, bounds: Rect, radius: f64) -> Option<Self> {
-        let center = bounds.center();
+    /// Puts each server at its planned position, if it has only one. The discs shrink if the ring is crowded.
+    pub(super) fn on_ring(
+        cluster: &Cluster<'_>,
+        diagram: &Diagram<'_>,
+        bounds: Rect,
+        radius: f64,
+    ) -> Option<Self> {
         let params = cluster.params;
         let has_fixed_position = params.algorithm != Algorithm::ByPosition && params.proxy == Proxy::None;
         if !(params.algorithm.has_virtual_nodes() && params.virtual_nodes == 1 && has_fixed_position) {
@@ -45,29 +51,61 @@ impl NodePositions {
             (true, false) => (radius / 3.6).clamp(MIN_DIAMETER, 48.0),
             (false, _) => (radius / 6.0).max(MIN_DIAMETER + 4.0),
         };
-        let inner_radius = radius - diameter - 2.0;
+        let mut diameters =
+            [diameter, NAMED_DIAMETER, 34.0, MIN_DIAMETER].into_iter().filter(|it| *it <= diameter);
+        diameters.find_map(|diameter| Self::with_diameter(cluster, diagram, bounds, radius, diameter))
+    }
+
+    /// Places discs of one size. One that would cover another goes just inside the ring. A server that has not joined waits
+    /// near a corner of `bounds`, and so does one that has left a ring that the user can edit.
+    fn with_diameter(
+        cluster: &Cluster<'_>,
+        diagram: &Diagram<'_>,
+        bounds: Rect,
+        radius: f64,
+        diameter: f64,
+    ) -> Option<Self> {
+        let (center, inner_radius) = (bounds.center(), radius - diameter - 2.0);
         let mut places = Self { discs: Vec::new(), diameter, free_radius: radius - diameter / 2.0 };
         for server in cluster.world.servers().map(|node| node.id) {
-            let placement = Placement::new(params.scheme(), [params.server_name(server)]);
-            let turn = cluster.ownership.turn(placement.points().first()?.position);
-            let step = diameter / (TAU * inner_radius) / 2.0;
-            let inside =
-                [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].map(|steps| (inner_radius, turn + steps * step));
-            let inside = inside.map(|(distance, angle)| center.polar(distance, angle));
-            let has_room = inner_radius - diameter / 2.0 >= MIN_DIAMETER + 4.0;
+            let token = cluster.token(&cluster.planned.tokens, server);
+            let turn = cluster.ownership.turn(token);
             let own = center.polar(radius, turn);
-            let corners = bounds.inset(diameter / 2.0, diameter / 2.0).corners();
-            let corner = corners.into_iter().min_by_key(|corner| corner.distance(own) as u32);
-            let has_joined = cluster.view.involves(server) || cluster.has_left(server);
-            let waiting = corner.filter(|corner| corner.distance(center) >= radius + diameter);
-            let first = if has_joined { Some(own) } else { waiting };
-            let mut candidates = first.into_iter().chain(inside.into_iter().filter(|_| has_room));
+            let is_on_ring = cluster.view.involves(server)
+                || cluster.planned.members.contains(&server)
+                || (cluster.has_left(server) && !diagram.accepts_gestures());
+            let mut candidates =
+                if is_on_ring { vec![own] } else { waiting_places(bounds, radius, diameter, own) };
+            if inner_radius - diameter / 2.0 >= MIN_DIAMETER + 4.0 {
+                let step = diameter / (TAU * inner_radius) / 2.0;
+                let steps = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0];
+                candidates.extend(steps.map(|steps| center.polar(inner_radius, turn + steps * step)));
+            }
             let at = candidates
+                .into_iter()
                 .find(|&at| places.discs.iter().all(|disc| disc.center.distance(at) >= diameter))?;
             places.free_radius = places.free_radius.min(at.distance(center) - diameter / 2.0);
-            places.discs.push(ServerDisc { server, center: at, turn: Some(turn) });
+            let origin = Some(cluster.token(cluster.view.read_tokens(), server))
+                .filter(|&serving| serving != token && cluster.members().contains(&server));
+            places.discs.push(ServerDisc { server, center: at, turn: Some(turn), origin });
         }
         (places.free_radius >= MIN_DIAMETER + 4.0).then_some(places)
+    }
+
+    /// Moves the dragged disc within `bounds`, above all others.
+    pub(super) fn follow(&mut self, cluster: &Cluster<'_>, drag: &Drag, bounds: Rect) {
+        if drag.preview.is_some() {
+            self.discs.iter_mut().for_each(|disc| disc.origin = None);
+        }
+        let Some(index) = self.discs.iter().position(|disc| disc.server == drag.server) else { return };
+        let was_on_ring =
+            self.discs.remove(index).turn.is_some() && cluster.planned.members.contains(&drag.server);
+        self.discs.push(ServerDisc {
+            server: drag.server,
+            center: Rect::from_center(drag.center, self.diameter, self.diameter).moved_into(bounds).center(),
+            turn: None,
+            origin: was_on_ring.then(|| cluster.token(&cluster.planned.tokens, drag.server)),
+        });
     }
 
     /// Spaces the servers evenly within `radius`, leaving a gap for one more. Further servers go between those
@@ -86,7 +124,7 @@ impl NodePositions {
         let place = |(index, server): (usize, NodeId)| {
             let offset = [1.0, 0.5, 0.25].get(index / slots).copied().unwrap_or(0.75);
             let turn = ((index % slots) as f64 + offset) / slots as f64;
-            ServerDisc { server, center: center.polar(distance, turn), turn: None }
+            ServerDisc { server, center: center.polar(distance, turn), turn: None, origin: None }
         };
         let discs = cluster.world.servers().map(|node| node.id).enumerate().map(place).collect();
         Self { discs, diameter, free_radius: radius - diameter }
@@ -99,7 +137,13 @@ impl NodePositions {
     /// Draws every node.
     pub(super) fn draw(&self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, center: Point) {
         for disc in &self.discs {
-            let style = server_style(cluster, diagram, disc.server, NodeShape::Disc);
+            let mut style = server_style(cluster, diagram, disc.server, NodeShape::Disc);
+            if cluster.shows_positions(diagram) && cluster.planned.members.contains(&disc.server) {
+                style.subtitle = cluster.planned_position(disc.server).to_string();
+            }
+            if disc.origin.is_some() && !cluster.is_preview {
+                style.outline = Outline::Tentative;
+            }
             let bounds = Rect::from_center(disc.center, self.diameter, self.diameter);
             diagram.part("servers", |diagram| diagram.node(disc.server, bounds, &style));
         }
@@ -126,6 +170,19 @@ impl NodePositions {
     }
 }
 
+/// Returns the places outside the ring at and beside the corners of `bounds`, the corners nearest to `own` first.
+fn waiting_places(bounds: Rect, radius: f64, diameter: f64, own: Point) -> Vec<Point> {
+    let mut places = Vec::new();
+    for (x, y) in [(0.5, 0.5), (1.6, 0.5), (0.5, 1.6)] {
+        let mut corners = bounds.inset(x * diameter, y * diameter).corners();
+        sort_by_key(&mut corners, |corner| corner.distance(own) as u32);
+        places.extend(
+            corners.into_iter().filter(|corner| corner.distance(bounds.center()) >= radius + diameter),
+        );
+    }
+    places
+}
+
 /// Returns a client's style, which is red after a missed read.
 pub(super) fn client_style(cluster: &Cluster<'_>, diagram: &Diagram<'_>, client: NodeId) -> NodeStyle {
     let style = diagram.node_style(client, NodeShape::Disc);
@@ -147,7 +204,10 @@ pub(super) fn server_style(
     let name = if cluster.params.named_servers { cluster.params.server_name(server) } else { String::new() };
     NodeStyle {
         tint: if is_involved { tint(server) } else { Tint::Neutral },
-        outline: if is_involved && style.outline != Outline::Tentative {
+        outline: if is_involved
+            && !cluster.view.dead().contains(&server)
+            && style.outline != Outline::Tentative
+        {
             Outline::Plain
         } else {
             Outline::Tentative

@@ -1,9 +1,10 @@
 //! The diagram's figures as JSON, which lessons quote as `{run.KEY}`.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::key_name;
+use faultscope_protocol::ring::{key_name, position_of};
 
 use super::cluster::Cluster;
+use crate::query::{is_connected, queued_changes};
 use crate::strings::setting;
 
 /// What a read of a key by the first client would find.
@@ -30,7 +31,7 @@ impl Access {
         match copies.iter().find(|&&server| is_reachable(cluster, server)) {
             Some(&server) if cluster.view.owner(key) == Some(server) => Self::Owner,
             Some(&server) => Self::Replica(server),
-            None if copies.iter().any(|&server| is_running(cluster, server)) => Self::CutOff,
+            None if copies.iter().any(|&server| cluster.is_running(server)) => Self::CutOff,
             None if !copies.is_empty() => Self::Offline,
             None if participants(cluster).any(|server| cluster.stores(server, key)) => Self::Misplaced,
             None => Self::Lost,
@@ -49,16 +50,8 @@ impl Access {
     }
 }
 
-fn is_running(cluster: &Cluster<'_>, server: NodeId) -> bool {
-    cluster.world.node(server).is_some_and(|node| node.status == Status::Up)
-}
-
-fn is_connected(cluster: &Cluster<'_>, one: NodeId, other: NodeId) -> bool {
-    !cluster.world.is_partitioned(one, other) && !cluster.world.is_partitioned(other, one)
-}
-
 fn is_reachable(cluster: &Cluster<'_>, server: NodeId) -> bool {
-    is_running(cluster, server) && is_connected(cluster, server, NodeId::client(1))
+    cluster.is_running(server) && is_connected(cluster.world, server, NodeId::client(1))
 }
 
 /// Returns the members and the joining server, without those that have been declared dead.
@@ -83,8 +76,8 @@ fn fault_figures(cluster: &Cluster<'_>) -> [(&'static str, Value); 6] {
         ("cut_off_keys", count(|it| *it == Access::CutOff)),
         ("offline_keys", count(|it| *it == Access::Offline)),
         ("lost_keys", count(|it| *it == Access::Lost)),
-        ("stopped", servers(&|server| !is_running(cluster, server))),
-        ("cut_off", servers(&|server| !is_connected(cluster, server, NodeId::server(1)))),
+        ("stopped", servers(&|server| !cluster.is_running(server))),
+        ("cut_off", servers(&|server| !is_connected(cluster.world, server, NodeId::server(1)))),
     ]
 }
 
@@ -97,7 +90,12 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     let receivers = loads.iter().filter(|load| load.gained > 0).map(|load| load.server.to_string());
     let moved_names = table.keys.iter().filter(|key| key.moves() && cluster.has_few_keys());
     let typed = Some(settings.read(setting::LOOK_UP)).filter(|name| !name.is_empty());
-    let lookup = typed.and_then(|name| cluster.look_up(name.to_owned()));
+    let read = cluster.history.user_read;
+    let lookup = typed
+        .map(str::to_owned)
+        .or(read.map(|read| key_name(read.key)))
+        .and_then(|name| cluster.look_up(name));
+    let name = |server: Option<NodeId>| Value::from(server.map(|server| server.to_string()));
     let mut figures = Map::new();
     let mut put = |key: &str, value: Value| drop(figures.insert(key.to_owned(), value));
     put("keys", keys.into());
@@ -114,10 +112,28 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     put("needless_moves", cluster.needless_moves().into());
     put("mod_n_moves", modulo.moved().into());
     put("receivers", receivers.collect());
+    put("givers", loads.iter().filter(|load| load.lost > 0).map(|load| load.server.to_string()).collect());
+    put("kept_keys", (keys - table.moved()).into());
+    put("queued", queued_changes(cluster.world).len().into());
+    let moved_token = cluster.ownership.moved_token();
+    put("mover", name(moved_token.map(|(server, _)| server)));
+    put("mover_position", moved_token.map(|(_, hash)| position_of(hash)).into());
+    let (min_share, max_share) = cluster.share_range_percent();
+    put("min_share", min_share.min(max_share).into());
+    put("max_share", max_share.into());
+    put("read_key", read.map(|read| key_name(read.key)).into());
+    put("read_pending", read.is_some_and(|read| read.pending_op.is_some()).into());
+    put("read_access", read.map(|read| Access::of(cluster, read.key).name()).into());
+    put("read_owner", name(read.and_then(|read| cluster.view.owner(read.key))));
+    put("read_server", name(read.and_then(|read| read.server)));
+    put("read_from_owner", read.is_some_and(|read| read.server == cluster.view.owner(read.key)).into());
+    put("has_typed_key", typed.is_some().into());
+    put("lookup_key", lookup.as_ref().map(|lookup| lookup.name.clone()).into());
     put("load", loads.iter().map(|load| (load.server.to_string(), Value::from(load.held))).collect());
     put("min_load", held().min().into());
     put("mean_load", ((keys + members / 2) / members).into());
     put("max_load", held().max().into());
+    put("load_spread", held().max().zip(held().min()).map(|(max, min)| max - min).into());
     put("load_bound", cluster.load_bound().into());
     for (key, value) in fault_figures(cluster) {
         put(key, value);

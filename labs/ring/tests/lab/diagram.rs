@@ -6,6 +6,7 @@ use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::diagram::Tint;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::units::format_thousands;
 use faultscope_protocol::ring::KEY_NAMES;
@@ -144,6 +145,21 @@ fn small_diagrams_show_key_counts_and_names() {
                 assert!(texts.iter().any(|text| text == name), "{name} at {size:?}");
             }
         }
+    }
+}
+
+#[test]
+fn loads_are_bars_on_a_phone() {
+    let session = session_at(&LAB, "ring:ring;r1;s1;join_after_us=0;reads=none", 20_000);
+    for size in [PHONE, (390.0, 430.0)] {
+        let scene = scene(&session, size, Lang::En);
+        let [first, second] = [0, 1].map(|index| {
+            let color = Some(Tint::owner(index).stroke());
+            let bar =
+                scene.marks().find(|it| matches!(it.shape, Shape::Rect { .. }) && it.style.fill == color);
+            bar.unwrap().bounds().width
+        });
+        assert!((first / second - 361.0 / 251.0).abs() < 0.05, "{first} and {second}");
     }
 }
 

@@ -15,7 +15,7 @@ use super::model::RangeModel;
 use super::strings::{self, command_name, setting};
 use crate::model::RingModel;
 use crate::query::newest_view;
-use crate::view::tint;
+use crate::view::{change_or_heal, tint};
 use crate::{Node, World};
 
 /// The view of the other variants, which describes the same nodes.
@@ -65,7 +65,7 @@ impl LabView for RangeModel {
             Message::Keys { keys, .. } => {
                 MessageStyle::labeled(format!("Keys ×{}", keys.len())).with_tint(tint(sent.from))
             }
-            Message::WrongOwner { .. } => MessageStyle::labeled("WrongOwner"),
+            Message::WrongOwner { .. } => RING.message_style(world, sent, lang),
             _ => MessageStyle::background(),
         }
     }
@@ -95,7 +95,8 @@ impl LabView for RangeModel {
                 next.checked_sub(RECENT_WRITES as u32),
                 has_prefix,
             ),
-            Control::button(
+            change_or_heal(
+                world,
                 strings::SPLIT_HOT_RANGE,
                 newest.and_then(|newest| split_range_of(world, &keys, newest)),
             ),

@@ -5,11 +5,11 @@ use faultscope_protocol::ring::{FIRST_ORDER, OrderKey, Params, Phase, View, key_
 
 use super::history::{RECENT_WRITES, RangeHistory};
 use super::table::{Cell, MAX_CELLS, cells, order_number, short_name, stored_keys};
-use crate::World;
-use crate::query::{items_of, newest_view};
+use crate::query::{is_connected, items_of, newest_view};
 use crate::range::strings;
 use crate::strings::evidence;
-use crate::view::{draw_phase_bar, tint};
+use crate::view::{describe_keys, draw_phase_bar, tint};
+use crate::{Node, World};
 
 /// The heights of a panel's heading, of its brackets with their labels, and of its keys, in pixels.
 const HEADER_HEIGHTS: [f64; 3] = [24.0, 22.0, 28.0];
@@ -89,7 +89,18 @@ impl<'a> Picture<'a> {
     pub(super) fn figures(&self) -> Map<String, Value> {
         let (range, hash) = (self.by_range(), self.by_hash());
         let busiest = range.writes.iter().copied().max_by_key(|&server| range.writes_to(server));
-        let figures: [(&str, Value); 10] = [
+        let members = |test: &dyn Fn(&Node<'_>) -> bool| -> Value {
+            let members = self.world.servers().filter(|node| self.view.members().contains(&node.id));
+            members.filter(test).map(|node| node.id.to_string()).collect()
+        };
+        let figures: [(&str, Value); 12] = [
+            ("stopped", members(&|node| node.status != Status::Up)),
+            (
+                "cut_off",
+                members(&|node| {
+                    node.status == Status::Up && !is_connected(self.world, node.id, NodeId::client(1))
+                }),
+            ),
             ("ranges", self.view.membership().ranges.ranges().len().into()),
             ("changes", u64::from(self.phase().is_some()).into()),
             ("scan_keys", self.history.scan_result.map_or(0, |(keys, _)| keys).into()),
@@ -125,6 +136,7 @@ impl<'a> Picture<'a> {
 
     pub(super) fn draw(&self, diagram: &mut Diagram<'_>) {
         let mut area = diagram.area();
+        diagram.encloses_partitions = true;
         let is_full = area.height >= MIN_FULL_HEIGHT;
         let lower = area.take_bottom(if is_full { 0.4 * area.height } else { 96.0 });
         self.draw_ranges(diagram, area);
@@ -159,6 +171,7 @@ impl<'a> Picture<'a> {
                 NodeStyle { tint: color, subtitle: String::new(), reserves_timer_arc: false, ..style };
             diagram.part("servers", |diagram| diagram.node(node.id, discs.column(index, count, 0.0), &style));
             if is_member {
+                diagram.part("ranges", |diagram| describe_keys(diagram, node));
                 draw_load(diagram, loads.column(index, count, 2.0), node.id, &placed);
             }
         }

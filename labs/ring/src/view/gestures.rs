@@ -1,0 +1,247 @@
+//! What tapping or dragging a server, a key or the ring does, or why it is refused.
+//!
+//! The coordinator queues changes, so each gesture is judged against the ring as it will be after those already asked for.
+
+use std::sync::Arc;
+
+use faultscope_lab::prelude::*;
+use faultscope_protocol::ring::placement::Proxy;
+use faultscope_protocol::ring::{ChangeKind, Command, FIRST_NAMED_KEY, KEY_NAMES, RING_SIZE, View, key_name};
+
+use super::cluster::Cluster;
+use super::controls::next_server;
+use super::ownership::Ownership;
+use crate::query::view_of;
+use crate::strings::{self, command_name, setting};
+
+const COORDINATOR: NodeId = NodeId::server(1);
+/// The number of positions by which a menu moves a server.
+const MENU_STEP: u32 = 10;
+/// The distance outside the ring from which a dragged server is removed, in pixels.
+const REMOVAL_DISTANCE: f64 = 48.0;
+/// The fraction of the radius within which a server that stood on the ring is removed.
+const REMOVAL_RADIUS_FRACTION: f64 = 0.45;
+
+/// The change that a gesture asks for and the action that does so, or the reason why it is impossible.
+type Request = Result<(ChangeKind, Action), String>;
+
+fn hotspot(label: String, request: Request) -> Hotspot {
+    Hotspot::new(
+        label,
+        request.map_or_else(Interaction::Refuse, |(_, action)| Interaction::Act(vec![action])),
+    )
+}
+
+fn nearest_position(center: Point, at: Point) -> u32 {
+    (center.turn_to(at) * f64::from(RING_SIZE) + 0.5) as u32 % RING_SIZE
+}
+
+/// A server that is being dragged.
+pub(super) struct Drag {
+    pub(super) server: NodeId,
+    /// The centre of its disc, which snaps to the ring wherever it can be placed.
+    pub(super) center: Point,
+    /// What a release would do, if the picture does not show it.
+    pub(super) caption: Option<String>,
+    /// The view to which a release would lead, and the change of owners.
+    pub(super) preview: Option<(Arc<View>, Ownership)>,
+}
+
+/// The gestures of one frame.
+#[derive(Clone, Copy)]
+pub(super) struct Gestures<'a> {
+    cluster: &'a Cluster<'a>,
+    lang: Lang,
+}
+
+impl<'a> Gestures<'a> {
+    /// Returns `None` unless the user plays freely.
+    pub(super) fn new(cluster: &'a Cluster<'a>, diagram: &Diagram<'_>) -> Option<Self> {
+        diagram.accepts_gestures().then(|| Self { cluster, lang: diagram.lang() })
+    }
+
+    fn about(self, text: LocalizedText, server: NodeId) -> String {
+        fill!(text, self.lang, node = self.cluster.params.server_name(server))
+    }
+
+    fn require(self, holds: bool, reason: LocalizedText, server: NodeId) -> Result<(), String> {
+        if holds { Ok(()) } else { Err(self.about(reason, server)) }
+    }
+
+    fn is_leaving(self, server: NodeId) -> bool {
+        let mut own = self.cluster.world.live_commands().filter(|it| it.node == server);
+        self.cluster.planned.retired.contains(&server) || own.any(|it| it.body.get() == Some(&Command::Leave))
+    }
+
+    fn occupant(self, position: u32) -> Option<NodeId> {
+        self.cluster.planned.members.iter().copied().find(|&it| self.cluster.planned_position(it) == position)
+    }
+
+    /// Moves a member to `position`, or adds any other server there.
+    fn place(self, server: NodeId, position: u32) -> Request {
+        let Cluster { params, planned, world, .. } = self.cluster;
+        self.require(!self.cluster.has_left(server), strings::NEVER_RETURNS, server)?;
+        if !self.cluster.has_free_positions() {
+            let reason = match params.proxy {
+                Proxy::None if params.accepts_tokens() => strings::FIXED_BY_VIRTUAL_NODES,
+                Proxy::None => strings::FIXED_BY_VARIANT,
+                _ => strings::FIXED_BY_PROXY,
+            };
+            return Err(reason.get(self.lang).to_owned());
+        }
+        self.require(!self.is_leaving(server), strings::ALREADY_LEAVING, server)?;
+        self.require(
+            world.node(server).is_none() || self.cluster.is_running(server),
+            strings::NOT_RUNNING,
+            server,
+        )?;
+        self.require(self.cluster.is_running(COORDINATOR), strings::NEEDS_COORDINATOR, COORDINATOR)?;
+        if let Some(other) = self.occupant(position) {
+            return Err(fill!(
+                strings::POSITION_TAKEN,
+                self.lang,
+                node = params.server_name(other),
+                position
+            ));
+        }
+        let (kind, command) = match planned.members.contains(&server) {
+            true => (ChangeKind::Move { token: 0, position }, format!("{}.{server}.0", command_name::MOVE)),
+            false => (ChangeKind::Add { position }, format!("{}.{server}", command_name::ADD)),
+        };
+        Ok((kind, Action::command(COORDINATOR, &format!("{command}.{position}"))))
+    }
+
+    /// Makes a running server hand over its keys and leave, or declares a crashed one dead.
+    fn remove(self, server: NodeId) -> Request {
+        let Cluster { view, planned, world, .. } = self.cluster;
+        self.require(server != COORDINATOR, strings::COORDINATOR_STAYS, server)?;
+        self.require(!self.cluster.has_left(server), strings::ALREADY_LEFT, server)?;
+        self.require(!view.dead().contains(&server), strings::ALREADY_LEAVING, server)?;
+        self.require(
+            view.involves(server) || planned.members.contains(&server),
+            strings::NOT_JOINED,
+            server,
+        )?;
+        self.require(self.cluster.is_running(COORDINATOR), strings::NEEDS_COORDINATOR, COORDINATOR)?;
+        if self.cluster.is_down(server) && view.can_leave(server) {
+            let command = format!("{}.{server}", command_name::REMOVE);
+            return Ok((ChangeKind::Remove, Action::command(COORDINATOR, &command)));
+        }
+        let knows_it_joined =
+            world.node(server).and_then(view_of).is_some_and(|own| own.members().contains(&server));
+        self.require(!self.is_leaving(server), strings::ALREADY_LEAVING, server)?;
+        self.require(knows_it_joined, strings::NOT_JOINED, server)?;
+        self.require(view.can_leave(server), strings::ONLY_LAST_LEAVES, server)?;
+        self.require(self.cluster.is_running(server), strings::NOT_RUNNING, server)?;
+        Ok((ChangeKind::Leave, Action::command(server, command_name::LEAVE)))
+    }
+
+    /// Adds the equivalents of dragging to each server's menu.
+    pub(super) fn offer_menus(self, diagram: &mut Diagram<'_>) {
+        let cluster = self.cluster;
+        for server in cluster.world.servers().map(|node| node.id).filter(|&id| !cluster.has_left(id)) {
+            let steps: &[(LocalizedText, u32)] = match cluster.planned.members.contains(&server) {
+                _ if !cluster.has_free_positions()
+                    || !cluster.is_running(server)
+                    || self.is_leaving(server) =>
+                {
+                    &[]
+                }
+                true => &[
+                    (strings::MOVE_CLOCKWISE, MENU_STEP),
+                    (strings::MOVE_ANTICLOCKWISE, RING_SIZE - MENU_STEP),
+                ],
+                false => &[(strings::ADD_NODE, 0)],
+            };
+            for &(label, step) in steps {
+                let wanted = cluster.planned_position(server) + step;
+                let mut onwards = (wanted..wanted + RING_SIZE).map(|position| position % RING_SIZE);
+                if let Some(position) = onwards.find(|&position| self.occupant(position).is_none()) {
+                    diagram
+                        .menu_item(server, hotspot(self.about(label, server), self.place(server, position)));
+                }
+            }
+            diagram.menu_item(server, hotspot(self.about(strings::REMOVE_NODE, server), self.remove(server)));
+        }
+    }
+
+    /// Makes a tap on the ring add a server there. From the keyboard, it halves the longest arc.
+    pub(super) fn offer_ring(self, diagram: &mut Diagram<'_>, center: Point, radius: f64) {
+        let position = match diagram.pointer() {
+            _ if !self.cluster.has_free_positions() => None,
+            Some(at) => Some(nearest_position(center, at)),
+            None => self.emptiest_position(),
+        };
+        let label = match position {
+            Some(position) => fill!(strings::ADD_AT, self.lang, position),
+            None => strings::HASHED_POSITIONS.get(self.lang).to_owned(),
+        };
+        let server =
+            next_server(self.cluster.world).ok_or_else(|| strings::NO_MORE_SERVERS.get(self.lang).to_owned());
+        let actions = server.and_then(|(server, start)| {
+            Ok(start.into_iter().chain([self.place(server, position.unwrap_or(0))?.1]).collect())
+        });
+        let hotspot = Hotspot::new(label, actions.map_or_else(Interaction::Refuse, Interaction::Act));
+        diagram.band_gesture(None, center, radius - 12.0..radius + 12.0, hotspot);
+    }
+
+    /// Returns the position that is furthest from any member.
+    fn emptiest_position(self) -> Option<u32> {
+        let taken =
+            Vec::from_iter(self.cluster.planned.members.iter().map(|&it| self.cluster.planned_position(it)));
+        let clearance = |position: &u32| {
+            taken.iter().map(|it| it.abs_diff(*position)).map(|gap| gap.min(RING_SIZE - gap)).min()
+        };
+        (0..RING_SIZE).max_by_key(clearance)
+    }
+
+    /// Makes a tap on a key's chip read it.
+    pub(super) fn offer_key(self, diagram: &mut Diagram<'_>, rect: Rect, key: u32) {
+        let (client, name) = (NodeId::client(1), key_name(key));
+        let read = |verb: &str| Interaction::command(client, &format!("{verb}.{name}"));
+        let interaction = if !self.cluster.is_running(client) {
+            Interaction::Refuse(strings::CLIENT_NOT_RUNNING.get(self.lang).to_owned())
+        } else if key < FIRST_NAMED_KEY {
+            read(command_name::GET)
+        } else if KEY_NAMES.contains(&name.as_str()) {
+            read(command_name::READ)
+        } else {
+            // No command names the keys after the last word.
+            Interaction::Set(setting::LOOK_UP.key, name.clone())
+        };
+        diagram.gesture(
+            None,
+            rect,
+            Hotspot::new(fill!(strings::LOOK_UP_KEY, self.lang, key = name), interaction),
+        );
+    }
+
+    /// Declares what releasing the dragged server would do, on a ring with this centre and radius.
+    pub(super) fn offer_drop(self, diagram: &mut Diagram<'_>, center: Point, radius: f64) -> Option<Drag> {
+        let (server, at) = diagram.dragged_node().filter(|(node, _)| !node.is_client())?;
+        let Cluster { params, planned, view, .. } = self.cluster;
+        let (position, is_free) = (nearest_position(center, at), self.cluster.has_free_positions());
+        let is_off = at.distance(center) > radius + REMOVAL_DISTANCE
+            || (is_free && at.distance(center) < REMOVAL_RADIUS_FRACTION * radius);
+        let (label, request) = match is_off {
+            true => (self.about(strings::REMOVE_NODE, server), self.remove(server)),
+            false => (
+                fill!(strings::MOVE_TO, self.lang, node = params.server_name(server), position),
+                self.place(server, position),
+            ),
+        };
+        let preview = request.as_ref().ok().map(|&(kind, _)| {
+            let [before, after] = [planned.clone(), planned.after(&[(kind, server)])]
+                .map(|it| View::new(params, view.version(), it));
+            (after.clone(), Ownership::new(&before, &after))
+        });
+        let snapped = center.polar(radius, f64::from(position) / f64::from(RING_SIZE));
+        let caption = match request {
+            Ok(_) => is_off.then(|| label.clone()),
+            Err(_) if is_off => Some(strings::CANNOT_REMOVE.get(self.lang).to_owned()),
+            Err(_) => Some(strings::CANNOT_PLACE.get(self.lang).to_owned()),
+        };
+        diagram.on_drop(hotspot(label, request));
+        Some(Drag { server, center: if is_free && !is_off { snapped } else { at }, caption, preview })
+    }
+}
