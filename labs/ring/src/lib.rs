@@ -51,7 +51,7 @@ pub static LAB: Lab = Lab {
     preview_spec: "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
                 key_names=words;clients=1;reads=slow;join_after_us=80000;leave_after_us=0;batch_keys=1",
     opening: "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
-              key_names=words;clients=1;reads=slow;join_after_us=0;leave_after_us=0;batch_keys=1",
+              key_names=words;clients=1;reads=slow;join_after_us=1000000;leave_after_us=0;batch_keys=1",
     opening_exceptions: &[
         ("next-points", &["virtual_nodes", "replication_factor"]),
         ("unmixed", &["key_names"]),
