@@ -40,7 +40,7 @@ pub struct Feedback {
     pub states: Vec<ChoiceState>,
 }
 
-/// The explanation of one choice or number.
+/// The explanation of a number, or of the choices that have the same state and reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remark {
     /// `Right`, `Wrong` or `Missed`.
@@ -56,7 +56,7 @@ impl Answer {
     pub fn key(&self) -> Response {
         match self {
             Self::Number { value, .. } => Response::Number(*value),
-            Self::One(choices) | Self::Many(choices) => {
+            Self::One(choices) | Self::AtMostOne(choices) | Self::Many(choices) => {
                 Response::Choices((0..choices.len()).filter(|&index| choices[index].is_correct).collect())
             }
         }
@@ -88,6 +88,7 @@ impl Answer {
         let headline = match self {
             _ if is_correct => text!(strings::RIGHT),
             Self::Many(_) => partial_headline(&states),
+            Self::AtMostOne(_) if !states.contains(&ChoiceState::Missed) => partial_headline(&states),
             _ => text!(strings::NOT_RIGHT),
         };
         Feedback { is_correct, headline, remarks: self.remarks(response, is_correct, &states), states }
@@ -108,10 +109,19 @@ impl Answer {
             _ => true,
         };
         let shown = self.choices().iter().zip(states).filter(|(_, state)| is_shown(**state));
-        let mut remarks = Vec::from_iter(
-            shown.map(|(choice, state)| self.remark(*state, &choice.label, &choice.explanation)),
-        );
-        if matches!(self, Self::One(_))
+        let mut groups: Vec<(ChoiceState, &Text, Vec<&Text>)> = Vec::new();
+        for (choice, &state) in shown {
+            match groups
+                .iter_mut()
+                .find(|(known, reason, _)| *known == state && **reason == choice.explanation)
+            {
+                Some((.., labels)) => labels.push(&choice.label),
+                None => groups.push((state, &choice.explanation, vec![&choice.label])),
+            }
+        }
+        let mut remarks =
+            Vec::from_iter(groups.iter().map(|(state, reason, labels)| self.remark(*state, labels, reason)));
+        if !matches!(self, Self::Many(_))
             && remarks.first().is_some_and(|first| first.state == ChoiceState::Missed)
         {
             // As with a number, the mistake precedes the answer.

@@ -99,8 +99,7 @@ impl Change {
             (false, _) => strings::STAYS_ELSEWHERE,
         };
         let [server, before, after] = [self.server, key.before, key.after].map(|id| self.layout.name(id));
-        let name = key_name(key.id);
-        Choice::new(&name, has_moved, text!(template, key = name, server, before, after))
+        Choice::new(key_name(key.id), has_moved, text!(template, server, before, after))
             .at(HitTarget::Key(key.id))
     }
 
