@@ -194,7 +194,7 @@ impl QuestionView {
         html! {
             <div class={classes!("question-options", is_many.then_some("many"), self.has_choices_in_figure.then_some("in-figure"))} role="group" aria-label={strings::QUESTION_YOUR_ANSWER.get(lang)}>
                 { for listed.map(|(index, (choice, state))| option(Some(index), choice.label.get(lang), *state)) }
-                if is_many && !is_checked { { option(None, strings::QUESTION_NONE.get(lang), self.draft.state(None)) } }
+                if !matches!(answer, Answer::One(_)) && !is_checked { { option(None, strings::QUESTION_NONE.get(lang), self.draft.state(None)) } }
             </div>
         }
     }

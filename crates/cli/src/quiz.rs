@@ -81,6 +81,7 @@ fn entry_json(entry: &Entry, lang: Lang) -> Value {
     });
     let kind = match answer {
         Answer::One(_) => "one",
+        Answer::AtMostOne(_) => "at-most-one",
         Answer::Many(_) => "many",
         Answer::Number { .. } => "number",
     };

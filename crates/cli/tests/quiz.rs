@@ -83,9 +83,11 @@ fn check_moodle_question(node: Node<'_, '_>, json: &Value) {
     }
     let mut key =
         Vec::from_iter(json["choices"].as_array().unwrap().iter().map(|choice| choice["correct"] == true));
-    assert_eq!(text_of(node, "single") == "true", json["kind"] == "one");
-    if json["kind"] == "many" {
+    assert_eq!(text_of(node, "single") == "true", json["kind"] != "many");
+    if json["kind"] != "one" {
         key.push(!key.contains(&true));
+    }
+    if json["kind"] == "many" {
         // Moodle counts less than a millionth of the mark as wrong.
         assert!(grades.iter().sum::<f64>() < 1e-4, "ticking everything earns marks: {json}");
     }

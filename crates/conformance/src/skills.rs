@@ -135,6 +135,9 @@ fn check_texts(answer: &Answer, mut texts: Vec<Text>, context: &str) {
         Answer::One(_) => {
             assert_eq!(choices.iter().filter(|choice| choice.is_correct).count(), 1, "{context}");
         }
+        Answer::AtMostOne(_) => {
+            assert!(choices.iter().filter(|choice| choice.is_correct).count() <= 1, "{context}");
+        }
         Answer::Many(_) => {}
         Answer::Number { explanation, mistakes, .. } => {
             explanations.extend(mistakes.iter().map(|(_, text)| text).chain([explanation]).cloned());

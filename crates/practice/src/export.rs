@@ -88,7 +88,9 @@ impl Entry {
         };
         match &self.question.answer {
             Answer::Number { explanation, .. } => vec![explanation.clone()],
-            Answer::One(choices) | Answer::Many(choices) => choices.iter().map(explain).collect(),
+            Answer::One(choices) | Answer::AtMostOne(choices) | Answer::Many(choices) => {
+                choices.iter().map(explain).collect()
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 //! Draws a figure. Nothing is ever left out: a figure that does not fit makes the picture wider.
 
+mod cluster;
 mod ring;
 mod table;
 mod timeline;
@@ -48,6 +49,7 @@ impl Picture {
             let bottom = match part {
                 Part::Caption(caption) => painter.caption(caption, area),
                 Part::Table(table) => table::draw(&mut painter, table, area),
+                Part::Ring(ring) if ring.is_unordered => cluster::draw(&mut painter, ring, area),
                 Part::Ring(ring) => ring::draw(&mut painter, ring, area, shows_solution),
                 Part::Timeline(timeline) => timeline::draw(&mut painter, timeline, area),
             };
@@ -193,7 +195,9 @@ impl Painter {
             style = style.dashed(4.0, 3.0);
         }
         let corner = match item.shape {
-            ItemShape::Node if block.lines.len() == 1 => area.height / 2.0,
+            ItemShape::Node if block.lines.len() == 1 || (area.width - area.height).abs() < 1.0 => {
+                area.height / 2.0
+            }
             ItemShape::Node => 14.0,
             _ => 4.0,
         };

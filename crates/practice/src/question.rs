@@ -27,6 +27,8 @@ pub struct Question {
 pub enum Answer {
     /// Exactly one choice is correct.
     One(Vec<Choice>),
+    /// One choice is correct, or none is.
+    AtMostOne(Vec<Choice>),
     /// Any number of choices are correct, possibly none, and the student must find them all.
     Many(Vec<Choice>),
     /// A whole number, in the unit that the prompt names.
@@ -88,7 +90,7 @@ impl Answer {
     /// Returns the choices, of which a number has none.
     pub fn choices(&self) -> &[Choice] {
         match self {
-            Self::One(choices) | Self::Many(choices) => choices,
+            Self::One(choices) | Self::AtMostOne(choices) | Self::Many(choices) => choices,
             Self::Number { .. } => &[],
         }
     }
@@ -97,6 +99,7 @@ impl Answer {
     pub fn instruction(&self) -> Text {
         text!(match self {
             Self::One(_) => strings::CHOOSE_ONE,
+            Self::AtMostOne(_) => strings::CHOOSE_AT_MOST_ONE,
             Self::Many(_) => strings::CHOOSE_MANY,
             Self::Number { .. } => strings::ENTER_NUMBER,
         })

@@ -45,7 +45,9 @@ impl Draft {
     pub fn response(&self, answer: &Answer) -> Result<Response, LocalizedText> {
         match answer {
             Answer::Number { .. } => parse_number(&self.number).map(Response::Number),
-            Answer::One(_) if self.selected.is_empty() => Err(strings::PRACTICE_SELECT_ONE),
+            Answer::One(_) | Answer::AtMostOne(_) if self.selected.is_empty() => {
+                Err(strings::PRACTICE_SELECT_ONE)
+            }
             Answer::Many(_) if self.selected.is_empty() => Err(strings::PRACTICE_SELECT_SOME),
             _ => Ok(Response::Choices(self.selected.iter().flatten().copied().collect())),
         }

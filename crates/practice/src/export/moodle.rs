@@ -80,10 +80,11 @@ impl Quiz {
 fn question(entry: &Entry, lang: Lang) -> Option<BankQuestion> {
     let (is_single, answers) = match &entry.question.answer {
         Answer::One(choices) => (Some(true), choice_answers(choices, true, lang)?),
-        Answer::Many(choices) => {
+        answer @ (Answer::AtMostOne(choices) | Answer::Many(choices)) => {
             // Moodle treats an empty selection as unanswered. The choice is always there, so that it is no hint.
             let none = Choice::new(strings::NO_CHOICE, choices.iter().all(|choice| !choice.is_correct), "");
-            (Some(false), choice_answers(&[&choices[..], &[none]].concat(), false, lang)?)
+            let is_single = matches!(answer, Answer::AtMostOne(_));
+            (Some(is_single), choice_answers(&[&choices[..], &[none]].concat(), is_single, lang)?)
         }
         answer @ Answer::Number { value, .. } => {
             let mistakes = distinct_mistakes(answer).into_iter();

@@ -96,10 +96,10 @@ fn answer_space(answer: &Answer, lang: Lang) -> Ending {
     let class = match answer {
         Answer::Number { .. } => return Ending::Number { instruction },
         Answer::One(_) => "one",
-        Answer::Many(_) => {
+        Answer::AtMostOne(_) | Answer::Many(_) => {
             // Without this box, a skipped question could be a right answer.
             labels.push(text!(strings::NO_CHOICE));
-            "many"
+            if matches!(answer, Answer::Many(_)) { "many" } else { "one" }
         }
     };
     Ending::Choices { instruction, class, labels: list(&labels, lang) }

@@ -66,7 +66,7 @@ pub(super) fn draw(painter: &mut Painter, ring: &Ring, area: Rect, shows_solutio
     circle.draw_arcs(painter, ring);
     if shows_solution && !ring.solution_arcs.is_empty() {
         circle.draw_solution(painter, ring);
-    } else if !ring.is_unordered {
+    } else {
         circle.draw_direction(painter);
     }
     circle.draw_labels(painter, labels);

@@ -12,6 +12,8 @@ pub(super) const SKILL: Skill =
 
 /// The least time between the first two timeouts, in milliseconds. An election is over sooner.
 const MIN_LEAD_MS: u64 = 15;
+/// The longest election timeout, in milliseconds, whose timer is a full circle.
+const MAX_TIMEOUT_MS: u64 = 300;
 
 fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let mut run: Simulation<Raft> = generator.simulate(
@@ -45,10 +47,10 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
                 },
             ),
         };
-        ring.points.push((
-            72 * index as u16,
-            Item::node(label, Tint::Neutral).down(timeout_ms.is_none()).selects(index),
-        ));
+        // The colour is that of the term that the election starts.
+        let server = Item::node(label, Tint::Epoch(1)).down(timeout_ms.is_none()).selects(index);
+        let timer_percent = timeout_ms.map(|ms| 100 * ms / MAX_TIMEOUT_MS);
+        ring.points.push((72 * index as u16, Item { timer_percent, ..server }));
         choices
             .push(Choice::new(id, leader == Some(id), text!(reason, running)).at(HitTarget::Node(id.code())));
     }
@@ -56,7 +58,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         prompt: text!(strings::ELECTION_PROMPT),
         assumptions: text!(strings::ELECTION_ASSUMPTIONS),
         figure: Figure(vec![Part::Ring(ring), Part::Caption(text!(strings::ELECTION_LEGEND))]),
-        answer: Answer::Many(choices),
+        answer: Answer::AtMostOne(choices),
         replay: run.replay(start),
     })
 }

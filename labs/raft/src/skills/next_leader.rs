@@ -21,7 +21,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let (mut rows, mut choices) = (Vec::new(), Vec::new());
     for id in SERVERS {
         let is_live = live.contains(&id);
-        let name = Item::node(id, Tint::Neutral).down(!is_live).selects(is_live.then_some(choices.len()));
+        let name = Item::node(id, Tint::Epoch(term)).down(!is_live).selects(is_live.then_some(choices.len()));
         rows.push(log_row(vec![name], before_crashes.server(id)?));
         if is_live {
             choices.push(try_candidate(cluster.clone(), id)?);

@@ -24,7 +24,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         let name = if id == candidate {
             Item::node(id, Tint::Warn)
         } else {
-            Item::node(id, Tint::Neutral).selects(choices.len())
+            Item::node(id, Tint::Epoch(server.current_term)).selects(choices.len())
         };
         let vote = server.voted_for.map_or_else(|| Item::plain(strings::NOBODY), Item::plain);
         rows.push(log_row(vec![name, Item::plain(server.current_term), vote], server));
