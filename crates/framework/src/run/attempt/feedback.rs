@@ -226,24 +226,37 @@ fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> Stri
     exercise.fill_completely(&text, session, lang).unwrap_or_default()
 }
 
+/// Describes moves in the past tense, without their subject. Equal moves in a row are counted, and buttons in a row
+/// share their verb.
 fn describe_moves(exercise: &Exercise, moves: &[ScheduledAction], session: &Session, lang: Lang) -> String {
-    let skipped = moves.len().saturating_sub(MAX_MOVES);
-    let describe = |scheduled: &ScheduledAction| describe_move(exercise, &scheduled.action, session, lang);
-    let moves: Vec<String> = moves.iter().skip(skipped).map(describe).collect();
-    String::from(if skipped > 0 { "… " } else { "" }) + &join_moves(&moves, lang)
+    let series = Vec::from_iter(moves.chunk_by(|one, next| one.action == next.action));
+    let skipped = series.len().saturating_sub(MAX_MOVES);
+    let (mut phrases, mut follows_button) = (Vec::new(), false);
+    for equal in &series[skipped..] {
+        let title = button_title(exercise, &equal[0].action, session, lang);
+        let phrase = match &title {
+            Some(text) if follows_button => fill!(strings::IN_QUOTES, lang, text),
+            Some(label) => fill!(strings::MOVE_BUTTON, lang, label),
+            None => session.describe_move(&equal[0].action, lang),
+        };
+        follows_button = title.is_some();
+        phrases.push(match equal.len() {
+            1 => phrase,
+            2 => fill!(strings::MOVE_TWICE, lang, phrase),
+            count => fill!(strings::MOVE_REPEATED, lang, phrase, count),
+        });
+    }
+    String::from(if skipped > 0 { "… " } else { "" }) + &join_moves(&phrases, lang)
 }
 
-/// Describes a move in the past tense, without its subject. Unless it is obvious, a move that has a button is named
-/// by it, since that says what it means in the lesson.
-fn describe_move(exercise: &Exercise, action: &Action, session: &Session, lang: Lang) -> String {
+/// Returns the title of a move's button, which says what it means in the lesson, unless that is obvious.
+fn button_title(exercise: &Exercise, action: &Action, session: &Session, lang: Lang) -> Option<String> {
     let is_plain = matches!(
         action,
         Action::Crash { .. } | Action::Restart(_) | Action::Pause(_) | Action::Resume(_) | Action::Heal
     );
-    let Some((group, button)) = exercise.button(action).filter(|_| !is_plain) else {
-        return session.describe_move(action, lang);
-    };
-    fill!(strings::MOVE_BUTTON, lang, label = exercise.title(group, button, session, lang))
+    let (group, button) = exercise.button(action).filter(|_| !is_plain)?;
+    Some(exercise.title(group, button, session, lang))
 }
 
 /// Names the running nodes whose role at the cursor differs from that in `before`.
