@@ -21,6 +21,8 @@ const MAX_NAMED_VIOLATIONS: usize = 3;
 #[derive(Default)]
 pub struct LiveRegion {
     text: String,
+    /// Whether violations are announced with their monitors' evidence.
+    pub(crate) has_evidence: bool,
     /// The step at which playback started.
     start_step: u64,
     /// The wall-clock time in milliseconds and the step of the last announcement during playback.
@@ -54,27 +56,32 @@ impl LiveRegion {
         }
         self.last_announcement = Some((now_ms, step));
         if (1..=MAX_STEPS_PER_ANNOUNCEMENT).contains(&(step - previous_step.min(step))) {
-            self.text = describe_step(session, lang);
+            self.text = describe_step(session, self.has_evidence, lang);
         }
+    }
+
+    /// Replaces the announcement.
+    pub(crate) fn announce(&mut self, text: String) {
+        self.text = text;
     }
 
     /// Announces the step at the cursor.
     pub(crate) fn announce_step(&mut self, session: &Session, lang: Lang) {
-        self.text = describe_step(session, lang);
+        self.text = describe_step(session, self.has_evidence, lang);
     }
 
     /// Summarises the playback that just stopped.
     pub(crate) fn announce_summary(&mut self, session: &Session, lang: Lang) {
         let step = session.step();
         let steps = step.saturating_sub(self.start_step);
-        self.text = describe_step(session, lang);
+        self.text = describe_step(session, self.has_evidence, lang);
         if steps > MAX_STEPS_PER_ANNOUNCEMENT {
             let count = format_thousands(steps);
             let summary = fill!(
                 strings::ANNOUNCE_SUMMARY,
                 lang,
                 count,
-                what = describe_events_since(session, self.start_step, lang)
+                what = describe_events_since(session, self.start_step, self.has_evidence, lang)
             );
             self.text = format!("{summary} {}", self.text);
         }
@@ -82,7 +89,7 @@ impl LiveRegion {
 }
 
 /// Describes the step at the cursor and any violations it caused.
-fn describe_step(session: &Session, lang: Lang) -> String {
+fn describe_step(session: &Session, has_evidence: bool, lang: Lang) -> String {
     let step = session.step();
     let Some(row) = session.rows(step, step, lang).pop().filter(|_| step > 0) else {
         return strings::ANNOUNCE_START.get(lang).to_owned();
@@ -91,7 +98,7 @@ fn describe_step(session: &Session, lang: Lang) -> String {
     let (number, time) = (step.to_string(), format_time(row.at_us));
     let parts = [("step", number.as_str()), ("time", &time), ("node", &actor), ("text", &row.description)];
     let description = strings::ANNOUNCE_STEP.fill(lang, &parts);
-    let violations = format_violations(session, step, step, lang);
+    let violations = format_violations(session, step, step, has_evidence, lang);
     if violations.is_empty() {
         description
     } else {
@@ -100,7 +107,7 @@ fn describe_step(session: &Session, lang: Lang) -> String {
 }
 
 /// Describes the deliveries, losses, crashes and violations after `start_step`, up to the cursor.
-fn describe_events_since(session: &Session, start_step: u64, lang: Lang) -> String {
+fn describe_events_since(session: &Session, start_step: u64, has_evidence: bool, lang: Lang) -> String {
     let entries =
         session.run().index().iter().skip(start_step as usize).take((session.step() - start_step) as usize);
     let mut counts = [(StepKind::Deliver, 0_u64), (StepKind::Lost, 0), (StepKind::Crash, 0)];
@@ -116,7 +123,7 @@ fn describe_events_since(session: &Session, start_step: u64, lang: Lang) -> Stri
         .filter(|((_, count), _)| *count > 0)
         .map(|((_, count), text)| fill!(text, lang, count = format_thousands(*count)))
         .collect();
-    let violations = format_violations(session, start_step + 1, session.step(), lang);
+    let violations = format_violations(session, start_step + 1, session.step(), has_evidence, lang);
     if !violations.is_empty() {
         parts.push(fill!(strings::ANNOUNCE_VIOLATIONS, lang, what = violations));
     }
@@ -124,8 +131,13 @@ fn describe_events_since(session: &Session, start_step: u64, lang: Lang) -> Stri
 }
 
 /// Describes how invariants were violated in steps `first..=last`.
-fn format_violations(session: &Session, first: u64, last: u64, lang: Lang) -> String {
+fn format_violations(session: &Session, first: u64, last: u64, has_evidence: bool, lang: Lang) -> String {
     let violations = session.describe_violations(first..=last, lang).into_iter().take(MAX_NAMED_VIOLATIONS);
-    let sentences: Vec<String> = violations.map(|violation| violation.description).collect();
+    let sentences: Vec<String> = violations
+        .map(|violation| match session.lab().property(violation.property) {
+            Some(property) if !has_evidence => property.title.get(lang).to_owned(),
+            _ => violation.description,
+        })
+        .collect();
     sentences.join(strings::CLAUSE_SEPARATOR.get(lang))
 }

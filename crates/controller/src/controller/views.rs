@@ -49,9 +49,14 @@ fn names_panels(session: &Session) -> bool {
 }
 
 impl Controller {
-    /// Opens the drawer if the displayed run's link names panels, except in the projector view.
-    pub(super) fn open_drawer_for_link(&mut self) {
-        if names_panels(&self.run.read()) && self.layout.view_mode != ViewMode::Presentation {
+    /// Opens *Play* if the displayed run's link asks for it, or the drawer if it names panels. The projector view stays.
+    pub(super) fn open_view_for_link(&mut self) {
+        let is_presenting = self.layout.view_mode == ViewMode::Presentation;
+        if self.environment.is_play_link && is_presenting {
+            self.layout.view_before_presentation = ViewMode::Play;
+        } else if self.environment.is_play_link {
+            (self.layout.view_mode, self.layout.tab) = (ViewMode::Play, Tab::Lesson);
+        } else if names_panels(&self.run.read()) && !is_presenting {
             self.layout.view_mode = ViewMode::Inspect;
         }
     }
@@ -88,6 +93,13 @@ impl Controller {
     /// Returns whether stepping, the speed, the clock, the timeline and the faults are shown.
     pub fn shows_tools(&self) -> bool {
         self.layout.is_tools_open || self.visible_mode() == ViewMode::Inspect
+    }
+
+    /// Returns whether violations are given with their monitors' evidence. That is for *Inspect*, for the user's own
+    /// program, and for an embedded run, which has no sentence to explain it.
+    pub fn shows_evidence(&self) -> bool {
+        let is_bare_run = self.clip.is_some() && self.beat_clip.is_none() && !self.is_teaching();
+        self.visible_mode() == ViewMode::Inspect || self.run.read().traits().has_editor || is_bare_run
     }
 
     /// Returns the panel shown on a phone. Only the drawer has tabs.

@@ -17,7 +17,7 @@ pub struct ViolationLine {
     pub property: &'static str,
     /// The step that violated it.
     pub step: u64,
-    /// The time of the violation, and what was wrong then.
+    /// The time of the violation, and what was wrong then; or the broken guarantees.
     pub text: String,
 }
 
@@ -34,12 +34,29 @@ pub(crate) fn first_within(session: &Session, steps: RangeInclusive<u64>) -> Opt
 ///
 /// A violation describes one moment, which the diagram may no longer show. Each therefore has its time, and a lesson
 /// lists only those of its current step; the timeline marks the earlier ones.
-pub fn lines(session: &Session, lesson: Option<&LessonProgress>, lang: Lang) -> Vec<ViolationLine> {
+///
+/// Without `has_evidence`, one line names the broken guarantees, and belongs to the earliest violation.
+pub fn lines(
+    session: &Session,
+    lesson: Option<&LessonProgress>,
+    has_evidence: bool,
+    lang: Lang,
+) -> Vec<ViolationLine> {
     let steps = lesson.map_or(0, LessonProgress::previous_cursor) + 1..=session.step();
+    let violations = session.describe_violations(steps, lang);
+    if !has_evidence {
+        let summary =
+            violations.iter().min_by_key(|it| it.step).zip(session.summarize_violations(&violations, lang));
+        return Vec::from_iter(summary.map(|(first, text)| ViolationLine {
+            property: first.property,
+            step: first.step,
+            text,
+        }));
+    }
     let line = |DescribedViolation { property, step, at_us, description }| {
         let text =
             strings::MARK_VIOLATION.fill(lang, &[("time", &format_time(at_us)), ("what", &description)]);
         ViolationLine { property, step, text }
     };
-    session.describe_violations(steps, lang).into_iter().map(line).collect()
+    violations.into_iter().map(line).collect()
 }

@@ -81,8 +81,8 @@ fn playback_stops_at_a_programs_failure_and_can_continue() {
     for run in [run_of(Behavior::Panic), format!("playground:echo;code={throws}"), duplicates] {
         let mut page = Page::open("playground:echo;t1");
         page.send(Intent::ShowRunAt(run.clone(), None));
-        page.wait_until(|page| !violations::lines(&page.session(), None, Lang::En).is_empty());
-        let step = violations::lines(&page.session(), None, Lang::En)[0].step;
+        page.wait_until(|page| !violations::lines(&page.session(), None, true, Lang::En).is_empty());
+        let step = violations::lines(&page.session(), None, true, Lang::En)[0].step;
         assert_eq!((page.session().step(), page.is_playing()), (step, false), "{run}");
         page.key(" ");
         page.wait_until(|page| page.session().step() > step);
@@ -94,7 +94,7 @@ fn program_that_fails_while_it_starts_does_not_play() {
     let mut page = Page::open("playground:echo;t1");
     let code = code_setting::encode("export function (").unwrap();
     page.send(Intent::ShowRunAt(format!("playground:echo;code={code}"), None));
-    page.wait_until(|page| !violations::lines(&page.session(), None, Lang::En).is_empty());
+    page.wait_until(|page| !violations::lines(&page.session(), None, true, Lang::En).is_empty());
     assert!(!page.is_playing());
 }
 

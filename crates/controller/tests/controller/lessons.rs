@@ -234,7 +234,7 @@ fn lesson_lists_a_violation_only_in_the_step_in_which_it_occurs() {
     let lines_at = |index| {
         let mut page = Page::open_in(&lesson_link(&lesson, index), None, reduced_motion());
         page.settle();
-        let lines = |lesson| violations::lines(&page.session(), lesson, Lang::En);
+        let lines = |lesson| violations::lines(&page.session(), lesson, true, Lang::En);
         (lines(Some(page.lesson())), lines(None))
     };
     let (during_join, _) = lines_at(1);

@@ -2,10 +2,14 @@
 
 use std::ops::RangeInclusive;
 
-use faultscope_lab::i18n::Lang;
+use faultscope_lab::i18n::{Lang, fill, format_list};
 use faultscope_sim::{MonitorStatus, Property};
 
 use super::Session;
+use crate::strings;
+
+/// The maximum number of guarantees that a summary names. More would not fit below the diagram on a phone.
+const MAX_NAMED: usize = 2;
 
 /// The violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,5 +37,18 @@ impl Session {
             Some(DescribedViolation { property: property.id, step, at_us, description })
         };
         self.properties().iter().filter_map(describe).collect()
+    }
+
+    /// Names the guarantees that `violations` break, if any. It omits their evidence, which has the protocol's own ids.
+    pub fn summarize_violations(&self, violations: &[DescribedViolation], lang: Lang) -> Option<String> {
+        let named = if violations.len() > MAX_NAMED { &violations[..1] } else { violations };
+        let mut titles = Vec::from_iter(named.iter().map(|&DescribedViolation { property, .. }| {
+            let text = self.lab().property(property).map_or(property, |it| it.title.get(lang));
+            fill!(strings::IN_QUOTES, lang, text)
+        }));
+        let count = violations.len() - named.len();
+        titles.extend((count > 0).then(|| fill!(strings::OTHER_GUARANTEES, lang, count)));
+        (!titles.is_empty())
+            .then(|| fill!(strings::BROKEN_GUARANTEES, lang, titles = format_list(&titles, lang)))
     }
 }
