@@ -114,12 +114,12 @@ impl Chapter {
     fn picture(
         &mut self,
         figure: &Figure<'_>,
-        (session, sentence): (&Session, &str),
+        session: &Session,
         name: &str,
         (class, size): NamedSize,
     ) -> String {
         let mut scene = figure.render(session, size);
-        scene.label = strings::FIGURE_LABEL.fill(self.lang, &[("sentence", sentence)]);
+        scene.label = strings::FIGURE_LABEL.fill(self.lang, &[("content", &scene.label)]);
         scene.marks_mut().for_each(shorten);
         let (id_prefix, language) = (&format!("{name}-{class}-"), self.lang.tag());
         let options = SvgOptions { use_css_variables: true, id_prefix, language, ..SvgOptions::default() };
@@ -154,16 +154,14 @@ impl Medium for Chapter {
         let (mut session, mut focus) = (figure.session.fork(), figure.session.focus().clone());
         focus.undim();
         session.set_focus(focus);
-        let end = (&session, figure.description.as_str());
         if figure.is_solution {
-            return self.picture(figure, end, "solution", NARROW);
+            return self.picture(figure, &session, "solution", NARROW);
         }
         let mut midway = Vec::new();
-        for ((session, beat), number) in earlier_moments(figure).into_iter().zip(1..) {
-            let (sentence, name) = (beat.text(self.lang), format!("midway-{number}"));
-            midway.push(self.picture(figure, (&session, &sentence), &name, NARROW));
+        for (session, number) in earlier_moments(figure).iter().zip(1..) {
+            midway.push(self.picture(figure, session, &format!("midway-{number}"), NARROW));
         }
-        let end = [NARROW, WIDE].map(|size| self.picture(figure, end, "end", size));
+        let end = [NARROW, WIDE].map(|size| self.picture(figure, &session, "end", size));
         self.is_first_figure = false;
         self.step_figure(figure, midway, end).to_string()
     }
@@ -177,28 +175,28 @@ fn has_event(beat: &PlayedBeat) -> bool {
     beat.start != beat.end
 }
 
-/// Returns up to two moments that the step's last frame does not show, in order and with their beats: the first lit
+/// Returns up to two moments that the step's last frame does not show, in order: the first lit
 /// message on its way, and the last held or annotated frame that another event follows. Failing both, it is the first of
 /// several events.
-fn earlier_moments<'a>(figure: &Figure<'a>) -> Vec<(Session, &'a PlayedBeat)> {
+fn earlier_moments(figure: &Figure<'_>) -> Vec<Session> {
     let events: Vec<&PlayedBeat> = figure.player.beats().iter().filter(|beat| has_event(beat)).collect();
-    let show = |beat: &'a PlayedBeat, position| {
+    let show = |beat: &PlayedBeat, position| {
         let mut session = figure.session.fork();
         beat.show(&mut session, position);
-        (session, beat)
+        session
     };
     let flight = events.iter().find_map(|&beat| {
         let at_us = flight_us(figure.session, beat)?;
-        let (mut session, beat) = show(beat, beat.start);
+        let mut session = show(beat, beat.start);
         session.advance(at_us, u64::MAX);
-        Some((session, beat))
+        Some(session)
     });
     let earlier = &events[..events.len().saturating_sub(1)];
     let outcome = (earlier.iter().rfind(|beat| beat.has_long_hold))
         .or_else(|| earlier.iter().rfind(|beat| beat.focus.note.is_some()))
         .or(earlier.first().filter(|_| flight.is_none()));
     let mut moments: Vec<_> = flight.into_iter().chain(outcome.map(|&beat| show(beat, beat.end))).collect();
-    moments.sort_by_key(|(session, _)| session.cursor_position());
+    moments.sort_by_key(Session::cursor_position);
     moments
 }
 
@@ -244,6 +242,15 @@ mod tests {
             ["<svg ", "Drag.", "glossary.html#term-leader"].map(|it| html.matches(it).count()),
             [2, 0, 1]
         );
+    }
+
+    #[test]
+    fn alternative_text_says_what_is_drawn() {
+        let (html, _) =
+            write_step("  beat\n    text: Prose.\n    until any.role = leader\n    focus RequestVote\n");
+        let labels = Vec::from_iter(html.split(" alt=\"").skip(1).filter_map(|rest| rest.split('"').next()));
+        assert!(labels.iter().all(|it| it.contains("n3, ") && !it.contains("Prose")), "{labels:?}");
+        assert!(labels[0].contains("in flight: ") && labels[2].contains("Leader"), "{labels:?}");
     }
 
     #[test]

@@ -11,7 +11,7 @@ use faultscope_lab::diagram::parts;
 use faultscope_lab::i18n::{Lang, format_list};
 use faultscope_lab::units::format_duration;
 use faultscope_lab::{GlossaryEntry, Lab};
-use faultscope_scene::{HitTarget, Scene, formulas};
+use faultscope_scene::{HitTarget, Scene, Shape, formulas};
 use faultscope_sim::ScheduledAction;
 
 use self::markup::{Passage, Phrase, QuestionOption, Solution, Step};
@@ -50,37 +50,52 @@ pub struct Figure<'a> {
     pub anchor: &'a str,
     /// Whether the figure shows an exercise solved.
     pub is_solution: bool,
-    /// The sentence that describes the moment.
-    pub description: String,
     /// The language, and what must not be shown.
     options: RenderOptions,
 }
 
 impl Figure<'_> {
-    /// Renders a moment of the step at a size in CSS pixels, without the answer to its question.
+    /// Renders a moment of the step at a size in CSS pixels, without the answer to its question. Its label says what is
+    /// drawn.
     pub fn render(&self, session: &Session, (width, height): (f64, f64)) -> Scene {
         let (class, now_us) = (ScreenClass::from_size(width, height), session.now_us());
-        let mut scene =
-            diagram::render(session, &RenderOptions { width, height, class, now_us, ..self.options.clone() });
+        let options = RenderOptions { width, height, class, now_us, ..self.options.clone() };
+        let mut scene = diagram::render(session, &options);
+        scene.label = describe_still(session, &scene, options);
         for node in self.player.highlighted_nodes() {
             diagram::outline(&mut scene, HitTarget::Node(node.code()));
         }
         scene
     }
 
-    /// Describes the violations that the step is about, unless its question masks them. Any other describes a moment
+    /// Names the violations that the step is about, unless its question masks them. Any other describes a moment
     /// that no picture shows.
-    fn violations(&self) -> Vec<String> {
+    fn violation(&self) -> Option<String> {
         if self.options.is_dashboard || self.options.masked_parts.iter().any(|part| part == parts::VERDICTS) {
-            return Vec::new();
+            return None;
         }
         let steps = self.player.previous_cursor() + 1..=self.session.step();
-        let violations = self.session.describe_violations(steps, self.options.lang).into_iter();
-        violations
-            .filter(|it| self.player.step().is_some_and(|step| step.expects_violation(it.property)))
-            .map(|it| it.description)
-            .collect()
+        let mut violations = self.session.describe_violations(steps, self.options.lang);
+        violations.retain(|it| self.player.step().is_some_and(|step| step.expects_violation(it.property)));
+        self.session.summarize_violations(&violations, self.options.lang)
     }
+}
+
+/// Describes a still by its text view, followed by the labels of the messages in `scene`.
+fn describe_still(session: &Session, scene: &Scene, options: RenderOptions) -> String {
+    let (lang, mut messages) = (options.lang, Vec::new());
+    for mark in scene.marks() {
+        if let (HitTarget::Message(_), Shape::Text(text)) = (mark.hit_target, &mark.shape) {
+            messages.push(text.content.to_string());
+        }
+    }
+    messages.dedup();
+    let view = diagram::TextView::new(session, options);
+    let mut lines = Vec::from_iter(view.nodes.values().cloned().chain(view.shared));
+    if !messages.is_empty() {
+        lines.push(strings::STILL_MESSAGES.fill(lang, &[("messages", &format_list(&messages, lang))]));
+    }
+    lines.join(strings::CLAUSE_SEPARATOR.get(lang))
 }
 
 /// The HTML of one lesson, without its title.
@@ -170,15 +185,14 @@ impl<M: Medium> Article<M> {
                 let sentence = color_names(beat.marked_text(self.lang), &mut scene, session, options.clone());
                 sentences.push((*index, self.sentence(&sentence)));
             }
-            let (description, options) = (last.text(self.lang), options.clone());
-            let figure = Figure { player, session, anchor, is_solution: false, description, options };
+            let figure = Figure { player, session, anchor, is_solution: false, options: options.clone() };
             passages.push(Passage { beats: sentences, figure: self.figure(&figure) });
         }
         passages
     }
 
     fn figure(&mut self, figure: &Figure<'_>) -> markup::Figure {
-        markup::Figure { pictures: self.medium.draw(figure), violations: figure.violations() }
+        markup::Figure { pictures: self.medium.draw(figure), violation: figure.violation() }
     }
 
     fn sentence(&mut self, sentence: &Sentence) -> markup::Sentence {
@@ -231,12 +245,10 @@ impl<M: Medium> Article<M> {
     fn solution(&mut self, exercise: &Exercise, session: &Session, anchor: &str) -> Solution {
         let (player, lang) = (&exercise.player, self.lang);
         let moves = describe_moves(exercise, session, lang);
-        let description = format_list(&moves, lang);
         let explanation =
             exercise.goal.explanation.iter().map(|it| player.fill(it, lang, session, &[])).collect();
         let options = RenderOptions { lang, is_paused: true, ..RenderOptions::default() };
-        let figure =
-            self.figure(&Figure { player, session, anchor, is_solution: true, description, options });
+        let figure = self.figure(&Figure { player, session, anchor, is_solution: true, options });
         Solution { moves, explanation, figure }
     }
 }

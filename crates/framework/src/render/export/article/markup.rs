@@ -99,7 +99,7 @@ pub(super) struct Solution {
 pub(super) struct Figure {
     /// The HTML that the medium has drawn.
     pub(super) pictures: String,
-    pub(super) violations: Vec<String>,
+    pub(super) violation: Option<String>,
 }
 
 /// A beat's sentence, or an emphasised part of it.
