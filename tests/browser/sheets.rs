@@ -160,6 +160,8 @@ fn shared_link_opens_same_run(lab: &'static Lab) {
     let before = diagram_svg(&mut page);
     choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('.sheet[role=dialog]')");
+    let shown = "[...document.querySelectorAll('.sheet [readonly]')].filter(it => it.checkVisibility()).map(it => it.id)";
+    assert_eq!(page.eval(shown), json!(["share-link"]));
     let fields =
         page.eval("[...document.querySelectorAll('.sheet input, .sheet textarea')].map(it => it.value)");
     let fields: Vec<String> = serde_json::from_value(fields).unwrap();

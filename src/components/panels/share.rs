@@ -41,10 +41,13 @@ pub(crate) fn ShareSheet(LessonProps { panel: props, lesson_state, .. }: &Lesson
             <p class="note">{ note.get(lang) }</p>
             if let Some(warning) = warning { <p class="assumption-warning">{ warning }</p> }
             <CopyField id="share-link" title={strings::LINK} help={strings::LINK_HELP} text={link} {lang} />
-            <CopyField id="share-text" title={strings::RUN_SPEC} help={strings::RUN_SPEC_HELP} {text} {lang} />
-            <CopyField id="share-block" title={strings::MARKDOWN_BLOCK} help={strings::MARKDOWN_BLOCK_HELP} text={block} {lang} />
-            <CopyField id="share-element" title={strings::EMBED_ELEMENT} help={strings::EMBED_ELEMENT_HELP} text={element} {lang} />
-            <CopyField id="share-embed" title={strings::EMBED} help={strings::EMBED_HELP} text={frame} {lang} />
+            <details class="more share-code">
+                <summary>{ strings::SHARE_CODE.get(lang) }</summary>
+                <CopyField id="share-text" title={strings::RUN_SPEC} help={strings::RUN_SPEC_HELP} {text} {lang} />
+                <CopyField id="share-block" title={strings::MARKDOWN_BLOCK} help={strings::MARKDOWN_BLOCK_HELP} text={block} {lang} />
+                <CopyField id="share-element" title={strings::EMBED_ELEMENT} help={strings::EMBED_ELEMENT_HELP} text={element} {lang} />
+                <CopyField id="share-embed" title={strings::EMBED} help={strings::EMBED_HELP} text={frame} {lang} />
+            </details>
             if let Some(lesson) = open_lesson {
                 <LessonDownloads {lesson} source={session.user_lesson().map(ToString::to_string)} {lang} />
             }
