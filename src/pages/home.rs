@@ -14,7 +14,7 @@ use faultscope_controller::site_content::lab_summary;
 use faultscope_controller::view::home::search::{SearchResults, card_index};
 use faultscope_controller::view::lab_link::Destination;
 use faultscope_search::Kind;
-use featured::{featured_runs, start_link};
+use featured::{featured_runs, start_links};
 use open_run::OpenRun;
 use search::{destination, fetch_index};
 
@@ -96,7 +96,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                         <p>{ strings::TAGLINE.get(lang) }</p>
                     </div>
                     <nav class="site-links">
-                        { for start_link(lang) }
+                        { for start_links(lang) }
                         { if has_static_pages() { site_links(lang) } else { coding_link(lang) } }
                         { assignments_link(lang) }
                     </nav>

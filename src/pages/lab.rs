@@ -16,7 +16,7 @@ use diagrams::Diagrams;
 use embedded::{EmbedHost, ScriptApi};
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::lesson::LessonState;
-use faultscope_controller::view::diagram::gesture::GestureEvent;
+use faultscope_controller::view::diagram::surface::SurfaceEvent;
 use faultscope_controller::{Controller, Environment, Input};
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_lab::appearance::ScreenClass;
@@ -68,7 +68,7 @@ pub(crate) enum Msg {
     /// An input for the controller.
     Input(Input),
     /// A pointer gesture, and whether it is on the main diagram or the comparison's.
-    Pointer(GestureEvent, bool),
+    Pointer(SurfaceEvent, bool),
     /// An observed element was resized.
     Resized,
     /// The script API's chunk has loaded.
@@ -279,6 +279,7 @@ fn environment(
         is_embedded: host::is_embedded(),
         prefers_inspect: progress::prefers_inspect(),
         is_lab_link: route::current().is_lab_link(),
+        is_play_link: route::current().is_play_link(),
         is_phone: screen_class == ScreenClass::Phone,
         is_hidden: listeners::is_hidden(),
         prefers_reduced_motion: listeners::prefers_reduced_motion(),

@@ -6,7 +6,7 @@ use crate::prelude::*;
 
 checks![
     Once(featured_runs_fill_first_screen_and_open_first_lessons),
-    Once(main_button_starts_a_lesson_and_headings_appear_once),
+    Once(main_buttons_lead_to_play_and_a_lesson_and_headings_appear_once),
     Once(each_family_fills_one_row_and_cards_leave_no_holes),
     Once(search_filters_labs),
     Once(search_opens_lessons_and_defines_terms, MainPath),
@@ -38,10 +38,14 @@ fn featured_runs_fill_first_screen_and_open_first_lessons() {
     }
 }
 
-fn main_button_starts_a_lesson_and_headings_appear_once() {
+fn main_buttons_lead_to_play_and_a_lesson_and_headings_appear_once() {
     let mut page = Page::open("", View::DESKTOP);
     let headings = "[...document.querySelectorAll('.lab-cell > header .label')].map(it => it.textContent)";
     assert_eq!(page.eval(&format!("new Set({headings}).size")), page.eval(&format!("{headings}.length")));
+    page.click(".site-links .open-play");
+    page.wait_for("document.querySelector('.narrator .narration')");
+    page.eval("history.back(), true");
+    page.wait_for("document.querySelector('.site-links .primary')");
     page.click(".site-links .primary");
     wait_for_lab(&mut page, "raft");
     wait_for_lesson(&mut page, faultscope_catalogue::lab("raft").unwrap().lessons[0].id);

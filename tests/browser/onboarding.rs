@@ -237,7 +237,7 @@ fn first_time_visitor_completes_goal_on_phone() {
     page.fast_forward_until("document.querySelector('.goal-status.ok')");
     page.tap(".lesson-nav .primary");
     page.wait_for("['.lesson-end', '.tools-btn'].every(it => document.querySelector(it)?.checkVisibility())");
-    page.tap(".lesson-end .leave-lesson");
+    choose_from_menu(&mut page, ".leave-lesson");
     page.wait_for(
         "document.querySelector('.lesson-list [data-lesson=first-election] .pass')?.checkVisibility()",
     );

@@ -56,6 +56,8 @@ pub struct Environment {
     pub prefers_inspect: bool,
     /// Whether the URL names a lab but no run. Read only when a run is opened.
     pub is_lab_link: bool,
+    /// Whether it also asks for *Play*. Read only when a run is opened.
+    pub is_play_link: bool,
     /// Whether the page has the phone layout.
     pub is_phone: bool,
     /// Whether the tab is hidden or the embed is out of view, which suspends playback.

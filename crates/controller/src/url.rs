@@ -4,6 +4,9 @@ use faultscope_catalogue::OPENINGS;
 use faultscope_framework::run::import::percent_decode;
 use faultscope_framework::run::session::{SavedBranch, Session};
 
+/// The text before a lab's id in a link to its *Play*.
+const PLAY_PREFIX: &str = "play:";
+
 /// A run as the browser's history stores it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryEntry {
@@ -61,11 +64,21 @@ impl Route {
     pub fn is_lab_link(&self) -> bool {
         matches!(self, Self::Run(text) if opening_of(text).is_some())
     }
+
+    /// Returns whether the URL names a lab's *Play*.
+    pub fn is_play_link(&self) -> bool {
+        self.is_lab_link() && matches!(self, Self::Run(text) if text.starts_with(PLAY_PREFIX))
+    }
 }
 
-/// Returns the opening scenario of the lab whose id is `text`, ignoring case and trailing punctuation.
+/// Returns the fragment that opens a lab in *Play*, including the `#`.
+pub fn play_fragment(lab: &str) -> String {
+    format!("#{PLAY_PREFIX}{lab}")
+}
+
+/// Returns the opening scenario of the lab that `text` names, ignoring case and trailing punctuation.
 fn opening_of(text: &str) -> Option<&'static str> {
-    let id = text.trim_end_matches(['.', ')', '。', '）']);
+    let id = text.strip_prefix(PLAY_PREFIX).unwrap_or(text).trim_end_matches(['.', ')', '。', '）']);
     OPENINGS.iter().find(|(known, _)| known.eq_ignore_ascii_case(id)).map(|(_, opening)| *opening)
 }
 

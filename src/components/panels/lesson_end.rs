@@ -2,6 +2,7 @@
 
 use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
+use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::run::lesson_progress::{LessonProgress, Prediction};
 use faultscope_lab::LessonSource;
 
@@ -37,11 +38,12 @@ pub(super) fn end_view(
     let has_practice = current == Some(0) && !panel.handle.read().traits().has_editor && !host::is_embedded();
     let handle = panel.handle.clone();
     let practise = move |_: MouseEvent| lab_views::open_practice(&handle.read());
+    let play = panel.on_intent.reform(|_: MouseEvent| Intent::SetViewMode(ViewMode::Play));
     html! {
         <>
             { summary(lesson, panel) }
             <div class="lesson-end">
-                { button("btn leave-lesson", LessonIntent::Leave, strings::ALL_LESSONS.get(lang), panel) }
+                <button type="button" class="btn open-play" onclick={play}>{ strings::PLAY_AFTER_LESSON.get(lang) }</button>
                 if has_practice {
                     <button type="button" class="btn practise-lesson" onclick={practise}>{ strings::PRACTISE_LESSON.get(lang) }</button>
                 }

@@ -2,6 +2,7 @@
 
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::site_content::{FEATURED_RUNS, FeaturedRun};
+use faultscope_controller::url;
 use faultscope_controller::view::lab_link::Destination;
 
 use super::lazy_previews::LazyPreview;
@@ -26,8 +27,13 @@ pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
     html! { <div class="featured">{ for FEATURED_RUNS.iter().enumerate().map(link) }</div> }
 }
 
-/// Renders the page's main button, which starts the lesson of the first featured run.
-pub(super) fn start_link(lang: Lang) -> Option<Html> {
-    let label = strings::START_FIRST_LESSON.get(lang);
-    Some(lab_link(FEATURED_RUNS.iter().next()?.lab, Destination::FirstLesson, "btn primary", label.into()))
+/// Renders the page's main buttons, which lead to the lesson and to *Play* of the first featured run's lab.
+pub(super) fn start_links(lang: Lang) -> Option<Html> {
+    let lab = FEATURED_RUNS.iter().next()?.lab;
+    Some(html! {
+        <>
+            { lab_link(lab, Destination::FirstLesson, "btn primary", strings::START_FIRST_LESSON.get(lang).into()) }
+            <a class="btn open-play" href={url::play_fragment(lab)}>{ strings::START_PLAY.get(lang) }</a>
+        </>
+    })
 }

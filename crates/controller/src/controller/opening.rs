@@ -18,7 +18,7 @@ impl Controller {
         self.run.handle.write(opening::seek_start);
         if let Some(clip) = &mut self.clip {
             *clip = Clip::new(&self.run.read());
-        } else if !self.environment.prefers_reduced_motion {
+        } else if !self.environment.prefers_reduced_motion && !self.environment.is_play_link {
             self.play();
             self.opening = Some(self.run.read().spec_without_cursor());
         }

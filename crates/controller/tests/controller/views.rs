@@ -118,3 +118,26 @@ fn legend_shows_a_jagged_partition_only_where_one_is_drawn() {
         assert_eq!(samples.map(|entry| entry.scene.marks().count()).collect::<Vec<_>>(), [lines], "{id}");
     }
 }
+
+#[test]
+fn play_link_and_recap_lead_to_the_start_of_play() {
+    let state = |page: &Page| (mode(page), page.has_lesson(), page.session().spec_without_cursor());
+    for lab in LABS {
+        let link = format!("play:{}", lab.id);
+        let mut page = Page::open(lab.id);
+        page.send(Intent::SetViewMode(Play));
+        let start = state(&page);
+        let environment = Environment { prefers_inspect: true, ..Environment::default() };
+        assert_eq!(state(&Page::open_in(&link, None, environment)), start);
+        page.send(Intent::SetViewMode(Learn));
+        page.navigate(&link);
+        page.reload();
+        assert_eq!(state(&page), start);
+    }
+    let lesson = lessons_of(raft()).next().unwrap();
+    let mut page = Page::open(&lesson_link(&lesson, lesson.steps.len() - 1));
+    page.leave_step();
+    assert!(page.lesson().has_ended());
+    page.send(Intent::SetViewMode(Play));
+    assert_eq!(state(&page), state(&Page::open("play:raft")));
+}
