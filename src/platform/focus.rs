@@ -14,6 +14,11 @@ pub(crate) fn is_lost() -> bool {
     active_element().is_none_or(|element| element.tag_name() == "BODY")
 }
 
+/// Returns whether the focus is on or in an element that matches `selector`.
+pub(crate) fn is_within(selector: &str) -> bool {
+    active_element().is_some_and(|element| element.closest(selector).ok().flatten().is_some())
+}
+
 /// Focuses an element, unless that would steal the focus from the host page.
 pub(crate) fn set(element: Option<HtmlElement>) {
     if !is_in_host_page() {

@@ -5,6 +5,7 @@ use crate::prelude::*;
 
 checks![
     SampleLabs(lab_is_usable_without_mouse),
+    Once(focus_leads_from_task_to_moves_and_from_recap_to_play),
     Once(keys_select_and_deselect_nodes),
     Once(nodes_are_two_keys_from_lesson_buttons)
 ];
@@ -73,5 +74,27 @@ fn nodes_are_two_keys_from_lesson_buttons() {
     page.key("Tab");
     page.key("Enter");
     wait_for_focus(&mut page, "[data-item=n1]");
+    page.finish();
+}
+
+fn focus_leads_from_task_to_moves_and_from_recap_to_play() {
+    let lesson = Lesson::parse(raft().lessons[0].text).unwrap();
+    let link = format!("#{};pstory_{}_{}", lesson.run, lesson.id, lesson.steps.len() - 1);
+    let mut page = Page::open(&link, View { reduced_motion: true, ..View::DESKTOP });
+    wait_for_lesson_text(&mut page);
+    page.click(".lesson-nav .primary");
+    wait_for_focus(&mut page, "#task");
+    page.key("Tab");
+    wait_for_focus(&mut page, ".move-bar .btn");
+    for button in [".lesson-nav .primary", ".lesson-end .open-play"] {
+        tab_to(&mut page, button);
+        page.key("Enter");
+    }
+    wait_for_focus(&mut page, ".commentary");
+    page.wait_for("document.querySelector('.narrator .narration')");
+    for _ in 0..=page.eval("document.querySelectorAll('.commentary .term').length").as_u64().unwrap() {
+        page.key("Tab");
+    }
+    wait_for_focus(&mut page, ".play-panel .direct-controls .btn");
     page.finish();
 }

@@ -59,6 +59,7 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
         });
     }
     use_question_focus(&container, lesson_state.active());
+    use_task_focus(lesson_state.active().filter(|_| props.exercise.is_some()).map(LessonProgress::position));
     {
         let on_intent = panel.on_intent.clone();
         use_effect_with(title.clone(), move |title| on_intent.emit(Intent::Title(title.clone())));
@@ -129,17 +130,44 @@ fn use_question_focus(container: &NodeRef, lesson: Option<&LessonProgress>) {
     let asking = lesson.filter(|lesson| lesson.question().is_some() && !lesson.is_in_transition());
     use_effect_with(asking.map(|lesson| (lesson.position(), lesson.is_revealed())), move |question| {
         let Some((container, (_, is_revealed))) = container.cast::<Element>().zip(*question) else { return };
-        let is_within = |selector| {
-            focus::active_element().is_some_and(|element| element.closest(selector).ok().flatten().is_some())
-        };
-        if !is_revealed && !is_within(".sheet, .menu") {
+        if !is_revealed && !focus::is_within(".sheet, .menu") {
             focus::set_within(&container, "#question");
-        } else if is_revealed && (focus::is_lost() || is_within(".prompt")) {
+        } else if is_revealed && (focus::is_lost() || focus::is_within(".prompt")) {
             focus::set_within(&container, ".lesson-nav .primary");
+        }
+        if !is_revealed && !focus::is_in_host_page() {
+            // Earlier sentences give way to the answers, but the one that leads to the question does not.
+            focus::scroll_into_view(&container, ".reveal");
+            focus::scroll_into_view(&container, ".narration");
         }
         focus::scroll_into_view(&container, ".explanation");
         focus::scroll_into_view(&container, ".option.on + .explanation");
     });
+}
+
+/// Moves the focus to the task when the exercise of the step at `position` opens. Otherwise it would stay on *Next*,
+/// which then skips the exercise.
+#[hook]
+fn use_task_focus(position: Option<usize>) {
+    use_effect_with(position, |position| {
+        if position.is_some() && !focus::is_within(".sheet, .menu") {
+            focus::set_by_id("task");
+        }
+    });
+}
+
+/// Makes Tab lead from the task to the first move, or else to the nodes. Both precede the lesson in the document, so
+/// further presses return to the task's terms and the hints.
+fn tab_to_moves(event: &KeyboardEvent) {
+    let is_on_task = || focus::active_element().is_some_and(|element| element.id() == "task");
+    for moves in [".move-bar .btn:not(.wait)", ".diagram-list button"] {
+        if event.key() == "Tab" && !event.shift_key() && is_on_task() {
+            focus::set_within(&gloo::utils::document_element(), moves);
+            if !is_on_task() {
+                event.prevent_default();
+            }
+        }
+    }
 }
 
 /// Scrolls the panel's container and the page to the top, so that the text and the diagram are both visible.
@@ -194,7 +222,7 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
                     <div aria-live="polite">{ for skipped.into_iter().map(|earlier| sentence(earlier, "earlier-sentence")) }</div>
                 </div>
                 // Screen readers announce the sentence, then the question and its options, then the explanation.
-                <div aria-live="polite">
+                <div aria-live="polite" id={has_goal.then_some("task")} tabindex={has_goal.then_some("-1")} onkeydown={|event| tab_to_moves(&event)}>
                     { current.map(|current| sentence(current, "narration")) }
                     { question.map(|question| question_view(question, lesson, &panel.handle.read(), cx)) }
                 </div>

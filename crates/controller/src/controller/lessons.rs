@@ -10,7 +10,7 @@ use faultscope_framework::run::lesson_progress::{self, LessonProgress};
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
 use faultscope_framework::run::session::{CursorPosition, Session, SessionEvent};
 use faultscope_lab::LessonSource;
-use faultscope_lab::i18n::unknown_name_message;
+use faultscope_lab::i18n::{LocalizedText, fill, unknown_name_message};
 use faultscope_sim::RunSpec;
 
 use super::Controller;
@@ -143,13 +143,35 @@ impl Controller {
     /// Skips to the playing step's next event or sentence, or else to its end. Returns whether that shows anything new.
     pub(super) fn hurry_step(&mut self) -> bool {
         self.player.playback.set_lang(self.environment.lang);
+        let beat = self.player.playback.beat();
         if self.player.playback.hurry() {
             self.advance_playback(0);
+            if self.player.playback.beat() == beat {
+                self.announce_position(strings::ANNOUNCE_BEAT);
+            }
             return true;
         }
         let has_shown_all = self.player.playback.has_shown_all();
         self.skip_animation();
-        !has_shown_all || self.lesson.state.active().is_some_and(LessonProgress::has_open_goal)
+        let Some(lesson) = self.lesson.state.active() else { return !has_shown_all };
+        let has_goal = lesson.has_open_goal();
+        if !has_shown_all && lesson.has_beats() && !has_goal && !lesson.is_question_open() {
+            self.announce_position(strings::ANNOUNCE_STEP_END);
+        }
+        !has_shown_all || has_goal
+    }
+
+    /// Tells a screen reader where *Next* has led, when it changed only the picture.
+    fn announce_position(&mut self, template: LocalizedText) {
+        let Some(lesson) = self.lesson.state.active() else { return };
+        let ((beat, count), lang) = (lesson.beat_position(), self.environment.lang);
+        self.live_region.announce(fill!(
+            template,
+            lang,
+            step = lesson.position() + 1,
+            beat = beat + 1,
+            count
+        ));
     }
 
     /// Brings the lesson's sentences and the diagram's focus up to date with playback. Returns whether a new sentence
