@@ -206,7 +206,7 @@ pub(crate) fn fast_forward_badge(passage: FastForward, lang: Lang) -> Html {
     html! {
         <p class="fast-forward">
             { icon(Icon::Play) }{ icon(Icon::Play) }
-            { passage.count_label().unwrap_or_else(|| strings::FAST_FORWARD.get(lang).to_owned()) }
+            <span>{ passage.count_label().unwrap_or_else(|| strings::FAST_FORWARD.get(lang).to_owned()) }</span>
         </p>
     }
 }

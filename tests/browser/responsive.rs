@@ -16,6 +16,8 @@ checks![
     Once(drawer_handle_covers_no_control),
     Once(dashboard_is_full_size_on_phones),
     Once(lesson_steps_are_visible_with_diagram),
+    Once(play_is_in_view),
+    Once(every_answer_is_in_view),
     EveryLab(all_lesson_text_fits_smallest_phone),
     EveryLab(goal_controls_are_visible)
 ];
@@ -36,7 +38,7 @@ const CHECK_LAYOUT_JS: &str = "(() => {
     const [canvas] = shown('.diagram-canvas'), diagram = box(canvas);
     const hits = (one, other) => one.left < other.right - 1 && other.left < one.right - 1
         && one.top < other.bottom - 1 && other.top < one.bottom - 1;
-    for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .playback-bar, .tabs, .panel, .lesson-pane, .sidebar, .top-bar, .tools, .quick-controls, .tools-btn, .compact > .inspect-handle'))
+    for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .playback-bar, .tabs, .panel, .lesson-pane, .sidebar, .top-bar, .tools, .quick-controls, .tools-btn, .compact > .inspect-handle, .view-play .fast-forward'))
         if (hits(box(part), diagram)) faults.push(part.className + ' lies over the diagram');
     for (const overlay of shown('.fast-forward, .inspect-handle, .tools-btn'))
         for (const control of shown(':is(.diagram > :not(.diagram-list), .tools, .tabs, .quick-controls, .lesson-nav) :is(button, input)'))
@@ -272,5 +274,72 @@ fn goal_controls_are_visible(lab: &'static Lab) {
         }
     }
     page.finish();
+    assert!(hidden.is_empty(), "{hidden:#?}");
+}
+
+/// Returns the texts of the displayed elements that match `selector`, and are cut short, off screen or covered.
+fn obscured(page: &mut Page, selector: &str) -> Value {
+    page.eval(&format!(
+        "[...document.querySelectorAll({selector:?})].filter(it => {{
+            const {{ left, top, width, height }} = it.getBoundingClientRect();
+            const isCovered = y => !(it.closest('label') ?? it).contains(document.elementFromPoint(left + width / 2, y));
+            return it.checkVisibility() && (it.scrollWidth > it.clientWidth + 1 || [top + 3, top + height - 3].some(isCovered));
+        }}).map(it => it.textContent)"
+    ))
+}
+
+fn play_is_in_view() {
+    let (mut page, mut hidden) = (Page::open("", View::DESKTOP), Vec::new());
+    for view in
+        [View { height: 720, ..View::DESKTOP }, View::PHONE, View { width: 844, height: 390, ..View::PHONE }]
+    {
+        page.set_view(view);
+        for lab in LABS {
+            page.eval(&format!("location.hash = 'play:{}'", lab.id));
+            page.wait_for(&format!("document.querySelector('[data-lab={}] .narrator .narration')", lab.id));
+            let scroll_js = "document.querySelector('.lesson-pane').scrollTop";
+            page.eval(&format!("{scroll_js} = 0"));
+            let controls =
+                obscured(&mut page, ".direct-controls :is(button, label, i), .click-hint, .undo, .copy-link");
+            // A phone in landscape may have to scroll to the last line of a challenge.
+            if view.height < 400 {
+                page.eval(&format!("{scroll_js} = 1e6"));
+            }
+            let texts = [controls, obscured(&mut page, ".narration, .challenges li")];
+            if texts.iter().any(|it| *it != json!([])) {
+                hidden.push(format!("{}, {} px: {texts:?}", lab.id, view.width));
+            }
+        }
+    }
+    page.finish();
+    assert!(hidden.is_empty(), "{hidden:#?}");
+}
+
+fn every_answer_is_in_view() {
+    let mut hidden = Vec::new();
+    for view in [View { height: 720, ..View::DESKTOP }, View::PHONE] {
+        let mut page = Page::open_with_script("#raft", view, FIRST_VISIT_JS);
+        for lesson in
+            LABS.iter().flat_map(|lab| lab.lessons).map(|source| Lesson::parse(source.text).unwrap())
+        {
+            for index in (0..lesson.steps.len()).filter(|&index| lesson.steps[index].question.is_some()) {
+                page.eval(&format!(
+                    "location.hash = '{};pstory_{}_{}'",
+                    lesson.run_at(index),
+                    lesson.id,
+                    index + 1
+                ));
+                page.fast_forward_until("document.querySelector('.unanswered')");
+                page.settle();
+                let texts = obscured(&mut page, "#question, .option");
+                if texts != json!([]) {
+                    hidden.push(format!("{}, step {}, {} px: {texts}", lesson.id, index + 1, view.width));
+                }
+                page.eval("document.querySelector('.reveal').click()");
+                page.wait_for("!document.querySelector('.unanswered')");
+            }
+        }
+        page.finish();
+    }
     assert!(hidden.is_empty(), "{hidden:#?}");
 }

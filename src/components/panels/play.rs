@@ -22,6 +22,11 @@ pub(crate) struct PlayProps {
 #[component]
 pub(crate) fn PlayPanel(PlayProps { panel, view }: &PlayProps) -> Html {
     let lang = panel.lang;
+    let commentary = use_node_ref();
+    // The button or link that led here may be gone.
+    use_effect_with(commentary.clone(), |commentary| {
+        focus::set(commentary.cast().filter(|_| focus::is_lost()))
+    });
     let sentences = Remark::sentences(&view.remarks, &panel.handle.read(), lang);
     let count = sentences.len();
     // The key keeps a sentence's element, so that a screen reader says only what is new.
@@ -44,17 +49,18 @@ pub(crate) fn PlayPanel(PlayProps { panel, view }: &PlayProps) -> Html {
     });
     html! {
         <section class="play-panel" aria-label={strings::VIEW_PLAY.get(lang)}>
-            <div class="narrator" aria-live="polite">{ for sentences }</div>
-            <p class={classes!("advice", is_refusal.then_some("refusal"))} aria-live="polite">
-                if let Some(achievement) = &view.achievement { <b class="achievement">{ achievement }{ " " }</b> }
-                <span>{ advice }</span>
-            </p>
+            <div class="commentary" tabindex="-1" ref={commentary}>
+                <div class="narrator" aria-live="polite">{ for sentences }</div>
+                <p class={classes!("advice", is_refusal.then_some("refusal"))} aria-live="polite">
+                    if let Some(achievement) = &view.achievement { <b class="achievement">{ achievement }{ " " }</b> }
+                    <span>{ advice }</span>
+                </p>
+            </div>
             <DirectControls panel={panel.clone()} suggested={view.suggested_control} />
             <div class="play-hints">
                 { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
                 <CopyLink ..panel.clone() />
                 { failure }
-                <p class="click-hint">{ strings::CLICK_HINT.get(lang) }</p>
             </div>
             if let Some(error) = &view.error {
                 <p class="note" role="alert">{ error }</p>

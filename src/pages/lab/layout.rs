@@ -16,7 +16,6 @@ use faultscope_lab::appearance::ScreenClass;
 
 use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
-use crate::components::diagram::accessible_list;
 use crate::components::icons::icon;
 use crate::components::panels::{
     DirectControls, LessonProps, PanelProps, PlayProps, fault_bar, move_bar, tool_hint,
@@ -50,6 +49,9 @@ impl LabPage {
         let is_small = self.screen_class == ScreenClass::Phone;
         let highlight = ResolvedHighlight::resolve(self.controller.selection().highlight, &session);
         let is_on_call = self.controller.is_on_call();
+        let is_play = self.is_compact() && self.controller.shows_play_panel();
+        // The simulator's steps would talk over the narrator.
+        let announces_steps = !is_on_call && (!is_play || self.controller.shows_tools());
         let classes = classes!(
             "layout",
             is_small.then_some("small"),
@@ -73,11 +75,14 @@ impl LabPage {
                     { notice::render(notice, lang, &on_intent, ctx.link().callback(|_: MouseEvent| Msg::Input(Input::DismissNotice))) }
                 }
                 <main class={classes} data-tab={(!self.is_compact()).then(|| tab_name(self.controller.visible_tab()))}>
-                    { self.view_diagram(summary.as_ref(), is_on_call, lang, &on_intent) }
+                    // Tab reaches the lab's main actions before the diagram's nodes and messages.
+                    if is_play { { self.view_side_panel(lang, &on_intent) } }
+                    { self.view_diagram(ctx, summary.as_ref(), is_on_call, lang, &on_intent) }
                     if self.is_clip() {
                         { self.view_embedded(ctx, &on_intent) }
                     } else if self.is_compact() {
-                        { self.view_compact(lang, &on_intent) }
+                        if !is_play { { self.view_side_panel(lang, &on_intent) } }
+                        if self.controller.shows_tools() { { self.view_tools(lang, &on_intent) } }
                     } else if let Some(summary) = &summary {
                         { self.view_comparison(summary, lang, &on_intent) }
                     } else if self.screen_class == ScreenClass::Phone {
@@ -91,7 +96,7 @@ impl LabPage {
                 </main>
                 { self.view_overlay(lang, &on_intent) }
                 <p class="visually-hidden" id="live-region" aria-live="polite">
-                    if !is_on_call { { self.controller.live_region().text() } }{ " " }{ self.controller.notice().map(Notice::message) }
+                    if announces_steps { { self.controller.live_region().text() } }{ " " }{ self.controller.notice().map(Notice::message) }
                 </p>
             </div>
             </ContextProvider<ResolvedHighlight>>
@@ -150,6 +155,7 @@ impl LabPage {
 
     fn view_diagram(
         &self,
+        ctx: &Context<Self>,
         summary: Option<&ComparisonSummary>,
         is_on_call: bool,
         lang: Lang,
@@ -159,9 +165,6 @@ impl LabPage {
         let session = self.controller.session().read();
         let label = session.lab().title.get(lang);
         let (exercise, tool) = (self.controller.exercise_view(), self.controller.selection().tool);
-        // Seeking is one of the tools that *Learn* shows only on request.
-        let can_seek = self.controller.shows_tools() || self.controller.shows_play_panel();
-        let on_seek = can_seek.then_some(on_intent);
         html! {
             <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={tool.map(tool_name)}>
                 if self.controller.shows_tools() && !self.is_compact() { { self.view_faults(&panel) } }
@@ -178,18 +181,34 @@ impl LabPage {
                     if let Some(passage) = self.controller.fast_forward() {
                         { fast_forward_badge(passage, lang) }
                     }
-                    { violation_list(violations::lines(&session, self.controller.lesson_state().active(), lang), on_seek) }
+                    { self.view_status_line(lang, on_intent) }
                     { self.view_direct_controls(panel.clone()) }
                     if self.controller.visible_mode() == ViewMode::Presentation {
                         { view_switch::exit_button(self.controller.layout().view_before_presentation, lang, on_intent) }
                     }
-                    { accessible_list(&panel, &self.diagrams.list_hotspots()) }
+                    { self.text_view(ctx, &panel) }
                 }
                 // The editor panel fills this with its report.
                 if session.traits().has_editor { <div class="diagram-report" /> }
                 if let Some(view) = &exercise { { move_bar(view, tool, lang, on_intent) } }
             </section>
         }
+    }
+
+    /// Renders the violations below the diagram. Until there is one, *Play* says there what can be touched.
+    fn view_status_line(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        let controller = &self.controller;
+        let lesson = controller.lesson_state().active();
+        let lines =
+            violations::lines(&controller.session().read(), lesson, controller.shows_evidence(), lang);
+        if lines.is_empty() && controller.shows_play_panel() {
+            let view = controller.narrator_view();
+            let hint = view.hint.as_deref().unwrap_or(strings::CLICK_HINT.get(lang));
+            return html! { <div class="violations"><p class="click-hint">{ hint }</p></div> };
+        }
+        // Seeking is one of the tools that *Learn* shows only on request.
+        let can_seek = controller.shows_tools() || controller.shows_play_panel();
+        violation_list(lines, can_seek.then_some(on_intent))
     }
 
     /// Renders the selection's popover, unless the screen is small or another overlay is open.
@@ -258,21 +277,20 @@ impl LabPage {
         }
     }
 
-    /// Renders the side panel, and either the tools or the few controls that stand in for them.
-    fn view_compact(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    /// Renders the side panel, and the few controls that stand in for the closed *Tools*.
+    fn view_side_panel(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let panel = self.panel_props(lang, on_intent);
-        let (undo, can_undo) =
-            (on_intent.reform(|_: MouseEvent| Intent::Undo), panel.handle.read().can_undo());
+        // *Undo* can disable itself, and with `disabled` it would lose the focus.
+        let undo = panel.handle.read().can_undo().then(|| on_intent.reform(|_: MouseEvent| Intent::Undo));
+        let is_disabled = undo.is_none().then_some("true");
         html! {
             <>
                 <div class="lesson-pane">{ self.view_lesson(panel) }</div>
-                if self.controller.shows_tools() {
-                    { self.view_tools(lang, on_intent) }
-                } else if *self.controller.lesson_state() == LessonState::About {
+                if !self.controller.shows_tools() && *self.controller.lesson_state() == LessonState::About {
                     <div class="quick-controls">
                         { play_button(&self.playback_props(lang, on_intent)) }
                         if self.controller.shows_play_panel() {
-                            <button type="button" class="undo" disabled={!can_undo} aria-keyshortcuts="U" onclick={undo}>{ strings::UNDO.get(lang) }</button>
+                            <button type="button" class="undo" aria-disabled={is_disabled} aria-keyshortcuts="U" onclick={undo}>{ icon(Icon::Undo) }{ strings::UNDO.get(lang) }</button>
                         }
                     </div>
                 }
