@@ -1,6 +1,6 @@
 //! Tests of each lab's narrator and challenges.
 
-use faultscope_framework::run::lesson::narrator::{RemarkKind, Script, check};
+use faultscope_framework::run::lesson::narrator::{Remark, RemarkKind, Script, check};
 
 use crate::prelude::*;
 
@@ -66,5 +66,20 @@ pub fn hard_challenges_are_not_met_by_chance(lab: &'static Lab) {
             assert!(10 * won < games.len(), "{variant}: {won} of {GAMES} random games meet {id}");
         }
         checked.push(ids);
+    }
+}
+
+/// Each line of `narrations.txt` is `VARIANT | MOVES | WORDS`. What is said after the last move must contain the words.
+pub fn recorded_moves_get_their_sentences(lab: &'static Lab) {
+    let script = script(lab);
+    for line in data_lines(lab, "narrations.txt") {
+        let [variant, moves, words] = Vec::from_iter(line.split(" | "))[..] else {
+            panic!("{line}: expected three fields")
+        };
+        let reports = check::try_moves(lab, &script, variant, moves, Lang::En)
+            .unwrap_or_else(|error| panic!("{line}: {error}"));
+        let said =
+            Vec::from_iter(reports.last().into_iter().flat_map(|it| &it.remarks).map(Remark::text)).join(" ");
+        assert!(said.contains(words), "{line}: {said}");
     }
 }
