@@ -2,7 +2,7 @@
 
 use faultscope_lab::ConservedQuantity;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::recovery::{Order, Params, RecoveryNode, Rule};
+use faultscope_protocol::recovery::{Command, Params, RecoveryNode, Rule};
 
 use super::query::{branch, recoverable_account, storage};
 use super::strings::{command, setting};
@@ -12,13 +12,13 @@ use super::{Node, properties};
 pub(super) struct RecoveryModel;
 
 /// Generates a transfer of 10, 20 or 30 between two random branches.
-fn next_command(params: &Params, _: NodeId, _: u64, env: &mut dyn Environment) -> Order {
+fn next_command(params: &Params, _: NodeId, _: u64, env: &mut dyn Environment) -> Command {
     let branches = u32::from(params.branches.max(2));
     let from = env.choose("from", branches);
     let to = (from + 1 + env.choose("to", branches - 1)) % branches;
     let amount = 10 + 10 * env.choose("amount", 3);
     let server = |index: u32| NodeId::server(index as u16 + 1);
-    Order::Transfer { from: server(from), to: server(to), amount }
+    Command::Transfer { from: server(from), to: server(to), amount }
 }
 
 impl LabModel for RecoveryModel {
@@ -38,8 +38,10 @@ impl LabModel for RecoveryModel {
             settings.read(setting::COMMANDS),
             next_command,
         );
-        let machine =
-            TypedFactory::new(setting::params(settings), command::parse_listed).with_workload(workload);
+        let mut params = setting::params(settings);
+        // A workload would stall without the checkpoints that release its answers.
+        params.is_periodic |= settings.read(setting::COMMANDS) > 0;
+        let machine = TypedFactory::new(params, command::parse_listed).with_workload(workload);
         ClusterSpec::new(&[(branches, 0)], settings.read(setting::CLIENTS), machine)
     }
 

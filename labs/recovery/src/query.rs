@@ -31,6 +31,13 @@ pub(super) fn has_unsaved_transfer(node: Node<'_>) -> bool {
     branch.account.links.iter().any(|(&peer, link)| link.sent > latest.account.link(peer).sent)
 }
 
+/// Returns whether a running branch's account differs from its latest checkpoint.
+pub(super) fn has_unsaved_work(node: Node<'_>) -> bool {
+    branch(node).is_some_and(|branch| {
+        branch.saved.checkpoints.last().is_some_and(|latest| latest.restored() != branch.account)
+    })
+}
+
 /// A branch's progress in taking a checkpoint.
 #[derive(Serialize)]
 #[serde(rename_all = "lowercase")]

@@ -1,7 +1,7 @@
 //! Localised strings generated from `recovery.i18n`, and their formatting helpers.
 
 use faultscope_core::NodeId;
-use faultscope_protocol::recovery::{CheckpointMethod, Message, Note, Order, Params, Reply};
+use faultscope_protocol::recovery::{CheckpointMethod, Command, Message, Note, Params, Reply};
 
 include!(concat!(env!("OUT_DIR"), "/recovery.rs"));
 

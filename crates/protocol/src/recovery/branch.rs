@@ -8,7 +8,7 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 
 use super::account::{Account, Checkpoint, Event, ProcessedOrder};
-use super::message::{CheckpointReport, Message, Order, Reply, Timer};
+use super::message::{CheckpointReport, Command, Message, Order, Reply, Timer};
 use super::note::Note;
 use super::{CheckpointMethod, NodeEffects, RecoveryNode, Rule, Stable};
 
@@ -104,16 +104,7 @@ impl BankBranch {
     pub(super) fn handle(&mut self, input: Input<RecoveryNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
-            Input::Timer(Timer::Checkpoint) => {
-                self.schedule_checkpoint(0, fx);
-                if !fx.params().is_coordinated() {
-                    self.take_independent_checkpoint(fx);
-                } else if self.round.is_none() {
-                    // Run one round at a time. Overlapping rounds might never finish and would accumulate
-                    // checkpoints.
-                    self.begin_round(fx);
-                }
-            }
+            Input::Timer(Timer::Checkpoint) => self.start_checkpoint(fx),
             Input::Timer(Timer::Retry) => {
                 self.will_retry = false;
                 self.retransmit(fx);
@@ -122,6 +113,12 @@ impl BankBranch {
                 if let Some(round) = self.round.take() {
                     self.abort_round(round.number, fx);
                 }
+            }
+            Input::Command { op, body: Command::Checkpoint }
+                if !fx.params().is_coordinated() || fx.id() == coordinator(fx) =>
+            {
+                self.start_checkpoint(fx);
+                fx.reply(op, Reply::Begun);
             }
             Input::Command { op, .. } => fx.reply(op, Reply::WrongRole),
         }
@@ -303,8 +300,21 @@ impl BankBranch {
 
     // Checkpoints.
 
+    fn start_checkpoint(&mut self, fx: &mut NodeEffects<'_>) {
+        self.schedule_checkpoint(0, fx);
+        if !fx.params().is_coordinated() {
+            self.take_independent_checkpoint(fx);
+        } else if self.round.is_none() {
+            // Run one round at a time. Overlapping rounds might never finish and would accumulate checkpoints.
+            self.begin_round(fx);
+        }
+    }
+
     fn schedule_checkpoint(&self, offset_us: u64, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
+        if !params.is_periodic {
+            return;
+        }
         if !params.is_coordinated() {
             fx.set_timer(Timer::Checkpoint, params.interval_us.saturating_add(offset_us));
         } else if fx.id() == coordinator(fx) {

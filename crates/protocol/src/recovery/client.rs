@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use faultscope_core::Input;
 
-use super::message::{Message, Order, Reply, Timer};
+use super::message::{Command, Message, Order, Reply, Timer};
 use super::{NodeEffects, RecoveryNode, Stable};
 
 /// A client at a cash machine, with its queued orders and the cash it has withdrawn.
@@ -25,11 +25,16 @@ impl Client {
 
     pub(super) fn handle(&mut self, input: Input<RecoveryNode>, fx: &mut NodeEffects<'_>) {
         match input {
-            Input::Command { op, body } if !fx.node_config().servers.contains(&body.branch()) => {
-                fx.reply(op, Reply::Refused);
-            }
             Input::Command { op, body } => {
-                self.queue.push_back((op, body));
+                let order = match body {
+                    Command::Transfer { from, to, amount } => Order::Transfer { from, to, amount },
+                    Command::Withdraw { from, amount } => Order::Withdraw { from, amount },
+                    Command::Checkpoint => return fx.reply(op, Reply::WrongRole),
+                };
+                if !fx.node_config().servers.contains(&order.branch()) {
+                    return fx.reply(op, Reply::Refused);
+                }
+                self.queue.push_back((op, order));
                 if self.queue.len() == 1 {
                     self.start_next_order(fx);
                 }

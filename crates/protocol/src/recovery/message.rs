@@ -4,8 +4,21 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
-/// A client's request to a branch.
+/// A command from outside the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
+#[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "the fields match those of the orders")]
+pub enum Command {
+    /// Makes a client send an [`Order::Transfer`].
+    Transfer { from: NodeId, to: NodeId, amount: u32 },
+    /// Makes a client send an [`Order::Withdraw`].
+    Withdraw { from: NodeId, amount: u32 },
+    /// Makes a branch start a checkpoint.
+    Checkpoint,
+}
+
+/// A client's request to a branch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[expect(
     missing_docs,
@@ -86,7 +99,7 @@ pub enum Timer {
     GiveUp,
 }
 
-/// The result of an order.
+/// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
@@ -97,7 +110,10 @@ pub enum Reply {
     /// The branch had insufficient funds, or the order named an unknown branch.
     #[reply(fail)]
     Refused,
-    /// Branches do not accept commands.
+    /// The node does not accept this command.
     #[reply(fail)]
     WrongRole,
+    /// A checkpoint is under way.
+    #[reply(ok)]
+    Begun,
 }

@@ -24,7 +24,7 @@ pub use account::{Account, Checkpoint, Event, ProcessedOrder, TransferTotals};
 pub use branch::{BankBranch, BranchStorage, CheckpointRound, SnapshotInProgress};
 pub use client::Client;
 use faultscope_core::{Effects, Input, Protocol, params, rules};
-pub use message::{CheckpointReport, Message, Order, Reply, Timer};
+pub use message::{CheckpointReport, Command, Message, Order, Reply, Timer};
 pub use note::Note;
 use serde::Serialize;
 
@@ -72,6 +72,8 @@ params! {
         branches: u16 = 3,
         /// The interval between checkpoints.
         interval_us: u64 = 100_000,
+        /// Whether a timer starts checkpoints. Otherwise only a command does.
+        is_periodic: bool = true,
         /// The timeout for retransmitting a message or aborting a checkpoint.
         timeout_us: u64 = 50_000,
     }
@@ -109,7 +111,7 @@ type NodeEffects<'a> = Effects<'a, RecoveryNode>;
 impl Protocol for RecoveryNode {
     type Message = Message;
     type Timer = Timer;
-    type Command = Order;
+    type Command = Command;
     type Reply = Reply;
     type Note = Note;
     type Params = Params;

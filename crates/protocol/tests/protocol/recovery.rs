@@ -17,15 +17,15 @@ type Cluster = test_cluster::TestCluster<RecoveryNode, CompletedOrders>;
 struct CompletedOrders(u32);
 
 impl TestOracle<RecoveryNode> for CompletedOrders {
-    fn on_reply(&mut self, _: NodeId, _: &Order, reply: &Reply) {
+    fn on_reply(&mut self, _: NodeId, _: &Command, reply: &Reply) {
         self.0 += u32::from(matches!(reply, Reply::Done { .. }));
     }
 }
 
 const NONE_DISABLED: DisabledRules = DisabledRules(0);
 
-const fn transfer(from: u16, to: u16, amount: u32) -> Order {
-    Order::Transfer { from: NodeId::server(from), to: NodeId::server(to), amount }
+const fn transfer(from: u16, to: u16, amount: u32) -> Command {
+    Command::Transfer { from: NodeId::server(from), to: NodeId::server(to), amount }
 }
 
 impl Cluster {
@@ -242,7 +242,7 @@ fn random_run(params: Params, seed: u64) -> Cluster {
         }
         let from = 1 + cluster.rng.below(3) as u16;
         let to = 1 + (from + cluster.rng.below(2) as u16) % 3;
-        let cash = Order::Withdraw { from: n(from), amount: 1 };
+        let cash = Command::Withdraw { from: n(from), amount: 1 };
         let order = if cluster.rng.one_in(8) { cash } else { transfer(from, to, 10) };
         cluster.command(client, order);
     });

@@ -7,13 +7,13 @@ mod money;
 mod timelines;
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::recovery::{CheckpointMethod, Message, Order, RecoveryNode};
+use faultscope_protocol::recovery::{CheckpointMethod, Command, Message, Order, RecoveryNode};
 
 use self::history::{Remark, Timelines};
 use self::money::Money;
 use super::model::RecoveryModel;
 use super::query::{self, Phase, phase, storage};
-use super::strings::{self, branch_letter, command, dollars, evidence, property, timer_name};
+use super::strings::{self, branch_letter, command, command_name, dollars, evidence, property};
 use super::{Node, World};
 
 /// The colour of money, which matches the coins.
@@ -33,6 +33,10 @@ impl LabView for RecoveryModel {
     const STATE: StateFn<RecoveryNode> = fields::state;
     const PARTS: &'static [&'static str] = &["timelines", "total"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
+
+    fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {
+        (*command == Command::Checkpoint && !starts_checkpoints(node)).then_some(strings::NOT_COORDINATOR)
+    }
 
     /// Returns a node's name. Clients are numbered if there are several.
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -117,14 +121,22 @@ impl LabView for RecoveryModel {
         let money = Money::new(world);
         for (index, node) in world.servers().enumerate() {
             draw_branch(diagram, row.column(index, count, gap), node, history, has_logs);
+            if let Some(latest) = storage(node).and_then(|saved| saved.checkpoints.last()) {
+                let lang = diagram.lang();
+                let text =
+                    || fill!(strings::SAVED_BALANCE, lang, amount = dollars(latest.restored().balance));
+                diagram.part("timelines", |diagram| diagram.describe(node.id, text));
+            }
         }
         diagram.part("timelines", |diagram| timelines::draw(diagram, area, world, history));
         diagram.part("total", |diagram| money.draw_total(diagram, footer, world));
     }
 
-    /// Returns the `total` of the money in running branches, in flight and in cash, in dollars.
+    /// Returns the `total` of the money in running branches, in flight and in cash, in dollars, and the number of
+    /// branches with `unsaved` work.
     fn summary(&self, world: World<'_>, _: &Timelines, _: &Settings) -> Map<String, Value> {
-        merge_fields([json!({ "total": Money::new(world).total() })])
+        let unsaved = world.servers().filter(|&node| query::has_unsaved_work(node)).count() as u64;
+        merge_fields([json!({ "total": Money::new(world).total(), "unsaved": unsaved })])
     }
 
     /// Shows a transfer as its amount and labels the other messages. Acknowledgements are background.
@@ -174,13 +186,14 @@ impl LabView for RecoveryModel {
         // A sender with unsaved transfers is the branch whose crash, or checkpoint, affects the others.
         let sender = world.servers().find(|&node| query::has_unsaved_transfer(node));
         let running = sender.or_else(|| world.servers().find(|&node| query::branch(node).is_some()));
-        let checkpoint = sender.into_iter().chain(world.servers()).find_map(|node| {
-            let index = node.timers().position(|timer| node.timer_name(timer) == timer_name::CHECKPOINT)?;
-            Some(Action::Fire { node: node.id, index: u32::try_from(index).ok()? })
-        });
+        let changed = world.servers().filter(|&node| query::has_unsaved_work(node));
+        let mut candidates = sender.into_iter().chain(changed).chain(world.servers());
+        let initiator = candidates
+            .find(|&node| node.status == Status::Up && starts_checkpoints(node))
+            .map(|node| node.id);
         vec![
             Control::request(strings::CONTROL_TRANSFER, &world, client, &transfer),
-            Control::button(strings::CONTROL_CHECKPOINT, checkpoint),
+            Control::command(command::CHECKPOINT.title, &world, initiator, command_name::CHECKPOINT),
             Control::crash(strings::CONTROL_CRASH, &world, running.map(|node| node.id)),
             Control::heal(&world),
         ]
@@ -190,6 +203,10 @@ impl LabView for RecoveryModel {
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         world.servers().filter_map(storage).map(|saved| u64::from(saved.recovery_line)).max().unwrap_or(0)
     }
+}
+
+fn starts_checkpoints(node: Node<'_>) -> bool {
+    node.id == NodeId::server(1) || node.params().is_some_and(|params| !params.is_coordinated())
 }
 
 fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &Timelines, has_logs: bool) {

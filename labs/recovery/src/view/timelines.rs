@@ -101,7 +101,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
         let bounds = Rect::new(at.x + 4.0, at.y - 6.5, font::CAPTION.width_of(&label), 13.0);
         if rect.contains_rect(bounds) && !covered.iter().any(|other: &Rect| other.intersects(bounds)) {
             let mut widgets = widgets.nested(("amount", mark.from, mark.sent));
-            widgets.pen().rect(bounds.inset(1.0, 1.0), 2.0, Style::fill(ColorToken::Sheet).faded(0.85));
+            widgets.pen().rect(bounds.inset(0.0, 1.0), 2.0, Style::fill(ColorToken::Sheet).faded(0.85));
             widgets.text(bounds, &label, font::CAPTION, color);
             covered.push(bounds);
         }

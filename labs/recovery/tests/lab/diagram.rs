@@ -1,7 +1,7 @@
 //! Tests that compare the diagram with the nodes' state.
 
 use faultscope_conformance::testing::{
-    any_contains, assert_shows, node_labels, session_at, visit_random_run,
+    any_contains, assert_shows, count_notes, node_labels, session_at, visit_random_run,
 };
 use faultscope_core::NodeId;
 use faultscope_protocol::recovery::RecoveryNode;
@@ -60,4 +60,17 @@ fn replay_and_the_duplicate_that_it_sends_leave_a_mark() {
     session.advance(300_000, 1_000);
     assert_shows(&session, NodeId::server(1), "log replayed");
     assert_shows(&session, NodeId::server(2), "duplicate");
+}
+
+#[test]
+fn manual_checkpoints_wait_for_a_command_unless_there_is_a_workload() {
+    let count = |rest: &str| {
+        count_notes(
+            &session_at(&LAB, &format!("recovery:coordinated;r1;s1;idle_checkpoints=manual;{rest}"), 250_000),
+            "permanent",
+        )
+    };
+    let runs =
+        ["commands=0", "commands=0;@9000do.n2.checkpoint", "commands=0;@9000do.n1.checkpoint", "commands=1"];
+    assert_eq!(runs.map(count), [0, 0, 1, 2]);
 }

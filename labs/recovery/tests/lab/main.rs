@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{observe, oracle_trials, triggered_properties, violations_of};
 use faultscope_core::NodeId;
-use faultscope_protocol::recovery::{Message, Note, Order, RecoveryNode, Reply};
+use faultscope_protocol::recovery::{Command, Message, Note, RecoveryNode, Reply};
 use faultscope_sim::{Action, Payload, Step, StepKind};
 use lab_recovery::LAB;
 
@@ -18,7 +18,7 @@ faultscope_conformance::tests!(lab_recovery::LAB);
 /// An oracle built from client replies, messages and notes. It shares no code with the monitors.
 #[derive(Default)]
 struct Oracle {
-    pending_orders: BTreeMap<u64, Order>,
+    pending_orders: BTreeMap<u64, Command>,
     /// The total of acknowledged transfers, by sending and receiving branch.
     receipts: BTreeMap<(NodeId, NodeId), u32>,
     /// The latest permanent checkpoint of each branch.
@@ -36,13 +36,13 @@ impl Oracle {
     fn observe(&mut self, step: &Step) {
         let body = step.body.as_ref();
         if let (StepKind::Command, Some(op), Some(order)) =
-            (step.kind, step.op, body.and_then(Payload::get::<Order>))
+            (step.kind, step.op, body.and_then(Payload::get::<Command>))
         {
             self.pending_orders.insert(op, *order);
         }
         let order =
             step.op.filter(|_| step.kind == StepKind::Reply).and_then(|op| self.pending_orders.remove(&op));
-        if let (Some(Order::Transfer { from, to, amount }), Some(Reply::Done { .. })) =
+        if let (Some(Command::Transfer { from, to, amount }), Some(Reply::Done { .. })) =
             (order, body.and_then(Payload::get))
         {
             *self.receipts.entry((from, to)).or_default() += amount;
