@@ -33,6 +33,22 @@ impl LabView for QuorumModel {
     const ANSWER_PARTS: &'static [&'static str] = &["formula"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
 
+    /// Returns whether the quorums must `overlap` and, under each client's id, the number of running servers that it `reaches`
+    /// for the first key, and whether they suffice for R and for W.
+    fn summary(&self, world: World<'_>, _: &QuorumHistory, _: &Settings) -> Map<String, Value> {
+        let Some(params) = world.params() else { return Map::new() };
+        let mut summary =
+            merge_fields([json!({ "overlap": params.read_quorum + params.write_quorum > params.replicas })]);
+        for client in world.clients() {
+            let count = reachable_servers(world, params, client.id);
+            let [has_r, has_w] =
+                [params.read_quorum, params.write_quorum].map(|size| count >= u64::from(size));
+            summary
+                .insert(client.id.to_string(), json!({ "reaches": count, "has_r": has_r, "has_w": has_w }));
+        }
+        summary
+    }
+
     /// Names a client, or a server by whether it replicates any key of the workload.
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         let Some(params) = world.params() else { return String::new() };
@@ -157,6 +173,19 @@ impl LabView for QuorumModel {
     }
 }
 
+/// Returns the number of servers that would answer a client's request for the first key. A sloppy quorum asks one fallback
+/// for each silent replica.
+fn reachable_servers(world: World<'_>, params: &Params, client: NodeId) -> u64 {
+    let answers = |&id: &NodeId| {
+        world.node(id).is_some_and(|node| node.status == Status::Up)
+            && !world.is_partitioned(client, id)
+            && !world.is_partitioned(id, client)
+    };
+    let silent = query::replicas(world, 1).filter(|id| !answers(id)).count();
+    let asked = usize::from(params.replicas) + if params.is_enabled(Rule::OwnReplicas) { 0 } else { silent };
+    params.preference_list(1, &world.config().servers).take(asked).filter(answers).count() as u64
+}
+
 /// Draws R + W against N, unless that would answer an open question.
 fn draw_formula(diagram: &mut Diagram<'_>, params: &Params, rect: Rect) {
     if diagram.is_masked("formula") {
@@ -235,8 +264,8 @@ fn draw_replicas(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagra
     }
 }
 
-/// Outlines each run of adjacent members, labels the widest, and joins the members to the client. A write's
-/// outline extends upwards and a read's downwards.
+/// Draws one labelled outline around the members, and joins them to the client. It passes above the other servers for a
+/// write, and below them for a read.
 fn draw_quorum(
     diagram: &mut Diagram<'_>,
     quorum: &QuorumSet,
@@ -247,28 +276,30 @@ fn draw_quorum(
 ) {
     let is_write = quorum.epoch > 0;
     let color = if tint == Tint::Neutral { ColorToken::InkSoft } else { tint.stroke() };
-    let mut widest = Rect::default();
-    for run in rects.split(|(id, _)| !quorum.members.contains(id)) {
-        let Some(bounds) = run.iter().map(|&(_, rect)| rect).reduce(Rect::union) else { continue };
-        let mut outline = bounds.inflated(margin);
-        outline.height += LABEL_HEIGHT;
-        outline.y -= if is_write { LABEL_HEIGHT } else { 0.0 };
-        let first = run.first().map(|&(id, _)| id);
-        let mut widgets = diagram.widgets(None).behind().named((is_write, first));
-        widgets.pen().rect(outline, 10.0, Style::fill(tint.fill()).faded(0.4));
-        widgets.nested("outline").pen().rect(outline, 10.0, Style::stroke(color, 2.0));
-        widest = if outline.width > widest.width + 1.0 { outline } else { widest };
-        for &(id, _) in run {
-            diagram.styled_link(quorum.client, id, Style::stroke(color, 1.25).faded(0.55));
-        }
+    let runs = rects.split(|(id, _)| !quorum.members.contains(id));
+    let runs = runs.filter_map(|run| run.iter().map(|(_, rect)| rect.inflated(margin)).reduce(Rect::union));
+    let Some(span) = runs.clone().reduce(Rect::union) else { return };
+    let has_gaps = runs.clone().count() > 1;
+    // The band that holds the label joins the runs of adjacent members.
+    let (near, far, y) = if is_write { (0.0, 1.0, span.y - LABEL_HEIGHT) } else { (1.0, 0.0, span.bottom()) };
+    let band = Rect { y, height: LABEL_HEIGHT, ..span };
+    let mut outline = vec![band.at(1.0, near), band.at(0.0, near)];
+    for run in runs {
+        outline.extend([run.at(0.0, near), run.at(0.0, far), run.at(1.0, far), run.at(1.0, near)]);
     }
-    let mut row = match is_write {
-        true => widest.take_top(LABEL_HEIGHT),
-        false => widest.take_bottom(LABEL_HEIGHT),
+    let mut widgets = diagram.widgets(None).behind().named(("quorum", is_write));
+    widgets.pen().polyline(&outline, true, Style::fill(tint.fill()).faded(0.4));
+    widgets.nested("outline").pen().polyline(&outline, true, Style::stroke(color, 2.0).rounded());
+    for &id in &quorum.members {
+        diagram.styled_link(quorum.client, id, Style::stroke(color, 1.25).faded(0.55));
     }
-    .inset(6.0, 2.0);
+    let mut row = band.inset(6.0, 2.0);
     let font = font::BODY.bold().middle();
-    let Some(label) = labels.iter().find(|label| font.width_of(label) <= row.width) else { return };
+    // An outline that passes other servers could be taken to include them, so its label names the members.
+    let members = Vec::from_iter(quorum.members.iter().map(NodeId::to_string)).join(", ");
+    let named = labels.each_ref().map(|label| format!("{label} ({members})"));
+    let mut choices = named.iter().filter(|_| has_gaps).chain(labels);
+    let Some(label) = choices.find(|label| font.width_of(label) <= row.width) else { return };
     let bounds =
         if is_write { row.take_left(font.width_of(label)) } else { row.take_right(font.width_of(label)) };
     let mut widgets = diagram.widgets(None);
@@ -280,6 +311,9 @@ fn draw_quorum(
         font,
         if tint == Tint::Danger { ColorToken::Danger } else { ColorToken::Ink },
     );
+    if !has_gaps {
+        diagram.describe(None, || members);
+    }
 }
 
 /// Formats a record's vector clock, such as `[c1:2 c2:1]`, if it has one.

@@ -1,7 +1,8 @@
 //! Compares the diagram with the nodes' state.
 
 use faultscope_conformance::testing::{
-    assert_shows, counterexample, node_labels, session_at, visit_forwards_and_backwards,
+    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, node_labels, session_at,
+    visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
 use faultscope_protocol::quorum::Quorum;
@@ -84,4 +85,14 @@ fn replica_is_not_called_stale_while_an_unfinished_write_travels_to_it() {
     };
     assert!(!is_stale(spec));
     assert!(is_stale(&spec.replace("write_quorum=3", "write_quorum=2")));
+}
+
+#[test]
+fn one_outline_holds_a_quorum_with_gaps() {
+    let spec = "quorum:strict;r1;s1;commands=0;@5000crash.n2;@10000do.c1.write.1.7";
+    let scene = diagram_at(&session_at(&LAB, spec, 300_000), DESKTOP);
+    let [first, last] =
+        [1, 3].map(|number| marks_of(&scene, NodeId::server(number)).next().unwrap().bounds());
+    let mut outlines = marks_of(&scene, None).filter(|mark| mark.style.stroke.is_some());
+    assert!(outlines.any(|mark| mark.bounds().contains_rect(first.union(last))));
 }
