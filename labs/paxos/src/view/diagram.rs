@@ -265,6 +265,8 @@ fn draw_acceptor(diagram: &mut Diagram<'_>, view: &dyn DiagramSource, id: NodeId
                 9.0,
                 Style::stroke(ColorToken::Ok, 2.5),
             );
+            let text = diagram.localize(strings::HOLDS_CHOSEN);
+            diagram.describe(id, || text.to_owned());
         });
     }
 }

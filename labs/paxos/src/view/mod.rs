@@ -10,7 +10,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::paxos::{Ballot, Command, InstanceState, Message, PROPOSER, Paxos, Vote};
 
 use self::appearance::{ballot_appearance, client_appearance, proposer_appearance, role_name};
-use self::controls::{crash_acceptor, running};
+use self::controls::{crash_acceptor, running, summary};
 use self::diagram::{BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint};
 use self::history::PaxosHistory;
 use super::model::PaxosModel;
@@ -42,6 +42,10 @@ impl LabView for PaxosModel {
         let Command::Propose { instance, .. } = command;
         let known = proposer.learned.get(instance).map(|_| strings::KNOWS_RESULT);
         known.or_else(|| proposer.attempts.get(instance).map(|_| strings::ALREADY_PROPOSING))
+    }
+
+    fn summary(&self, world: World<'_>, _: &PaxosHistory, _: &Settings) -> Map<String, Value> {
+        summary(&world)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {

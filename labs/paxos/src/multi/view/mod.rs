@@ -16,7 +16,7 @@ use super::strings::{self, command, format_entry};
 use super::{Node, World};
 use crate::strings::evidence;
 use crate::view::appearance::{client_appearance, role_name};
-use crate::view::controls::{crash_acceptor, running};
+use crate::view::controls::{crash_acceptor, running, summary};
 use crate::view::diagram::{
     self, BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint,
 };
@@ -39,6 +39,10 @@ impl LabView for MultiPaxosModel {
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
     const PARTS: &'static [&'static str] = diagram::PARTS;
     const ANSWER_PARTS: &'static [&'static str] = diagram::ANSWER_PARTS;
+
+    fn summary(&self, world: World<'_>, _: &MultiPaxosHistory, _: &Settings) -> Map<String, Value> {
+        summary(&world)
+    }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         role_name(&node, lang)
