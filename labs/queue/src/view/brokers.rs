@@ -245,6 +245,8 @@ impl LogRow<'_> {
         let x = window.edge_x(strip, high_watermark);
         diagram.part("watermark", |diagram| {
             self.draw_watermark(&mut self.widgets(diagram), strip, watermark_row, x);
+            diagram
+                .describe(self.broker, || fill!(strings::WATERMARK_AT, self.lang, offset = high_watermark));
         });
         if let Some(Position { reader, offset, lag }) = position.filter(|_| has_cursor) {
             let x = window.cell(strip, offset).map_or(window.edge_x(strip, offset), |cell| cell.center().x);

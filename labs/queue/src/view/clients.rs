@@ -1,11 +1,11 @@
 //! The producers, with their unacknowledged and acknowledged records, and the consumers, with their results.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
+use faultscope_protocol::queue::{Acks, Params, Phase, Queue, TopicPartition};
 
 use super::history::{ProcessedRecord, QueueHistory, Receipt};
-use super::{partition_tint, record_chip, work_progress};
-use crate::strings::{self, timer_name};
+use super::{MIN_FLOW_WIDTH, partition_tint, record_chip, work_progress};
+use crate::strings::{self, command_name, timer_name};
 use crate::{Node, World, query};
 
 /// The height of a row of chips with its caption, in pixels.
@@ -29,10 +29,31 @@ fn draw_newest(widgets: &mut WidgetPainter<'_>, mut rect: Rect, caption: (&str, 
     }
 }
 
-/// Joins a consumer to the leader of a partition that it owns, in the partition's colour.
-fn link_to_leader(world: World<'_>, diagram: &mut Diagram<'_>, client: NodeId, partition: TopicPartition) {
-    if let Some(leader) = query::leader_replica(world, partition).and_then(|replica| replica.leader) {
-        diagram.styled_link(client, leader, Style::stroke(partition_tint(partition).stroke(), 1.5));
+/// Joins a consumer to the leader of each partition that it owns, in the partition's colour. On a narrow screen a link would
+/// pass behind the next consumer, so stripes on the consumer's box replace the links.
+fn draw_assignments(
+    world: World<'_>,
+    diagram: &mut Diagram<'_>,
+    id: NodeId,
+    rect: Rect,
+    owned: &[TopicPartition],
+) {
+    let (lang, width) = (diagram.lang(), diagram.area().width);
+    for (index, &partition) in owned.iter().enumerate() {
+        diagram.describe(id, || fill!(strings::OWNS, lang, partition));
+        let color = partition_tint(partition).stroke();
+        if width < MIN_FLOW_WIDTH && rect.width < width / 2.0 {
+            let stripe = rect.inset(8.0, -1.5).take_top(4.0).column(index, owned.len(), 4.0);
+            diagram.widgets(id).named(("owns", usize::from(partition))).pen().rect(
+                stripe,
+                2.0,
+                Style::fill(color),
+            );
+        } else if let Some(leader) =
+            query::leader_replica(world, partition).and_then(|replica| replica.leader)
+        {
+            diagram.styled_link(id, leader, Style::stroke(color, 1.5));
+        }
     }
 }
 
@@ -102,6 +123,10 @@ pub(super) fn draw_consumer(
     if let Some(Queue::Consumer(consumer)) = node.machine() {
         owned.extend(consumer.owned.keys().copied());
         batch = consumer.batch.as_ref();
+        if node.status == Status::Up && consumer.phase == Phase::Idle {
+            let poll = Interaction::Act(vec![Action::command(id, command_name::POLL)]);
+            diagram.menu_item(id, Hotspot::new(fill!(strings::POLL_AT, lang, consumer = id), poll));
+        }
     }
     // A record leaves the batch before its result is on disk, and counts as processed only then.
     let saving = batch.filter(|_| node.pending_writes().len() > 0).and_then(|batch| {
@@ -109,9 +134,7 @@ pub(super) fn draw_consumer(
         query::leader_replica(world, batch.partition)?.log.get(next.checked_sub(1)?).filter(|it| it.is_data())
     });
     let batch = batch.filter(|batch| saving.is_some() || !batch.records.is_empty());
-    diagram.part("assignments", |diagram| {
-        owned.iter().for_each(|&partition| link_to_leader(world, diagram, id, partition));
-    });
+    diagram.part("assignments", |diagram| draw_assignments(world, diagram, id, rect, &owned));
     let mut widgets = diagram.widgets(id);
     if let Some(batch) = batch {
         let bar = Rect::new(inside.x, rect.bottom() - 6.0, inside.width, 3.0);

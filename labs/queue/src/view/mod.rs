@@ -46,6 +46,22 @@ impl LabView for QueueModel {
         (matches!(command, Command::Poll) && consumer.phase != Phase::Idle).then_some(strings::STILL_POLLING)
     }
 
+    /// Returns the number of `leaderless` partitions and the size of the smallest set of replicas `in_sync`, both according to the
+    /// controller, and the consumer group's `lag` in all partitions that have a leader.
+    fn summary(&self, world: World<'_>, _: &QueueHistory, _: &Settings) -> Map<String, Value> {
+        let partitions =
+            || query::controller(world).into_iter().flat_map(|controller| &controller.partitions);
+        let lag = |partition| {
+            let (_, offset) = query::group_position(world, partition)?;
+            Some(query::leader_replica(world, partition)?.high_watermark.saturating_sub(offset))
+        };
+        merge_fields([json!({
+            "leaderless": partitions().filter(|partition| partition.leader.is_none()).count() as u64,
+            "in_sync": partitions().map(|partition| partition.isr.len() as u64).min(),
+            "lag": world.params().into_iter().flat_map(Params::all_partitions).filter_map(lag).sum::<u64>(),
+        })])
+    }
+
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         let name = match node.role() {
             CONTROLLER => strings::CONTROLLER,
