@@ -30,22 +30,22 @@ pub(super) fn server_appearance(
         (None, None) => (Outline::Tentative, strings::STANDBY),
         (None, Some(_)) => (Outline::Plain, strings::STANDBY),
     };
-    let is_blocked = server.leading.as_ref().is_some_and(|leading| {
-        let availability = query::standby_availability(world, node);
-        !leading.is_degraded
-            && !leading.waiting.is_empty()
-            && availability.is_some_and(|(needed, up)| up < needed)
-    });
+    let lacks_standbys = query::standby_availability(world, node).is_some_and(|(needed, up)| up < needed);
+    let stalled = server.leading.as_ref().filter(|leading| lacks_standbys && !leading.is_degraded);
+    let is_blocked = stalled.is_some_and(|leading| !leading.waiting.is_empty());
     let successor = query::primary(world).filter(|primary| primary.id != node.id);
-    // A successor in a later epoch deposes this server with its next message.
-    let is_about_to_step_down = successor.is_some_and(|successor| {
-        query::epoch_of(successor) > Some(server.epoch) && !world.is_partitioned(successor.id, node.id)
+    // There is no split brain if this server can acknowledge nothing, or its successor's next message deposes it.
+    let is_harmless = successor.is_some_and(|successor| {
+        query::epoch_of(successor) > Some(server.epoch)
+            && (stalled.is_some() || !world.is_partitioned(successor.id, node.id))
     });
     let warning = match &server.leading {
         _ if server.has_stopped_replication => Some((strings::STOPPED, Severity::Danger)),
         Some(_) if is_blocked => Some((strings::BLOCKED, Severity::Warn)),
-        Some(_) if is_about_to_step_down => Some((strings::UNAWARE, Severity::Warn)),
-        Some(_) if successor.is_some() => Some((strings::REPLACED, Severity::Danger)),
+        Some(_) if is_harmless => Some((strings::UNAWARE, Severity::Warn)),
+        Some(_) if successor.is_some() && node.status == Status::Up => {
+            Some((strings::REPLACED, Severity::Danger))
+        }
         Some(leading) if leading.is_degraded => Some((strings::DEGRADED, Severity::Warn)),
         None if server.primary.is_none() => Some((strings::AWAITING_PRIMARY, Severity::Warn)),
         _ => None,

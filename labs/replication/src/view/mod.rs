@@ -132,8 +132,18 @@ impl LabView for ReplicationModel {
         ]
     }
 
-    fn summary(&self, _: World<'_>, history: &ReplicationHistory, _: &Settings) -> Map<String, Value> {
-        Map::from_iter([("lost_writes".to_owned(), history.lost_count.into())])
+    /// Returns the number of `lost_writes`, how many standbys the latest primary `needs` and `reaches`, and whether it
+    /// `lacks_standbys`.
+    fn summary(&self, world: World<'_>, history: &ReplicationHistory, _: &Settings) -> Map<String, Value> {
+        let (needs, reaches) = query::primary(world)
+            .and_then(|node| query::standby_availability(world, node))
+            .unwrap_or_default();
+        merge_fields([json!({
+            "lost_writes": history.lost_count,
+            "needs": needs as u64,
+            "reaches": reaches as u64,
+            "lacks_standbys": reaches < needs,
+        })])
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
@@ -219,6 +229,13 @@ fn draw_servers(world: World<'_>, history: &ReplicationHistory, diagram: &mut Di
             draw_server(node, history, diagram, row.take_left(node_width));
         }
         draw_log(node, &lanes, diagram, row);
+        if let Some(server) = query::as_server(node) {
+            let lang = diagram.lang();
+            let text =
+                if server.leading.is_some() { strings::ACKNOWLEDGED_UP_TO } else { strings::APPLIED_UP_TO };
+            diagram
+                .describe(node.id, || fill!(text, lang, lsn = position_label(node, server, history, lang).0));
+        }
     }
     routes::route_through_gutter(world, diagram, gutter);
 }
