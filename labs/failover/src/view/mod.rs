@@ -18,7 +18,7 @@ use self::appearance::{client_appearance, in_epoch, site_appearance};
 use self::history::History;
 use self::site::{draw_site, order_chip};
 use super::model::FailoverModel;
-use super::strings::{self, command, timer_name};
+use super::strings::{self, command, command_name, timer_name};
 use super::{Node, World, query};
 
 impl LabView for FailoverModel {
@@ -240,8 +240,19 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     let mut inside = diagram.node(node.id, rect, &style);
     let Some(Failover::Client(client)) = node.machine() else { return };
     let is_down = client.site.and_then(|site| world.node(site)).is_some_and(|site| site.status != Status::Up);
+    // An idle client whose address has expired asks DNS before it uses that site again.
+    let is_using_address = client.is_fresh || client.pending.is_some();
+    if node.status == Status::Up {
+        let order = Interaction::Act(vec![Action::command(node.id, command_name::WRITE)]);
+        diagram.menu_item(
+            node.id,
+            Hotspot::new(fill!(strings::ORDER_AT, diagram.lang(), client = node.id), order),
+        );
+    }
     diagram.part("wires", |diagram| {
-        let Some(site) = client.site else { return };
+        let is_active =
+            |site: NodeId| !is_down && query::active_site(world).is_some_and(|(id, _)| id == site);
+        let Some(site) = client.site.filter(|&site| is_using_address || is_active(site)) else { return };
         if is_down {
             diagram.styled_link(node.id, site, Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0));
             diagram.mark_unanswered(node.id, site);
@@ -266,13 +277,13 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     widgets.first_fitting(inside.take_top(line_height), &choices, font::CAPTION, style.status_tint.text());
     let Some(site) = client.site else { return };
     let name = site_name(site, lang);
-    let cached = if client.is_fresh { strings::CACHED } else { strings::CACHE_EXPIRED };
+    let cached = if client.is_fresh { strings::CACHED } else { strings::LAST_USED };
     let choices = [&*fill!(cached, lang, site = name), &format!("→ {name}"), &name];
     widgets.first_fitting(
         inside.take_top(line_height),
         &choices,
         font::CAPTION,
-        if is_down { ColorToken::Danger } else { ColorToken::InkSoft },
+        if is_down && is_using_address { ColorToken::Danger } else { ColorToken::InkSoft },
     );
     if let Some(timer) = node.timers().find(|timer| node.timer_name(timer) == timer_name::TTL) {
         let left = timer.fires_us.saturating_sub(now_us) as f64

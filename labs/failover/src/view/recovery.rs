@@ -2,7 +2,7 @@
 
 use faultscope_core::elapsed_us;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::failover::{FailoverMilestones, Note, Rule, SITES, Site, peer_of};
+use faultscope_protocol::failover::{Failover, FailoverMilestones, Note, Rule, SITES, Site, peer_of};
 use faultscope_protocol::replication::Write;
 
 use crate::{Node, Step, World, query};
@@ -129,10 +129,19 @@ impl Recovery {
                 let local_now_us = node.clock.wall_us(now_us);
                 let virtual_us = |local_us: i64| now_us.saturating_sub(elapsed_us(local_us, local_now_us));
                 let ends = [outage.detected_us, outage.decided_us, outage.started_us, outage.served_us];
-                let ends_us: Vec<u64> = ends.into_iter().take_while(|&us| us != 0).map(virtual_us).collect();
+                let mut ends_us: Vec<u64> =
+                    ends.into_iter().take_while(|&us| us != 0).map(virtual_us).collect();
+                // The site records the end only with its next order, which nobody may be waiting to place.
+                if ends_us.len() == 3 && !has_client_to_redirect(world, node.id) {
+                    ends_us.push(now_us);
+                }
                 let detected_us = ends_us.first().copied().unwrap_or(now_us);
                 let fault = self.faults.iter().copied().rfind(|&(_, at_us)| at_us <= detected_us);
                 let start = match fault {
+                    // A healthy site serves until the operator's request is granted.
+                    None if outage.heard_us == outage.detected_us => {
+                        (Cause::Operator, ends_us.get(1).copied().unwrap_or(detected_us))
+                    }
                     _ if outage.heard_us == outage.detected_us => (Cause::Operator, detected_us),
                     Some(fault) => fault,
                     None => (Cause::Silence, virtual_us(outage.heard_us)),
@@ -152,8 +161,13 @@ impl Recovery {
         let (cause, at_us) = start;
         match &mut self.disaster {
             Some(known) if known.at_us == at_us || (observer.is_some() && known.observer == observer) => {
-                (known.observer, known.ends_us) = (observer, ends_us);
+                if !known.is_over() || ends_us.len() < 3 {
+                    known.ends_us = ends_us;
+                }
+                known.observer = observer;
             }
+            // A site's record of an earlier outage reappears after a fault that it never detected. Its cause and end are unknown.
+            disaster if ends_us.get(2).is_some_and(|&started_us| started_us < now_us) => *disaster = None,
             disaster => {
                 let orders = self.orders.iter().copied().filter(|it| !lost.contains(&it.write)).collect();
                 *disaster =
@@ -161,6 +175,16 @@ impl Recovery {
             }
         }
     }
+}
+
+/// Returns whether a running client awaits an answer, or still caches the address of a site other than `site`.
+fn has_client_to_redirect(world: World<'_>, site: NodeId) -> bool {
+    world.clients().filter(|node| node.status == Status::Up).any(|node| match node.machine() {
+        Some(Failover::Client(client)) => {
+            client.pending.is_some() || (client.is_fresh && client.site != Some(site))
+        }
+        _ => false,
+    })
 }
 
 fn has_failed(node: Node<'_>) -> bool {
@@ -201,5 +225,6 @@ fn current_outage(world: World<'_>, node: Node<'_>, site: &Site) -> Option<Failo
     if is_silent && !is_known {
         return Some(FailoverMilestones { heard_us: site.heard_us, ..FailoverMilestones::default() });
     }
-    (site.outage.detected_us != 0).then_some(site.outage)
+    let is_only_requested = site.activation_requested && site.outage.decided_us == 0 && !is_silent;
+    (site.outage.detected_us != 0 && !is_only_requested).then_some(site.outage)
 }

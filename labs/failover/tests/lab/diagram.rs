@@ -3,6 +3,7 @@
 use faultscope_conformance::testing::{
     any_contains, assert_shows, counterexample, node_labels, session_at, visit_forwards_and_backwards,
 };
+use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::failover::{Failover, SITES};
 use faultscope_sim::TypedWorld;
@@ -106,4 +107,34 @@ fn recovery_time_stays_when_the_former_active_site_rejoins() {
         let labels = node_labels(&session_at(&LAB, spec, at_us), None);
         assert!(labels.iter().any(|label| label == "0.81 s of outage"), "{at_us} µs: {labels:?}");
     }
+}
+
+#[test]
+fn outage_ends_without_an_order_if_no_client_waits() {
+    let spec = "failover:witness;r1;s1;operations=0;@1000000crash.n1;@9000000do.c1.write";
+    let outages = [8_000_000, 12_000_000].map(|at_us| {
+        node_labels(&session_at(&LAB, spec, at_us), None)
+            .into_iter()
+            .find(|label| label.ends_with("of outage"))
+    });
+    assert!(outages[0].is_some() && outages[0] == outages[1], "{outages:?}");
+}
+
+#[test]
+fn unanswered_request_to_switch_is_no_outage() {
+    let spec = "failover:witness;r1;s1;operations=0;@500000crash.n3;@1000000do.n2.activate";
+    assert!(!any_contains(&node_labels(&session_at(&LAB, spec, 8_000_000), None), "RTO"));
+}
+
+#[test]
+fn idle_client_is_not_called_expired() {
+    let session = session_at(&LAB, "failover:witness;r1;s1;operations=0;@1000do.c1.write", 8_000_000);
+    assert_shows(&session, NodeId::client(1), "last used: Site 1");
+}
+
+#[test]
+fn undetected_fault_does_not_revive_an_earlier_outage() {
+    let spec =
+        "failover:witness;r1;s1;operations=0;@1000000do.n2.activate;@8000000pause.n1;@8050000resume.n1";
+    assert!(!any_contains(&node_labels(&session_at(&LAB, spec, 9_000_000), None), "RTO missed"));
 }
