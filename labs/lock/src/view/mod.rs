@@ -27,6 +27,8 @@ use super::{Node, World, query};
 
 /// The smallest height of the timeline, in pixels.
 const MIN_TIMELINE_HEIGHT: f64 = 62.0;
+/// The number of clients beyond which their links would pass behind each other.
+const MAX_LINKED_CLIENTS: usize = 3;
 
 impl LabView for LockModel {
     type History = History;
@@ -115,6 +117,9 @@ impl LabView for LockModel {
         service::draw(world, params, diagram, service);
         for (&client, rect) in clients.iter().zip(client_rects) {
             draw_client(world, params, diagram, client, rect);
+            if clients.len() <= MAX_LINKED_CLIENTS {
+                link_client(world, params, diagram, client);
+            }
         }
         if let Some(node) = world.servers().find(|node| node.role() == RESOURCE) {
             draw_counter(history, diagram, node, counter);
@@ -238,6 +243,33 @@ fn place_clients(area: Rect, count: usize) -> Vec<Rect> {
     (0..count).map(place).collect()
 }
 
+/// Joins a client to the servers that grant its lock, and to the counter. A link has the client's colour while that server
+/// holds the lock for it, or while it is between its read and the end of its write.
+fn link_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>) {
+    let job = query::as_client(node).and_then(|client| client.job.as_ref());
+    for server in world.servers() {
+        let has_key = query::holder_at(server).is_some_and(|owner| owner.client == node.id);
+        let (is_linked, is_in_use) = match (server.role(), params.variant) {
+            (RESOURCE, _) => {
+                (true, job.is_some_and(|job| matches!(job.phase, Phase::Working | Phase::Writing)))
+            }
+            (_, Variant::None) => continue,
+            (_, Variant::Redlock) => (true, has_key),
+            (MUTEX, _) => (params.machine_of(node.id) == server.id, has_key),
+            (SERVICE, _) => {
+                let state = query::as_server(server).and_then(|server| server.serving_state());
+                (state.is_some(), state.and_then(query::znode_holder) == Some(node.id))
+            }
+            _ => (query::as_store(server).is_none_or(|store| store.is_primary(server.id)), has_key),
+        };
+        if is_linked {
+            let (color, width) =
+                if is_in_use { (client_tint(node.id).stroke(), 2.5) } else { (ColorToken::Control, 1.0) };
+            diagram.styled_link(node.id, server.id, Style::stroke(color, width));
+        }
+    }
+}
+
 fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     let tint = client_tint(node.id);
     let mut style = NodeStyle { tint, ..diagram.node_style(node.id, NodeShape::Box) };
@@ -257,6 +289,16 @@ fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, nod
     let mut inside = diagram.node(node.id, rect, &style);
     let Some(client) = query::as_client(node) else { return };
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
+    if node.status == Status::Up {
+        let increment = Interaction::Act(vec![Action::command(node.id, "increment")]);
+        diagram.menu_item(
+            node.id,
+            Hotspot::new(fill!(strings::INCREMENT_AT, lang, client = node.id), increment),
+        );
+    }
+    if client.holding.is_some() {
+        diagram.describe(node.id, || strings::HAS_KEY.get(lang).to_owned());
+    }
     let mut widgets = diagram.widgets(node.id);
     if style.outline == Outline::Thick {
         let panel = Rect { x: rect.x + 3.0, width: rect.width - 6.0, height: inside.height + 3.0, ..inside };
@@ -370,6 +412,7 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
     line(rule, rule_color);
     let color = if has_lost { ColorToken::Danger } else { ColorToken::Ink };
     widgets.value(inside, &resource.counter.to_string(), 36.0, Anchor::Middle, color);
+    diagram.describe(node.id, || fill!(strings::VALUE_IS, lang, value = resource.counter));
 }
 
 fn owner_chip(client: NodeId) -> Chip {
