@@ -150,6 +150,14 @@ fn draw_task(
         status
     };
     draw_title(diagram, &mut inside, &title, detail, (status, tint.text()));
+    if status.is_empty() {
+        let progress = match view.progress {
+            TaskProgress::NotStarted => strings::NOT_STARTED,
+            TaskProgress::Done => strings::TASK_DONE,
+            _ => strings::RUNNING,
+        };
+        diagram.describe(None, || progress.get(lang).to_owned());
+    }
     inside
 }
 

@@ -3,6 +3,7 @@
 use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Task, part_name};
 
+use super::appearance::brief_status;
 use super::tasks::Job;
 use crate::query::{MASTER, as_worker, running_tasks};
 use crate::{Node, strings};
@@ -54,7 +55,9 @@ fn draw_machine(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: Node
     let (status, color) = (style.status.clone(), style.status_tint.text());
     if node.id == MASTER {
         let inside = diagram.node(node.id, rect, &NodeStyle { status: String::new(), ..style });
-        diagram.widgets(node.id).text(inside, &status, font::CAPTION, color);
+        let brief = job.master.and_then(|master| brief_status(master, diagram.lang()));
+        let brief = brief.filter(|_| font::CAPTION.width_of(&status) > inside.width);
+        diagram.widgets(node.id).text(inside, &brief.unwrap_or(status), font::CAPTION, color);
         return;
     }
     let is_narrow = rect.width < 92.0;
