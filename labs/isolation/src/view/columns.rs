@@ -37,7 +37,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         let column = rect.column(index, count, gap);
         diagram.panel(node.id, column);
         diagram.widgets(None).behind().pen().rect(column, 6.0, Style::fill(ColorToken::Sunk).faded(0.6));
-        draw_header(diagram, cell(headers, index), node, frame.story);
+        draw_header(diagram, cell(headers, index), node, frame);
         diagram.part("buttons", |diagram| {
             controls::draw_session_buttons(diagram, cell(buttons, index), node, frame);
         });
@@ -54,20 +54,30 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
         diagram.route(node.id, DATABASE, [from, Point::new(from.lerp(to, 0.3).x, bend.y), bend, to]);
     }
 
+    if frame.lacks_schedule() {
+        return;
+    }
     let entries = &frame.round.entries;
     let expected = frame.params.schedule.operations.len().max(MIN_ROWS);
     let list = StepList::new(steps, entries.len(), expected, frame.scroll);
     for (index, row) in list.rows() {
         let entry = &entries[index];
         list.draw_number(diagram, gutter.x, index);
+        diagram.describe(entry.txn.node(), || fill!(text::STEP_NUMBER, frame.story.lang, number = index + 1));
         draw_entry(diagram, cell(row, usize::from(entry.txn.session) - 1), index + 1, entry, frame.story);
     }
     list.draw_paging(diagram, gutter.x, &|scroll| vec![frame.tab, scroll]);
 }
 
-fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, story: Story) {
-    let session = node.id.number();
+fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, frame: &Frame<'_>) {
+    let (session, story) = (node.id.number(), frame.story);
     let mut style = NodeStyle { tint: story::tint(session), ..diagram.node_style(node.id, NodeShape::Box) };
+    // A session learns of an abort only from its next statement, but its column shows the abort at once.
+    if let Some(Outcome::Aborted(_)) =
+        query::session(node).and_then(|session| frame.round.end_of(session.txn))
+    {
+        (style.status, style.status_tint) = (text::ABORTED.get(story.lang).to_owned(), Tint::Danger);
+    }
     // The graph and the table name a session's later transactions T1.2, T1.3 and so on.
     let txn = story.name(query::session(node).map_or(TxnId::first(session), |session| session.txn));
     if story.person(session).is_some() {

@@ -1,6 +1,6 @@
 //! The inputs that all parts of the diagram share.
 
-use faultscope_protocol::isolation::{Engine, Params};
+use faultscope_protocol::isolation::{Engine, Params, Scenario};
 
 use super::history::Round;
 use super::story::Story;
@@ -18,4 +18,11 @@ pub(super) struct Frame<'a> {
     pub(super) tab: u32,
     /// How many steps the user has scrolled back. It is the selection's second number.
     pub(super) scroll: u32,
+}
+
+impl Frame<'_> {
+    /// Returns whether the schedule is missing or malformed, so that help takes the place of the statements.
+    pub(super) fn lacks_schedule(&self) -> bool {
+        self.params.scenario == Scenario::Schedule && self.params.schedule.operations.is_empty()
+    }
 }

@@ -94,7 +94,8 @@ impl Graph<'_> {
                     self.verdict.arrows.iter().any(|back| (back.to, back.from) == (arrow.from, arrow.to));
                 self.draw_arrow(widgets, arrow, [from, to], radius, if is_mutual { 8.0 } else { 0.0 });
             }
-            let label = format!("{} → {} {}", arrow.from, arrow.to, arrow.kind);
+            let [from, to] = [arrow.from, arrow.to].map(|txn| self.frame.story.name(txn));
+            let label = format!("{from} → {to} {}", arrow.kind);
             widgets.text(list.take_top(16.0), label.trim_end(), font::BODY.bold(), self.color(arrow));
             if rect.height >= 46.0 * self.verdict.arrows.len() as f64 {
                 widgets.paragraph(list.take_top(30.0), &arrow.cause, font::CAPTION, ColorToken::InkSoft);

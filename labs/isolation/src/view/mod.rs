@@ -12,9 +12,7 @@ mod table;
 mod verdict;
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::isolation::{
-    Command, DATABASE, Isolation, Message, Response, Scenario, Schedule, TxnId,
-};
+use faultscope_protocol::isolation::{Command, DATABASE, Isolation, Message, Response, Schedule, TxnId};
 
 use self::frame::Frame;
 use self::graph::Graph;
@@ -37,6 +35,11 @@ impl LabView for IsolationModel {
     const STATE: StateFn<Isolation> = fields::state;
     const PARTS: &'static [&'static str] = &["locks", "graph", "buttons"];
     const ANSWER_PARTS: &'static [&'static str] = &["anomaly"];
+
+    /// Returns whether the typed schedule `is_malformed`.
+    fn summary(&self, _: World<'_>, _: &Round, settings: &Settings) -> Map<String, Value> {
+        merge_fields([json!({ "is_malformed": query::schedule_error(settings).is_some() })])
+    }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match world.params().filter(|_| node.id != DATABASE) {
@@ -88,8 +91,8 @@ impl LabView for IsolationModel {
             }
         }
         columns::draw(diagram, area, database, frame);
-        if params.scenario == Scenario::Schedule && params.schedule.operations.is_empty() {
-            draw_schedule_help(diagram, area.centered(area.width - 80.0, 110.0));
+        if frame.lacks_schedule() {
+            draw_schedule_help(diagram, area.centered(area.width - 60.0, 140.0));
         }
         diagram.part("buttons", |diagram| controls::draw_mode_buttons(diagram, buttons, world));
     }
