@@ -5,7 +5,7 @@
 //!
 //! A server runs one transaction at a time, and a crash aborts it. Data and replication are not modelled.
 
-use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params, signed_us};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, signed_us};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -33,6 +33,8 @@ params! {
         behind_us: u64 = 4_000,
         /// The time between two posts.
         post_interval_us: u64 = 25_000,
+        /// Whether posts are written without a command.
+        is_automatic: bool = true,
     }
 }
 
@@ -79,6 +81,24 @@ pub enum Timer {
     Post,
     /// The timestamp of the waiting transaction should have passed.
     CommitWait,
+}
+
+/// A request from the user.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
+pub enum Command {
+    /// Writes a post.
+    Post,
+}
+
+/// The answer to a [`Command`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
+pub enum Reply {
+    /// The node acts on it.
+    #[reply(ok)]
+    Accepted,
+    /// The node is not the [`POST_SERVER`].
+    #[reply(fail)]
+    Refused,
 }
 
 /// A trace event.
@@ -149,14 +169,14 @@ impl Server {
 impl Protocol for Server {
     type Message = Message;
     type Timer = Timer;
-    type Command = Uninhabited;
-    type Reply = Uninhabited;
+    type Command = Command;
+    type Reply = Reply;
     type Note = Note;
     type Params = Params;
     type Stable = ();
 
     fn boot((): (), fx: &mut Effects<'_, Self>) -> Self {
-        if fx.id() == POST_SERVER {
+        if fx.id() == POST_SERVER && fx.params().is_automatic {
             fx.set_timer(Timer::Post, fx.params().post_interval_us);
         }
         Self::default()
@@ -170,7 +190,11 @@ impl Protocol for Server {
             }
             Input::Timer(Timer::CommitWait) => self.try_commit(fx),
             Input::Message { body: Message::PostSeen { .. }, .. } => self.start(fx),
-            Input::Command { body, .. } => match body {},
+            Input::Command { op, body: Command::Post } if fx.id() == POST_SERVER => {
+                self.start(fx);
+                fx.reply(op, Reply::Accepted);
+            }
+            Input::Command { op, .. } => fx.reply(op, Reply::Refused),
         }
     }
 }

@@ -7,7 +7,7 @@
 
 use std::fmt;
 
-use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params, signed_us};
+use faultscope_core::{Effects, Input, NodeId, Protocol, params, signed_us};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -22,12 +22,16 @@ pub const APPLICATION: NodeId = NodeId::client(1);
 pub const FIELD_BITS: [u32; 3] = [41, 10, 12];
 /// The largest sequence number that fits in an id.
 pub const MAX_SEQUENCE: u16 = (1 << FIELD_BITS[2]) - 1;
+/// The number of times that one command makes the application ask.
+pub const BATCH_ROUNDS: u8 = 4;
 
 params! {
     /// The parameters of a run.
     pub struct Params for Rule {
         /// The time between two requests to the same worker.
         request_interval_us: u64 = 20_000,
+        /// Whether the application asks for ever, rather than [`BATCH_ROUNDS`] times per command.
+        is_automatic: bool = true,
         /// How far beyond the current timestamp a worker sets the bound on its disk, rounded up to a millisecond.
         reservation_us: u64 = 100_000,
         /// The largest sequence number in use, at most [`MAX_SEQUENCE`].
@@ -93,6 +97,24 @@ pub enum Message {
 pub enum Timer {
     /// The next requests are due.
     NextRequest,
+}
+
+/// A request from the user.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
+pub enum Command {
+    /// Asks every worker for an id at the next [`BATCH_ROUNDS`] multiples of the request interval.
+    Request,
+}
+
+/// The answer to a [`Command`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
+pub enum Reply {
+    /// The node acts on it.
+    #[reply(ok)]
+    Accepted,
+    /// The node is not the [`APPLICATION`].
+    #[reply(fail)]
+    Refused,
 }
 
 /// A trace event.
@@ -170,14 +192,16 @@ pub enum Node {
     Application {
         /// The id that arrived last.
         latest: Option<Id>,
+        /// How many more times it has been told to ask.
+        rounds_left: u8,
     },
 }
 
 impl Protocol for Node {
     type Message = Message;
     type Timer = Timer;
-    type Command = Uninhabited;
-    type Reply = Uninhabited;
+    type Command = Command;
+    type Reply = Reply;
     type Note = Note;
     type Params = Params;
     /// A worker's [bound](Worker::bound_ms).
@@ -185,21 +209,34 @@ impl Protocol for Node {
 
     fn boot(bound_ms: Option<i64>, fx: &mut Effects<'_, Self>) -> Self {
         if fx.id() == APPLICATION {
-            fx.set_timer(Timer::NextRequest, fx.params().request_interval_us);
-            return Self::Application { latest: None };
+            if fx.params().is_automatic {
+                fx.set_timer(Timer::NextRequest, fx.params().request_interval_us);
+            }
+            return Self::Application { latest: None, rounds_left: 0 };
         }
         Self::Worker(Worker { timestamp_ms: bound_ms, next_sequence: 0, bound_ms })
     }
 
     fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
         match (self, input) {
-            (Self::Application { .. }, Input::Timer(Timer::NextRequest)) => {
-                fx.set_timer(Timer::NextRequest, fx.params().request_interval_us);
+            (Self::Application { rounds_left, .. }, Input::Command { op, body: Command::Request }) => {
+                let interval_us = fx.params().request_interval_us.max(1);
+                let elapsed_us = fx.now_us().rem_euclid(signed_us(interval_us)).unsigned_abs();
+                *rounds_left = BATCH_ROUNDS;
+                fx.set_timer(Timer::NextRequest, interval_us - elapsed_us);
+                fx.reply(op, Reply::Accepted);
+            }
+            (Self::Worker(_), Input::Command { op, .. }) => fx.reply(op, Reply::Refused),
+            (Self::Application { rounds_left, .. }, Input::Timer(Timer::NextRequest)) => {
+                *rounds_left = rounds_left.saturating_sub(1);
+                if *rounds_left > 0 || fx.params().is_automatic {
+                    fx.set_timer(Timer::NextRequest, fx.params().request_interval_us);
+                }
                 for worker in fx.node_config().peers() {
                     fx.send(worker, Message::GetId);
                 }
             }
-            (Self::Application { latest }, Input::Message { body: Message::NewId { id }, .. }) => {
+            (Self::Application { latest, .. }, Input::Message { body: Message::NewId { id }, .. }) => {
                 *latest = Some(id);
             }
             (Self::Worker(worker), Input::Message { from, body: Message::GetId }) => {

@@ -1,7 +1,7 @@
 //! Localised strings generated from `commit_wait.i18n`.
 
 use faultscope_lab::units::format_scaled;
-use faultscope_protocol::clocks::commit_wait::{Message, Note, Params};
+use faultscope_protocol::clocks::commit_wait::{Command, Message, Note, Params, Reply};
 
 include!(concat!(env!("OUT_DIR"), "/commit_wait/commit_wait.rs"));
 

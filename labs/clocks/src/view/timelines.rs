@@ -125,6 +125,20 @@ pub(super) fn draw_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, focus:
         let is_selected = focus.is_some_and(|focus| focus.selected.0.id == placed.0.id);
         on_timelines(diagram, &[placed.0.event.process], |diagram| {
             draw_event(diagram, layout, placed, Style::stroke(ColorToken::Ink, 1.5), is_selected);
+            let (event, lang) = (&placed.0.event, diagram.lang());
+            diagram.describe(event.process, || {
+                let text = match event.kind {
+                    EventKind::Send { .. } => strings::DESCRIBED_SEND,
+                    EventKind::Receive { .. } => strings::DESCRIBED_RECEIPT,
+                    EventKind::Local => strings::DESCRIBED_LOCAL,
+                };
+                let peer = event.kind.peer().map_or("", strings::process_name);
+                let stamp = placed
+                    .0
+                    .rejection
+                    .map_or_else(|| event.timestamp.to_string(), |it| it.get(lang).to_owned());
+                text.fill(lang, &[("peer", peer), ("stamp", &stamp)])
+            });
         });
     }
     if let Some(focus) = focus {

@@ -4,6 +4,7 @@ mod commit_wait;
 mod diagram;
 mod happens_before;
 mod logical;
+mod narrator;
 mod ntp;
 mod skills;
 mod snowflake;

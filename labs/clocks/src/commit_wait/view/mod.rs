@@ -8,12 +8,12 @@ mod timelines;
 
 use faultscope_lab::prelude::*;
 use faultscope_lab::schema::SettingKey;
-use faultscope_protocol::clocks::commit_wait::{Message, Rule, Server};
+use faultscope_protocol::clocks::commit_wait::{Message, POST_SERVER, Rule, Server};
 
 use self::history::Exchange;
 use self::timelines::Panel;
 use super::model::CommitWaitModel;
-use super::strings::{self, millis, setting, variant};
+use super::strings::{self, command, millis, setting, variant};
 use super::{Node, World};
 use crate::strings::evidence::external_consistency::{EARLIER, LATER};
 
@@ -23,7 +23,8 @@ const COMPARISON_HEIGHT: f64 = 480.0;
 impl LabView for CommitWaitModel {
     type History = Exchange;
 
-    const FORMATTERS: Formatters<Server> = Formatters::without_commands(strings::message, strings::note);
+    const FORMATTERS: Formatters<Server> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Server> = fields::state;
     const PARTS: &'static [&'static str] = &["post", "comment", "replay"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome", "wait"];
@@ -53,7 +54,20 @@ impl LabView for CommitWaitModel {
     }
 
     fn draw(&self, world: World<'_>, exchange: &Exchange, diagram: &mut Diagram<'_>) {
-        let area = diagram.area();
+        let mut area = diagram.area();
+        if !diagram.settings().read(setting::AUTOMATIC) {
+            let label = diagram.localize(command::POST.title);
+            let server = world.node(POST_SERVER).filter(|node| node.status == Status::Up);
+            let hotspot =
+                server.map(|node| Hotspot::new(label, Interaction::command(node.id, command::POST.name)));
+            diagram.button(
+                Some(POST_SERVER),
+                area.take_bottom(34.0).centered(140.0, 30.0),
+                label,
+                true,
+                hotspot,
+            );
+        }
         let live = Panel { exchange, is_replay: false };
         if !diagram.is_wide()
             || area.height < COMPARISON_HEIGHT

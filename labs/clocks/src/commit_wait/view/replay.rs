@@ -9,6 +9,7 @@ use faultscope_sim::{ActionTime, LatencyDistribution, NetworkConfig, SimConfig};
 
 use super::history::{Exchange, Transaction};
 use crate::commit_wait::World;
+use crate::commit_wait::strings::command;
 
 /// A time that no exchange reaches, but a timer can: about four years.
 const NEVER_US: u64 = 1 << 47;
@@ -54,10 +55,10 @@ fn latency_us(world: World<'_>, shown: &Exchange) -> u64 {
 
 fn config(world: World<'_>, params: &Params, latency_us: u64) -> SimConfig {
     let without = DisabledRules(params.without.0 ^ (1 << Rule::CommitWait as u8));
-    let params = Params { without, post_interval_us: NEVER_US, ..params.clone() };
+    let params = Params { without, post_interval_us: NEVER_US, is_automatic: true, ..params.clone() };
     let latency = Latency { distribution: LatencyDistribution::Uniform, range_us: latency_us..latency_us };
     SimConfig {
-        factory: Arc::new(TypedFactory::<Server>::without_commands(params)),
+        factory: Arc::new(TypedFactory::<Server>::new(params, command::parse_listed)),
         network: NetworkConfig { latency, loss_ppm: 0, duplicate_ppm: 0, reorder_ppm: 0, fifo: false },
         manual: false,
         properties: Vec::new(),

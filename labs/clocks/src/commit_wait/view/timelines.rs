@@ -131,7 +131,7 @@ fn draw_server(diagram: &mut Diagram<'_>, mut cell: Rect, node: Node<'_>, tint: 
         cell.take_top(12.0);
         (cell.take_top(26.0), cell.take_top(20.0))
     } else {
-        (cell.take_left(134.0).take_left(126.0), cell.take_left(128.0))
+        (cell.take_left(130.0).take_left(126.0), cell.take_left(124.0))
     };
     let style = NodeStyle { tint, status: String::new(), ..diagram.node_style(node.id, NodeShape::Box) };
     diagram.node(node.id, body, &style);
@@ -270,7 +270,11 @@ impl Timelines {
             return;
         };
         let (from, to) = (self.lanes.at(0, sent_us), self.lanes.at(1, comment.started_us));
-        diagram.widgets(None).exact().arrow(from.towards(to, 5.0), to.towards(from, 7.0), ColorToken::Ink);
+        diagram.widgets(None).behind().exact().arrow(
+            from.towards(to, 5.0),
+            to.towards(from, 7.0),
+            ColorToken::Ink,
+        );
         let text = if exchange.wait_us() == Some(0) { strings::SEEN_AT_ONCE } else { strings::SEEN };
         let at = from.lerp(to, 0.5) + Point::new(12.0, -4.0);
         self.label(diagram, at, false, diagram.localize(text), (font::BODY, ColorToken::InkSoft));

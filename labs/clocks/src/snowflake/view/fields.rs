@@ -7,7 +7,7 @@ use crate::snowflake::Node;
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     merge_fields([match node.machine() {
-        Some(Application { latest }) => json!({ "latest": latest.map(|id| id.to_string()) }),
+        Some(Application { latest, .. }) => json!({ "latest": latest.map(|id| id.to_string()) }),
         Some(Worker(worker)) => json!({
             "timestamp_ms": worker.timestamp_ms,
             "next_sequence": worker.next_sequence,

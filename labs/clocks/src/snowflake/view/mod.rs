@@ -10,7 +10,7 @@ use faultscope_protocol::clocks::snowflake::{self, APPLICATION, FIELD_BITS, Id, 
 use self::history::{Entry, IdHistory, WorkerHistory};
 use super::model::SnowflakeModel;
 use super::query::worker_index;
-use super::strings::{self, variant};
+use super::strings::{self, command, setting, variant};
 use super::{Node, WORKERS, World};
 
 /// The worker on which the buttons act.
@@ -20,7 +20,7 @@ impl LabView for SnowflakeModel {
     type History = IdHistory;
 
     const FORMATTERS: Formatters<snowflake::Node> =
-        Formatters::without_commands(strings::message, strings::note);
+        Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<snowflake::Node> = fields::state;
 
     fn summary(&self, world: World<'_>, history: &IdHistory, _: &Settings) -> Map<String, Value> {
@@ -65,12 +65,16 @@ impl LabView for SnowflakeModel {
         }
     }
 
-    fn controls(&self, _: World<'_>, settings: &Settings) -> Vec<Control> {
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
         let rules = settings.disabled_rule_mask();
         let [checks, persists] =
             [Rule::CheckClock, Rule::PersistBound].map(|rule| rules.is_enabled(rule as u8));
         let step = [Action::StepClock { node: FIRST_WORKER, by_us: -60_000 }];
         let restart = [Action::crash(FIRST_WORKER), Action::Restart(FIRST_WORKER)];
+        // A step of the clock shows only in the ids that follow it.
+        let is_automatic = settings.read(setting::AUTOMATIC);
+        let idle = world.node(APPLICATION).filter(|node| node.status == Status::Up && !is_automatic);
+        let request = idle.map(|node| Action::command(node.id, command::REQUEST.name));
         vec![
             Control::switch(
                 strings::CONTROL_CHECK,
@@ -84,9 +88,12 @@ impl LabView for SnowflakeModel {
                     (strings::CHECK_DISK, Interaction::Variant(variant::SNOWFLAKE.id), checks && persists),
                 ],
             ),
-            Control::button(strings::CONTROL_STEP, step.clone()),
-            Control::button(strings::CONTROL_RESTART, restart.clone()),
-            Control::button(strings::CONTROL_BOTH, step.into_iter().chain(restart)),
+            Control::button(strings::CONTROL_STEP, request.iter().chain(&step).cloned()),
+            match is_automatic {
+                true => Control::button(strings::CONTROL_RESTART, restart.clone()),
+                false => Control::button(command::REQUEST.title, request.clone()),
+            },
+            Control::button(strings::CONTROL_BOTH, request.into_iter().chain(step).chain(restart)),
         ]
     }
 }
@@ -96,7 +103,7 @@ fn clock_ms(node: Node<'_>, now_us: u64) -> i64 {
 }
 
 fn latest_id(node: Node<'_>) -> Option<Id> {
-    if let snowflake::Node::Application { latest } = node.machine()? { *latest } else { None }
+    if let snowflake::Node::Application { latest, .. } = node.machine()? { *latest } else { None }
 }
 
 fn id_chip(id: Id) -> Chip {
