@@ -3,9 +3,10 @@
 //! The first general sends a plan, and the two take turns to acknowledge the previous message. At an agreed time,
 //! each attacks if he has received every message meant for him. Losing the last message makes its sender attack alone.
 //!
-//! Independent rounds repeat for ever, on a schedule that both read from their clocks. Nothing is stored on disk.
+//! Independent rounds repeat for ever, on a schedule that both read from their clocks, or start on command.
+//! Nothing is stored on disk.
 
-use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, elapsed_us, params, signed_us};
+use faultscope_core::{Effects, Input, NodeId, Protocol, elapsed_us, params, signed_us};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -26,6 +27,8 @@ params! {
         acknowledgements: u8 = 3,
         /// The time that the schedule allows for each message.
         slot_us: u64 = 0,
+        /// Whether rounds follow the schedule, rather than commands.
+        is_automatic: bool = true,
     }
 }
 
@@ -69,6 +72,27 @@ pub enum Timer {
     AttackTime,
 }
 
+/// A request from the user.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
+pub enum Command {
+    /// Starts a round now. Both generals need it at the same time, in place of their schedule.
+    Start {
+        /// The round's number.
+        round: u32,
+    },
+}
+
+/// The answer to a [`Command`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
+pub enum Reply {
+    /// The node acts on it.
+    #[reply(ok)]
+    Accepted,
+    /// Rounds follow the schedule.
+    #[reply(fail)]
+    Refused,
+}
+
 /// A trace event.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
@@ -95,14 +119,23 @@ pub struct General {
 
 impl General {
     fn start_round(&mut self, fx: &mut Effects<'_, Self>) {
+        self.exchanged = 0;
+        if !fx.params().is_automatic {
+            self.round += 1;
+            return;
+        }
         let (now_us, slot_us) = (fx.now_us(), fx.params().slot_us.max(1));
         let round_us = signed_us((IDLE_SLOTS + u64::from(fx.params().acknowledgements) + 2) * slot_us);
         self.round = self.round.max(now_us.div_euclid(round_us)) + 1;
-        self.exchanged = 0;
         fx.set_timer(Timer::AttackTime, elapsed_us(now_us, self.round.saturating_mul(round_us)));
         if fx.id() == sender(0) {
             fx.set_timer(Timer::Plan, IDLE_SLOTS * slot_us);
         }
+    }
+
+    fn send_plan(&mut self, fx: &mut Effects<'_, Self>) {
+        fx.send(sender(1), Message::Plan { round: self.round });
+        self.count_message();
     }
 
     fn on_message(&mut self, from: NodeId, message: &Message, fx: &mut Effects<'_, Self>) {
@@ -133,13 +166,16 @@ impl General {
 impl Protocol for General {
     type Message = Message;
     type Timer = Timer;
-    type Command = Uninhabited;
-    type Reply = Uninhabited;
+    type Command = Command;
+    type Reply = Reply;
     type Note = Note;
     type Params = Params;
     type Stable = ();
 
     fn boot((): (), fx: &mut Effects<'_, Self>) -> Self {
+        if !fx.params().is_automatic {
+            return Self::default();
+        }
         let mut general = Self { round: i64::MIN, ..Self::default() };
         general.start_round(fx);
         general
@@ -147,13 +183,19 @@ impl Protocol for General {
 
     fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
         match input {
-            Input::Timer(Timer::Plan) => {
-                fx.send(sender(1), Message::Plan { round: self.round });
-                self.count_message();
-            }
+            Input::Timer(Timer::Plan) => self.send_plan(fx),
             Input::Timer(Timer::AttackTime) => self.decide(fx),
             Input::Message { from, body } => self.on_message(from, &body, fx),
-            Input::Command { body, .. } => match body {},
+            Input::Command { op, .. } if fx.params().is_automatic => fx.reply(op, Reply::Refused),
+            Input::Command { op, body: Command::Start { round } } => {
+                *self = Self { round: round.into(), ..Self::default() };
+                let slots = u64::from(fx.params().acknowledgements) + 2;
+                fx.set_timer(Timer::AttackTime, slots * fx.params().slot_us);
+                if fx.id() == sender(0) {
+                    self.send_plan(fx);
+                }
+                fx.reply(op, Reply::Accepted);
+            }
         }
     }
 }

@@ -11,7 +11,15 @@ pub(super) fn all() -> Vec<Property> {
 }
 
 /// Compares the generals' `latest` decisions, each a round and whether he attacked, if they are for the same round.
-fn coordinated_attack(latest: &mut [Option<(i64, bool)>; 2], _: World<'_>, step: Step<'_>) -> Observation {
+fn coordinated_attack(
+    latest: &mut [Option<(i64, bool)>; 2],
+    world: World<'_>,
+    step: Step<'_>,
+) -> Observation {
+    // Generals who have both restarted use a round's number again.
+    if step.command().is_some() && world.params().is_some_and(|params| !params.is_automatic) {
+        *latest = [None; 2];
+    }
     let Some(&Note::Decided { round, attacks }) = step.notes().next() else {
         return Observation::NotApplicable;
     };

@@ -9,7 +9,7 @@ mod triangle;
 mod verdict;
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::byzantine::{Command, General, Message};
+use faultscope_protocol::byzantine::{Command, General, Message, Order};
 
 use self::history::Attempts;
 use self::situation::Situation;
@@ -26,8 +26,16 @@ impl LabView for GeneralsModel {
     const PARTS: &'static [&'static str] = &["orders", "relays", "values", "switches", "attempts"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome", "choices"];
 
-    fn summary(&self, _: World<'_>, attempts: &Attempts, _: &Settings) -> Map<String, Value> {
-        merge_fields([json!({ "messages": attempts.messages })])
+    fn summary(&self, world: World<'_>, attempts: &Attempts, _: &Settings) -> Map<String, Value> {
+        // A general who missed the latest order still stores his previous decision, so count what is drawn.
+        let count = |order| {
+            let situation = Situation::new(world).filter(|it| it.outcome().is_some())?;
+            Some(situation.generals().filter(|&id| situation.decision(id) == Some(order)).count() as u64)
+        };
+        let (attacking, retreating) = (count(Order::Attack), count(Order::Retreat));
+        merge_fields([
+            json!({ "messages": attempts.messages, "attacking": attacking, "retreating": retreating }),
+        ])
     }
 
     fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {

@@ -88,13 +88,14 @@ pub(super) fn draw_values(diagram: &mut Diagram<'_>, rect: Rect, situation: Situ
         let (heard, is_forged) = (situation.heard(from, id), situation.is_forged(from, id));
         let font =
             if cell.width >= 64.0 && cell.height >= 60.0 { font::BODY } else { font::CAPTION }.middle();
-        if cell.height >= 54.0 {
-            let word = match heard {
-                Some(order) => strings::order_name(&order, lang),
-                None if is_forged => strings::VIEW_FORGED.get(lang).to_owned(),
-                None if situation.decision(id).is_some() => strings::VIEW_NOTHING.get(lang).to_owned(),
-                None => String::new(),
-            };
+        let word = match heard {
+            Some(order) => strings::order_name(&order, lang),
+            None if is_forged => strings::VIEW_FORGED.get(lang).to_owned(),
+            None if situation.decision(id).is_some() => strings::VIEW_NOTHING.get(lang).to_owned(),
+            None => String::new(),
+        };
+        let has_word = cell.height >= 54.0;
+        if has_word {
             widgets.first_fitting(cell.take_bottom(cell.height / 4.0), &[&word], font, ColorToken::InkSoft);
         }
         if cell.height >= 27.0 {
@@ -118,6 +119,9 @@ pub(super) fn draw_values(diagram: &mut Diagram<'_>, rect: Rect, situation: Situ
         widgets.reserve(cell);
         if let Some(symbol) = symbol {
             widgets.icon(cell.centered(0.6 * size, size), symbol, ColorToken::Ink);
+        }
+        if !has_word {
+            diagram.describe(id, || word);
         }
     }
 }
@@ -188,6 +192,9 @@ pub(super) fn draw_switch(
             text,
             if is_selected && half.width >= 85.0 { font::BODY.bold() } else { font::BODY },
         );
+        if is_selected {
+            diagram.describe(traitor, || fill!(strings::VIEW_TELLS, lang, to = name(to, lang), order = text));
+        }
         if is_enabled {
             let change = tell(traitor, to, order);
             // A move in an exercise is a single action.

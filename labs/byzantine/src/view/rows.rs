@@ -97,6 +97,8 @@ fn draw_row(
         let tag = inside.take_right(24.0).centered(20.0, 26.0);
         if let Some(order) = decision {
             parts::draw_tag(&mut diagram.widgets(id), tag, order, "");
+            let lang = diagram.lang();
+            diagram.describe(id, || parts::decision_text(situation, id, lang));
         }
     }
     diagram.part("values", |diagram| parts::draw_values(diagram, inside, situation, id));

@@ -126,8 +126,8 @@ fn draw_tent(diagram: &mut Diagram<'_>, rect: Rect, situation: Situation<'_>, id
     style.status_tint = decision.map_or(Tint::Neutral, parts::tint);
     let inside = diagram.node(id, rect, &style);
     if id == COMMANDER {
-        diagram.widgets(id).text(
-            inside,
+        diagram.widgets(id).paragraph(
+            inside.centered(inside.width, 34.0),
             strings::VIEW_LOYAL_COMMANDER.get(lang),
             font::BODY.middle(),
             ColorToken::InkSoft,

@@ -4,6 +4,7 @@ mod flp;
 mod generals;
 mod generals_oracle;
 mod generals_view;
+mod narrator;
 mod pbft;
 mod pbft_oracle;
 mod pbft_view;

@@ -24,7 +24,7 @@ pub(super) struct Messenger {
     pub(super) fate: Fate,
 }
 
-/// The latest round for which a plan was sent.
+/// The latest round for which a plan was sent or a decision made.
 #[derive(Clone, Default)]
 pub(crate) struct Round {
     pub(super) number: i64,
@@ -36,6 +36,12 @@ pub(crate) struct Round {
 
 impl History<General> for Round {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        // While the first general is down, the second goes through rounds that have no plan.
+        if let Some(&Note::Decided { round, .. }) = step.notes().next()
+            && round > self.number
+        {
+            *self = Self { number: round, ..Self::default() };
+        }
         let decision = &mut self.attacks[usize::from(step.node == Some(sender(1)))];
         if let Some(&Note::Decided { round, attacks }) = step.notes().next()
             && round == self.number

@@ -9,14 +9,16 @@ use faultscope_protocol::byzantine::two_generals::{General, Message, sender};
 
 use self::history::{Fate, Round};
 use super::model::TwoGeneralsModel;
-use super::strings::{self, setting::ACKNOWLEDGEMENTS};
+use super::strings::setting::{ACKNOWLEDGEMENTS, AUTOMATIC};
+use super::strings::{self, command};
 use super::{Node, World};
 use crate::strings::evidence::coordinated_attack::ROUND;
 
 impl LabView for TwoGeneralsModel {
     type History = Round;
 
-    const FORMATTERS: Formatters<General> = Formatters::without_commands(strings::message, strings::note);
+    const FORMATTERS: Formatters<General> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<General> = fields::state;
     const PARTS: &'static [&'static str] =
         &["messages", "last", "second-last", "buttons", "removed", "copies"];
@@ -51,18 +53,30 @@ impl LabView for TwoGeneralsModel {
         MessageStyle::labeled(exchange::message_name(sent.body.position().1, lang))
     }
 
-    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
         let newest =
             world.messages_in_flight().filter(|message| !message.waiting).max_by_key(|message| message.id);
-        vec![
+        let mut controls = vec![
             Control::slider(ACKNOWLEDGEMENTS.title, ACKNOWLEDGEMENTS.key, 0..=5),
             Control::button(
                 strings::CAPTURE_MESSENGER,
                 newest.map(|message| Action::Drop(message.message_id())),
             ),
             Control::heal(&world),
-        ]
+        ];
+        if !settings.read(AUTOMATIC) {
+            controls.insert(1, start_button(world));
+        }
+        controls
     }
+}
+
+/// Returns the button that starts the next round, once both generals are running and have decided.
+fn start_button(world: World<'_>) -> Control {
+    let is_ready = world.servers().all(|node| node.status == Status::Up && node.timers().next().is_none());
+    let round = world.servers().filter_map(Node::machine).fold(1, |round, general| general.round.max(round));
+    let actions = [sender(1), sender(0)].map(|id| Action::command(id, &format!("start.{round}")));
+    Control::button(command::START.title, actions.into_iter().filter(|_| is_ready))
 }
 
 fn general_name(id: NodeId, lang: Lang) -> String {
@@ -85,10 +99,7 @@ fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
     };
     let (title, color) =
         match round.attacks[0].zip(round.attacks[1]).filter(|_| !diagram.is_masked("outcome")) {
-            None => {
-                let number = if round.messengers.is_empty() { 1 } else { round.number };
-                (fill!(strings::ROUND, lang, round = number), ColorToken::Ink)
-            }
+            None => (fill!(strings::ROUND, lang, round = round.number.max(1)), ColorToken::Ink),
             Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
             Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),
             Some((_, is_second)) => {
