@@ -149,7 +149,6 @@ impl PeerEvidence<'_> {
         widgets.pen().line(plot.at(0.0, 1.0), plot.at(1.0, 1.0), Style::stroke(ColorToken::Rule, 1.0));
         let label = fill!(strings::THRESHOLD_OF, lang, phi = format_scaled(self.params.threshold.into(), 1));
         let below = Rect { y: limit.0.y + 1.0, height: (plot.bottom() - limit.0.y - 4.0).min(14.0), ..plot };
-        widgets.first_fitting(below, &[&label], font::CAPTION, ColorToken::Quiet);
         for at_us in self.history.arrivals_us(self.peer).filter(|&at_us| scroll.contains(at_us)) {
             widgets.instant(&scroll, marks, at_us, Style::stroke(OBSERVER_TINT.stroke(), 2.0));
         }
@@ -167,6 +166,12 @@ impl PeerEvidence<'_> {
             if points.len() > 1 {
                 widgets.pen().polyline(&points, false, style);
             }
+        }
+        let width = font::CAPTION.width_of(&label);
+        if below.height >= 12.0 && width <= below.width {
+            // The curves scroll behind the label.
+            widgets.pen().rect(Rect { width, ..below }, 2.0, Style::fill(ColorToken::Sheet).faded(0.85));
+            widgets.text(below, &label, font::CAPTION, ColorToken::Quiet);
         }
         let format_phi =
             |view: &Peer| format!("{}.{}", view.arrivals.phi / 1_000, view.arrivals.phi / 100 % 10);

@@ -125,6 +125,7 @@ fn draw_peer(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, node: 
         .map(|member| member.generation)
         .filter(|&generation| generation > 1 || ignores_generations);
     let generation = generation.map(|number| fill!(strings::GENERATION, lang, number));
+    let lane = rect;
     let text_height = if generation.is_some() { 30.0 } else { 15.0 };
     let (disc, mut labels, anchor) = if diagram.is_wide() || rect.height < MIN_TITLED_LANE {
         let labels = rect.take_left(if diagram.is_wide() { 80.0 } else { 58.0 });
@@ -143,6 +144,11 @@ fn draw_peer(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, node: 
     let tint = Tint::from(severity);
     let style = NodeStyle { reserves_timer_arc: false, tint, ..diagram.node_style(node.id, NodeShape::Disc) };
     diagram.node(node.id, disc, &style);
+    // A partition then encloses the peer's state too, and its label stays out of other peers' lanes.
+    diagram.panel(
+        node.id,
+        Rect { y: lane.y, height: lane.height, ..disc.union(labels) }.inset(0.0, lane.height / 10.0),
+    );
     let state_font = if severity == Severity::Normal { font::BODY } else { font::BODY.bold() };
     let mut widgets = diagram.widgets(node.id);
     widgets.text(labels.take_top(15.0), state.get(lang), state_font.anchored(anchor), tint.text());

@@ -152,9 +152,8 @@ fn draw_table(diagram: &mut Diagram<'_>, mut cells: Rect, members: &[Node<'_>]) 
         let (id, row) = (node.id.to_string(), cells.row(index, count, 3.0));
         let heading = header.column(index, count, 3.0);
         diagram.widgets(None).first_fitting(heading, &[&id], font::CAPTION.bold().middle(), ColorToken::Ink);
-        let mut widgets = diagram.widgets(node.id);
         let view_of = fill!(strings::VIEW_OF, lang, observer = id);
-        widgets.first_fitting(
+        diagram.widgets(node.id).first_fitting(
             names.row(index, count, 3.0),
             &[&view_of, &id],
             font::CAPTION,
@@ -171,7 +170,10 @@ fn draw_table(diagram: &mut Diagram<'_>, mut cells: Rect, members: &[Node<'_>]) 
                 }
                 None => Chip::default().with_state(ChipState::Absent),
             };
-            widgets.chip(cell, &chip);
+            if node.machine().is_some() {
+                diagram.describe(node.id, || other.id.to_string());
+            }
+            diagram.widgets(node.id).chip(cell, &chip);
         }
     }
 }

@@ -93,6 +93,8 @@ params! {
         resolve_us: u64 = 1_200_000,
         /// The interval between user requests.
         request_us: u64 = 60_000,
+        /// Whether users send requests.
+        is_automatic: bool = true,
         /// The processing time of a request at each service.
         service_us: u64 = 3_000,
         /// The timeout of a call between services.

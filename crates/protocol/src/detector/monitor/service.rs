@@ -47,7 +47,7 @@ pub struct Service {
 
 impl Service {
     pub(super) fn boot(generation: u32, fx: &mut NodeEffects<'_>) -> Self {
-        if fx.id() == SHOP {
+        if fx.id() == SHOP && fx.params().is_automatic {
             fx.set_timer(Timer::User, fx.params().request_us);
         }
         Self { generation, last_number: u64::from(generation) * REQUEST_NUMBERS_PER_BOOT, ..Self::default() }

@@ -32,6 +32,7 @@ impl LabView for MonitorModel {
     const FORMATTERS: Formatters<MonitoringNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<MonitoringNode> = state;
+    const PARTS: &'static [&'static str] = &["table"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch} !");
 
@@ -92,16 +93,17 @@ impl LabView for MonitorModel {
         }
         let mut pipeline = rest.take_bottom(if is_compact { 56.0 } else { 86.0 });
         rest.take_bottom(gap);
-        // If the logs and the table do not both fit, the logs appear only while a lesson is about them.
+        // If the logs and the table do not both fit, the logs appear only while a lesson is about them, or
+        // has not introduced the table.
         let has_room = rest.height >= 212.0;
-        if has_logs && (has_room || diagram.is_lit("logs")) {
+        if has_logs && (has_room || diagram.is_lit("logs") || diagram.is_hidden("table")) {
             let rect =
                 rest.take_top(if has_room { (0.38 * rest.height).max(86.0) } else { rest.height - 30.0 });
             rest.take_top(if is_compact { 6.0 } else { 14.0 });
             diagram.part("logs", |diagram| logs::draw(history, diagram, rect));
         }
         draw_monitor(world, history, diagram, rest);
-        let notifier = pipeline.take_left((0.28 * pipeline.width).max(88.0));
+        let notifier = pipeline.take_left((0.28 * pipeline.width).max(112.0));
         pipeline.take_left((0.2 * pipeline.width).min(80.0));
         draw_notifier(diagram, notifier);
         diagram.link(MONITOR_ID, NOTIFIER_ID);
@@ -188,6 +190,11 @@ fn draw_services(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, is_ver
             false => Style::stroke(Tint::owner(0).fill(), 7.0),
         };
         diagram.styled_link(caller, callee, style);
+        let (text, lang) =
+            (if has_failed { strings::CALL_FAILED } else { strings::CALLS_SERVICE }, diagram.lang());
+        if machine(world, caller).is_some() {
+            diagram.describe(caller, || fill!(text, lang, service = name(callee).get(lang)));
+        }
     }
 }
 
@@ -217,7 +224,8 @@ fn draw_monitor(world: World<'_>, history: &MonitorHistory, diagram: &mut Diagra
     }
     let (inside, lang) = (diagram.node(MONITOR_ID, rect, &style), diagram.lang());
     if inside.height > 0.0 {
-        StatusTable { monitor, params, history, lang }.draw(&mut diagram.widgets(MONITOR_ID), inside);
+        let table = StatusTable { monitor, params, history, lang };
+        diagram.part("table", |diagram| table.draw(&mut diagram.widgets(MONITOR_ID), inside));
     }
 }
 
