@@ -73,7 +73,7 @@ impl Client {
                 self.send_user_requests(fx);
             }
             Command::Rate { per_second } => {
-                self.rate = per_second;
+                self.rate = if fx.params().is_automatic { per_second } else { 0 };
                 fx.cancel_timer(Timer::Arrival);
                 self.on_arrival(fx);
             }

@@ -149,6 +149,8 @@ params! {
         breaker_open_us: u64 = 2_000_000,
         /// The client's timeout for the balancer's response.
         client_timeout_us: u64 = 1_000_000,
+        /// Whether clients send at the rate that a command sets. Otherwise their rate stays zero.
+        is_automatic: bool = true,
         /// The number of requests that a server processes concurrently.
         workers: u32 = 4,
         /// The capacity of a server's request queue.

@@ -205,6 +205,11 @@ impl LabView for BalanceModel {
         let server = world.servers().find(|node| node.role() == SERVER && node.status == NodeStatus::Up);
         let [first, second] = match settings.read(setting::LIMITER) {
             Some(_) => limiter_controls(world, settings),
+            None if !settings.read(setting::AUTOMATIC) => {
+                let send =
+                    |label, command| Control::command(label, &world, client.map(|node| node.id), command);
+                [send(command::GET.title, "get.usual"), send(strings::SEND_BURST, "burst.30")]
+            }
             None => [
                 set_rate(strings::INCREASE_LOAD, (rate + LOAD_STEP).min(MAX_LOAD)),
                 set_rate(strings::REDUCE_LOAD, rate.saturating_sub(LOAD_STEP)),
