@@ -10,6 +10,9 @@ use crate::query::{current_state, process_index};
 use crate::strings::evidence::{agreement, uniform_agreement};
 use crate::strings::{self, command_name, message_name, property};
 
+/// The narrowest gap in which the two curves of a swap can be told apart, in pixels.
+const MIN_CURVE_WIDTH: f64 = 20.0;
+
 /// The messages on a screen from the top, each with the y coordinate of its centre.
 pub(super) type Rows = Vec<(Bubble, f64)>;
 
@@ -28,6 +31,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     let is_large = screen.width >= 150.0 && screen.height >= 205.0;
     let composer = screen.take_bottom(if is_large { 30.0 } else { 24.0 });
     diagram.part("composers", |diagram| draw_composer(diagram, composer, node, chat));
+    diagram.describe(node.id, || strings::VIEW_DELIVERY_ORDER.get(lang).to_owned());
 
     let slots = (screen.height / if is_large { 43.0 } else { 32.0 }).floor().max(3.0);
     let (pitch, bubbles) = (screen.height / slots, chat.bubbles(node.id));
@@ -102,6 +106,7 @@ fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &C
     let outline = if diagram.is_hovered(rect) { ColorToken::Accent } else { ColorToken::Rule };
     let send = strings::VIEW_SEND.get(lang);
     let draft = if diagram.is_masked("drafts") { send } else { chat.draft(node.id).text().get(lang) };
+    diagram.describe(node.id, || strings::VIEW_DRAFT.get(lang).to_owned());
     let (mut widgets, mut field) = (diagram.widgets(node.id), rect);
     let (center, radius) = (field.take_right(rect.height).center(), rect.height / 2.0);
     let button = Style::fill(if is_up { ColorToken::Accent } else { ColorToken::Control });
@@ -132,7 +137,18 @@ pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, right_id: NodeId, 
         true => (strings::VIEW_NOT_TOTAL, ColorToken::Danger),
         false => (strings::VIEW_SWAPPED_DETAIL, ColorToken::InkSoft),
     };
+    diagram.describe(right_id, || {
+        let [later, earlier] = [pair[0].0, pair[1].0].map(|id| message_name(&id));
+        let name = strings::process_name(NodeId::server(right_id.number() - 1));
+        fill!(strings::VIEW_OTHER_ORDER, lang, earlier, later, name)
+    });
     let mut widgets = diagram.widgets(None);
+    if gap.width < MIN_CURVE_WIDTH {
+        let rect = Rect::from_center(Point::new(gap.center().x, pair[0].1.midpoint(pair[1].1)), 18.0, 18.0);
+        widgets.pen().circle(rect.center(), 9.0, Style::fill(ColorToken::Sheet).with_stroke(ink, 1.25));
+        widgets.text(rect, "≠", font::TITLE.middle(), ink);
+        return;
+    }
     for &(id, left_y, right_y) in pair {
         let (from, to) = (Point::new(ends.x, left_y), Point::new(ends.right(), right_y));
         let (bend, color) = (Point::new(ends.width / 2.0, 0.0), label::tint(id).stroke());

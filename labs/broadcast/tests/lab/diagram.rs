@@ -63,7 +63,7 @@ fn only_a_process_that_delivered_the_question_answers_it() {
     let mut page = conversation("causal");
     tap(&mut page, &["Send", "Carol"], 30_000);
     let alice = texts(&page.session, Some(1), false);
-    assert!(alice.contains("Bob #1|Yes, count me in!|Carol #2|Pizza, anyone?"), "{alice}");
+    assert!(alice.contains("Bob #1|Yes, I'm in!|Carol #2|Pizza, anyone?"), "{alice}");
 }
 
 #[test]
@@ -149,4 +149,12 @@ fn messages_have_no_hotspot_in_an_exercise_without_holding() {
         page.hotspots().len()
     };
     assert_eq!(hotspot_count("release"), hotspot_count("drop") + 1);
+}
+
+#[test]
+fn swap_is_a_sign_where_its_curves_have_no_room() {
+    let session = conversation("causal").session;
+    let has_sign =
+        |size| texts_of(render(&session, &render_options(&session, size)).marks()).contains(&"≠".to_owned());
+    assert_eq!([(390.0, 520.0), LAPTOP_SCREEN].map(has_sign), [true, false]);
 }
