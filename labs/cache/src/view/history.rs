@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::orders::{Faults, Orders};
-use faultscope_protocol::cache::{CacheAside, Command, Database, Note, PRIMARY, Params, Workload};
+use faultscope_protocol::cache::{CacheAside, Command, Database, Note, PRIMARY, Params, Store, Workload};
 
 use super::values::Cached;
 use crate::{Node, Step, World, query};
@@ -105,6 +105,8 @@ impl Trace {
         let is_busy = |other: &Node<'_>| other.machine().is_some_and(CacheAside::is_busy);
         params.workload == Workload::Rounds
             && world.node(node).and_then(Node::machine).is_some_and(CacheAside::is_automatic)
+            // The race that left an old price stays in view for as long as that price does.
+            && query::store(world).and_then(Store::price).is_none_or(|it| it == query::version(world, PRIMARY))
             && world.nodes().filter(is_busy).count() == 1
             && self.entries.iter().any(|entry| entry.actor == node)
     }

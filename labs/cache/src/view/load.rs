@@ -229,11 +229,13 @@ fn draw_remedies(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>, params
     buttons.extend((!params.strategy.has_leases()).then(|| toggle(Remedy::Leases, "leases")));
     buttons.extend((params.ttl_us > 0).then(|| toggle(Remedy::Jitter, "jitter")));
     buttons.push((text::SHORT_QUEUE.get(lang).to_owned(), is_limited, database, limit));
-    let (rect, count) = (rect.centered(150.0 * buttons.len() as f64, rect.height), buttons.len());
-    for (index, (label, is_on, id, command)) in buttons.into_iter().enumerate() {
+    let mut row = rect.centered(150.0 * buttons.len() as f64, rect.height);
+    let width_of = |label: &str| font::CAPTION.bold().width_of(label) + 9.0;
+    let scale = row.width / buttons.iter().map(|(label, ..)| width_of(label)).sum::<f64>();
+    for (label, is_on, id, command) in buttons {
         let is_up = world.node(id).is_some_and(|node| node.status == Status::Up);
         let name = fill!(if is_on { text::TURN_OFF } else { text::TURN_ON }, lang, label);
         let hotspot = is_up.then(|| Hotspot::new(name, Interaction::command(id, &command)));
-        diagram.button(None, rect.column(index, count, 3.0), &label, is_on, hotspot);
+        diagram.button(None, row.take_left(scale * width_of(&label)).inset(1.5, 0.0), &label, is_on, hotspot);
     }
 }

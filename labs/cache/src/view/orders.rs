@@ -6,7 +6,7 @@ use faultscope_protocol::cache::orders::{Counts, Move};
 use faultscope_protocol::cache::{Note, Params};
 
 use super::history::{MAX_ORDERS, Trace};
-use super::values::Cached;
+use super::values::{self, Cached};
 use crate::strings::{command_name, setting, view as text};
 
 /// The most orders that get a tile each.
@@ -69,6 +69,9 @@ pub(super) fn draw(
             let rect = tiles.row(index / columns, rows, 2.0).column(index % columns, columns, 4.0);
             let outcome = (is_revealed || is_taken(moves)).then_some(*is_stale);
             draw_tile(diagram, rect, moves, params, outcome, is_taken(moves));
+            if rect.width >= MIN_PICTURE_WIDTH {
+                diagram.describe(None, || describe_order(index + 1, moves, outcome, params, lang));
+            }
             if !is_exercise && rect.width >= MIN_PICTURE_WIDTH {
                 let label = if *is_stale { text::REPLAY_STALE } else { text::REPLAY_FRESH };
                 let label = fill!(label, lang, number = index + 1);
@@ -78,6 +81,25 @@ pub(super) fn draw(
             }
         }
     });
+}
+
+/// Lists the steps of an order, which its tile shows as blocks.
+fn describe_order(
+    number: usize,
+    moves: &[Move],
+    is_stale: Option<bool>,
+    params: &Params,
+    lang: Lang,
+) -> String {
+    let step = |it: &Move| format!("{} {}", values::name(params, it.node, lang), it.operation.keyword());
+    let outcome = is_stale.map_or("?", |is_stale| if is_stale { text::STALE } else { text::FRESH }.get(lang));
+    fill!(
+        text::ORDER_STEPS,
+        lang,
+        number,
+        outcome,
+        steps = Vec::from_iter(moves.iter().map(step)).join(" → ")
+    )
 }
 
 /// A message from before a reset would take a step that nobody chose.

@@ -280,8 +280,11 @@ impl Race<'_> {
             diagram.part("steps", |diagram| {
                 diagram.part(part, |diagram| {
                     diagram.widgets(None).behind().pen().rect(rect, 4.0, style);
-                    let line =
-                        Rect::from_center(Point::new(rect.center().x, label_y), column.cell.width, 14.0);
+                    let line = Rect::from_center(
+                        Point::new(rect.center().x, label_y),
+                        column.cell.width + 6.0,
+                        14.0,
+                    );
                     diagram.widgets(None).text(line, label, font.middle(), ColorToken::Ink);
                 });
             });
@@ -375,6 +378,7 @@ impl Race<'_> {
         let lane = self.lanes[lane_of(self.params, actor).unwrap_or(1)];
         let card = Rect { x: lane.x, width: lane.width, ..row }.inset(3.0, 0.0).centered(lane.width, 42.0);
         let fill = if tint == Tint::Neutral { ColorToken::Sheet } else { tint.fill() };
+        diagram.describe(None, || values::name(self.params, actor, lang));
         let mut widgets = diagram.widgets(None).named(("step", index, actor));
         widgets.pen().rect(card, 4.0, Style::fill(fill).with_stroke(tint.stroke(), 1.0));
         let mut inside = card.inset(if card.width >= 120.0 { 8.0 } else { 2.0 }, 0.0);

@@ -1,6 +1,7 @@
 //! Tests of stepping within the diagram.
 
-use faultscope_conformance::testing::{LAPTOP_SCREEN, Page};
+use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, render_options};
+use faultscope_framework::render::diagram::TextView;
 use faultscope_framework::render::export::{self, Answers};
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_lab::appearance::RenderOptions;
@@ -82,4 +83,13 @@ fn exercise_hides_the_outcomes_until_it_is_solved() {
         assert_eq!((page.shows("1 of the 10"), page.shows("?")), (is_solved, !is_solved), "{actions}");
         assert!(page.find("Replay").is_none());
     }
+}
+
+#[test]
+fn text_view_lists_the_steps_of_each_order() {
+    let session = Page::open(&LAB, "cache:write-delete;r1;s1;automatic=off", 1_000, LAPTOP_SCREEN).session;
+    let lines = TextView::new(&session, render_options(&session, LAPTOP_SCREEN)).shared;
+    let stale = lines.iter().find(|line| line.contains("(stale)")).expect("one order should end stale");
+    let actors = Vec::from_iter(stale.split(' ').filter(|word| word.ends_with("der") || *word == "Writer"));
+    assert_eq!(actors, ["Order", "Reader", "Reader", "Writer", "Writer", "Reader"]);
 }
