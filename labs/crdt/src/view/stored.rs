@@ -157,12 +157,16 @@ pub(super) fn draw_panel(diagram: &mut Diagram<'_>, rect: Rect, frame: &Frame<'_
 
     let mut edits = frame.unsynced_edits();
     edits.retain(|(tag, _)| tag.replica == id);
-    let omitted = edits.len().saturating_sub(4);
-    let latest = edits[omitted..].iter().map(|(_, command)| short_command(*command, lang));
     let join = |first: String, second: String| fill!(text::SEPARATOR, lang, first, second);
-    if let Some(list) = (omitted > 0).then(|| "…".to_owned()).into_iter().chain(latest).reduce(join) {
-        let sentence = fill!(text::UNSENT, lang, edits = list);
-        widgets.paragraph(caption, &sentence, TextStyle::serif(12.0), ColorToken::InkSoft);
+    let mut sentences = (edits.len().saturating_sub(4)..edits.len()).filter_map(|omitted| {
+        let latest = edits[omitted..].iter().map(|(_, command)| short_command(*command, lang));
+        let list = (omitted > 0).then(|| "…".to_owned()).into_iter().chain(latest).reduce(join)?;
+        Some(fill!(text::UNSENT, lang, edits = list))
+    });
+    // Of two lines, wrapping wastes at most a word.
+    let font = TextStyle::serif(12.0);
+    if let Some(sentence) = sentences.find(|it| font.width_of(it) <= 2.0 * caption.width - 50.0) {
+        widgets.paragraph(caption, &sentence, font, ColorToken::InkSoft);
     }
 }
 

@@ -40,7 +40,9 @@ pub(super) fn draw_headline(
     }
     let color = if tint == Tint::Warn { ColorToken::Ink } else { tint.text() };
     rect.take_left(3.0);
-    rect.take_left(widgets.value(rect, title.get(lang), 25.0, Anchor::Start, color) + 8.0);
+    let reserved = violation.map_or(0.0, |text| font::CAPTION.bold().width_of(text) + 9.0);
+    let space = Rect { width: rect.width - reserved, ..rect };
+    rect.take_left(widgets.value(space, title.get(lang), 25.0, Anchor::Start, color) + 8.0);
     rect.take_top(6.0);
     if let Some(violation) = violation {
         rect.take_left(widgets.text(rect, violation, font::TITLE, ColorToken::Danger) + 4.0);

@@ -160,7 +160,10 @@ fn draw_guarantees(diagram: &mut Diagram<'_>, rect: Rect, recent: &Recent) {
         |index: usize| rect.row(index / columns, 8 / columns, 0.0).column(index % columns, columns, 0.0);
     diagram.widgets(None).text(cell(0), strings::READS.get(lang), font::BODY, ColorToken::InkSoft);
     for (index, guarantee) in Guarantee::ALL.iter().enumerate() {
-        let set = Interaction::Set(setting::GUARANTEE.key, GUARANTEE_IDS[index].to_owned());
+        let set = match diagram.settings().read(setting::GUARANTEE) == *guarantee {
+            true => Interaction::Refuse(strings::SAME_GUARANTEE.get(lang).to_owned()),
+            false => Interaction::Set(setting::GUARANTEE.key, GUARANTEE_IDS[index].to_owned()),
+        };
         let hotspot = Hotspot::new(strings::guarantee_name(guarantee, lang), set);
         let is_selected =
             recent.reads.last().map_or(diagram.settings().read(setting::GUARANTEE), |read| read.guarantee)
