@@ -87,10 +87,9 @@ fn draw_candidate(
         let text = if rect.width < 110.0 { strings::EXPIRED } else { strings::LEASE_EXPIRED };
         (status, style.status_tint) = (diagram.localize(text).to_owned(), Tint::Danger);
     }
-    if rect.width < 110.0 {
-        style.name.clear();
-    }
+    let omitted_role = (rect.width < 110.0).then(|| std::mem::take(&mut style.name));
     let mut inside = diagram.node(node.id, rect, &style);
+    diagram.describe(node.id, || omitted_role.unwrap_or_default());
     let Some(candidate) = as_candidate(node) else { return };
     let session = diagram.localize(strings::SESSION);
     let mut widgets = diagram.widgets(node.id);
@@ -103,8 +102,10 @@ fn draw_candidate(
         let label = bar.take_left(font::CAPTION.width_of(session) + 4.0);
         widgets.text(label, session, font::CAPTION, ColorToken::InkSoft);
     }
-    let line = Rect { x: rect.x + 3.0, width: rect.width - 6.0, ..inside.take_bottom(18.0) };
-    widgets.text(line, &status, font::CAPTION.middle(), style.status_tint.text());
+    // Shortening would leave only the number of "watches #2".
+    let height = if font::CAPTION.width_of(&status) > rect.width - 6.0 { 30.0 } else { 16.0 };
+    let lines = Rect { x: rect.x + 3.0, width: rect.width - 6.0, ..inside.take_bottom(height) };
+    widgets.paragraph(lines, &status, font::CAPTION.middle(), style.status_tint.text());
     let mut top = inside.centered(inside.width, 34.0);
     if style.outline == Outline::Thick {
         let crown = if candidate.znode.is_some() { top.take_left(top.width / 2.0) } else { top };

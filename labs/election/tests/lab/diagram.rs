@@ -1,9 +1,11 @@
 //! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
 
 use faultscope_conformance::testing::{
-    DESKTOP, any_contains, assert_shows, session_at, texts_at, visit_forwards_and_backwards,
+    DESKTOP, any_contains, assert_shows, render_options, session_at, texts_at, texts_of,
+    visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
+use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::election::{Election, PARTICIPANT};
 use faultscope_sim::Status;
@@ -98,4 +100,11 @@ fn messages_between_neighboring_columns_are_labeled() {
         let texts = texts_at(&session_at(&LAB, &spec, 124_000), DESKTOP);
         assert_eq!(texts.iter().filter(|text| *text == "ELECTION").count(), 1, "{texts:?}");
     }
+}
+
+#[test]
+fn waiting_candidates_keep_their_verb_on_a_phone() {
+    let session = session_at(&LAB, "election:znode;r1;s1", 1_000_000);
+    let texts = texts_of(render(&session, &render_options(&session, (344.0, 400.0))).marks());
+    assert_eq!(texts.iter().filter(|text| text.starts_with("watches")).count(), 3, "{texts:?}");
 }
