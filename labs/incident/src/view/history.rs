@@ -47,6 +47,8 @@ pub(crate) struct IncidentHistory {
     recent_calls: Vec<(u64, (NodeId, NodeId))>,
     /// The outcomes of the latest purchases.
     pub(super) purchases: RecentOutcomes,
+    /// The numbers of successful, retried and failed requests. Unlike a customer's own counts, they survive its crash.
+    pub(super) totals: [u32; 3],
     /// The outcomes of the latest calls to each host, as the shops reported them.
     pub(super) outcomes: VecMap<NodeId, RecentOutcomes>,
     /// The time at which each shop replica last reported an error to the balancer, in microseconds.
@@ -83,6 +85,7 @@ impl IncidentHistory {
     }
 
     fn count_request(&mut self, at_us: u64, outcome: usize) {
+        self.totals[outcome] += 1;
         if outcome != RETRIED {
             self.purchases.push(outcome == SOLD);
         }
@@ -100,6 +103,22 @@ impl IncidentHistory {
         insert_sample(&mut self.reports, sample, |sample| sample.written_us);
     }
 
+    /// Forgets the unanswered calls that a repair makes obsolete, so that no broken link leads to a host that serves.
+    fn forget_repaired_paths(&mut self, world: World<'_>, step: Step<'_>) {
+        let is_back = matches!(step.action, Some(Action::Restart(_) | Action::Resume(_)))
+            || step.notes().any(|note| matches!(note, Note::Ready { .. }));
+        let is_healed =
+            matches!(step.action, Some(Action::Heal | Action::HealPartition(_) | Action::RepairAll));
+        if is_back || is_healed {
+            self.calls.retain(|&(caller, callee), calls| {
+                let is_repaired = (is_healed || step.node == Some(callee))
+                    && !world.is_partitioned(caller, callee)
+                    && world.node(callee).is_some_and(|node| node.status == Status::Up);
+                !is_repaired || calls.unanswered_since_us.is_none()
+            });
+        }
+    }
+
     fn record_response(&mut self, caller: NodeId, callee: NodeId) {
         if let Some(calls) = self.calls.get_mut(&(caller, callee)) {
             calls.unanswered_since_us = None;
@@ -110,6 +129,7 @@ impl IncidentHistory {
 impl History<IncidentNode> for IncidentHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         self.timeline.record(world, step);
+        self.forget_repaired_paths(world, step);
         let Some(id) = step.node else { return };
         // A replica that stops no longer waits for its calls, so they say nothing about the callees.
         let is_reassigned = matches!(step.delivered(), Some(Message::Restart | Message::Run { .. }));

@@ -1,7 +1,7 @@
 //! The machines and their hosts, each with the actual state of its replica and the monitor's diagnosis.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::incident::Params;
+use faultscope_protocol::incident::{Params, Service, machine_of};
 
 use super::appearance::role;
 use super::history::IncidentHistory;
@@ -28,6 +28,8 @@ pub(super) fn draw_machines(
     for &(id, rect) in &layout.hosts {
         if let Some(node) = world.node(id) {
             draw_host(world, params, history, diagram, rect, node);
+            let lang = diagram.lang();
+            diagram.describe(id, || fill!(strings::MACHINE, lang, number = machine_of(id) + 1));
         }
     }
 }
@@ -149,7 +151,9 @@ fn diagnosis(
 ) -> Option<(String, Tint)> {
     let (lang, id) = (diagram.lang(), node.id.to_string());
     let names_host = |key| diagram.evidence(key) == Some(&id);
-    if node.status == Status::Down && names_host(evidence::no_last_one::HOST) {
+    let is_outage =
+        [Service::Shop, Service::Stock].iter().any(|&it| query::responsive_replicas(world, it) == 0);
+    if is_outage && node.status == Status::Down && names_host(evidence::no_last_one::HOST) {
         return Some((strings::ONLY_REPLICA.get(lang).to_owned(), Tint::Danger));
     }
     let monitor = query::monitor(world)?;

@@ -17,7 +17,7 @@ mod timeline;
 use faultscope_lab::on_call_console::{OnCallConsole, OnCallLogEntry};
 use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{
-    BALANCER_ID, IncidentNode, MACHINE_COUNT, Message, Params, Rule, Service, machine_of,
+    BALANCER_ID, HOST, IncidentNode, MACHINE_COUNT, Message, Params, Rule, Service, machine_of,
 };
 
 use self::appearance::{host_status, is_paged, monitor_status, role};
@@ -25,7 +25,7 @@ use self::console::{find, gauges};
 use self::history::IncidentHistory;
 use self::layout::Layout;
 use super::model::IncidentModel;
-use super::query::{responsive_hosts, running_hosts};
+use super::query::responsive_hosts;
 use super::strings::{self, command, command_name};
 use super::{Node, World, query};
 
@@ -141,8 +141,8 @@ impl LabView for IncidentModel {
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
         let first = |service| responsive_hosts(world, service).next();
-        let hosts_on =
-            |machine| running_hosts(world).map(|(id, _)| id).filter(move |id| machine_of(*id) == machine);
+        let live = || world.servers().filter(|node| node.role() == HOST && node.status != Status::Down);
+        let hosts_on = |machine| live().map(|node| node.id).filter(move |id| machine_of(*id) == machine);
         let machine = (0..MACHINE_COUNT).find(|&machine| hosts_on(machine).next().is_some());
         let crashes = machine.into_iter().flat_map(hosts_on).map(Action::crash);
         vec![
@@ -200,5 +200,7 @@ fn draw_streams(params: &Params, history: &IncidentHistory, diagram: &mut Diagra
     for (caller, callee) in failing {
         diagram.styled_link(caller, callee, Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0));
         diagram.mark_unanswered(caller, callee);
+        let text = diagram.localize(strings::CALLS_UNANSWERED);
+        diagram.describe(callee, || text.to_owned());
     }
 }

@@ -158,10 +158,10 @@ pub(super) fn draw_customers(
         let cell = cell.centered(cell.width, if layout.is_landscape { 58.0 } else { 26.0 });
         diagram.captioned_disc(node.id, cell, &diagram.node_style(node.id, NodeShape::Disc));
     }
-    diagram.part("purchases", |diagram| draw_purchases(world, history, diagram, layout));
+    diagram.part("purchases", |diagram| draw_purchases(history, diagram, layout));
 }
 
-fn draw_purchases(world: World<'_>, history: &IncidentHistory, diagram: &mut Diagram<'_>, layout: &Layout) {
+fn draw_purchases(history: &IncidentHistory, diagram: &mut Diagram<'_>, layout: &Layout) {
     let (lang, mut rect) = (diagram.lang(), layout.purchases);
     let mut widgets = diagram.widgets(None);
     widgets.text(
@@ -171,7 +171,7 @@ fn draw_purchases(world: World<'_>, history: &IncidentHistory, diagram: &mut Dia
         ColorToken::InkSoft,
     );
     let mut counts = rect.take_top(if layout.is_landscape { 18.0 } else { 34.0 });
-    let (ok, failed) = query::purchases(world);
+    let [ok, _, failed] = history.totals;
     let failed_style =
         if failed > 0 { (font::BODY.bold(), ColorToken::Danger) } else { (font::BODY, ColorToken::InkSoft) };
     for (text, count, (font, color)) in

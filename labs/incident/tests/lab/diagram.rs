@@ -176,3 +176,17 @@ fn repaired_replica_is_no_longer_called_the_root_cause() {
     };
     assert_eq!([1_500_000, 2_100_000].map(is_blamed), [true, false]);
 }
+
+#[test]
+fn broken_link_ends_with_its_repair() {
+    for (fault, repair) in [("pause.n3", "resume.n3"), ("cut.n3", "heal")] {
+        let spec = format!("incident:whole;r1;s1;clients=3;@300000{fault};@700000{repair};t0");
+        let has_broken_link = |at_us| {
+            let scene = draw(&session_at(&LAB, &spec, at_us), false, (860.0, 520.0), Lang::En);
+            scene
+                .marks()
+                .any(|mark| mark.layer == Layer::Links && mark.style.stroke == Some(ColorToken::Danger))
+        };
+        assert_eq!([699_000, 700_100].map(has_broken_link), [true, false], "{fault}");
+    }
+}
