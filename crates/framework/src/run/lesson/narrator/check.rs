@@ -176,8 +176,9 @@ impl<'a> Visitor<'a> {
 
     /// Plays a challenge's solution, and checks that its last move is what meets the challenge.
     fn solve(mut self, challenge: &Challenge) -> Result<(), String> {
-        let last = self.follow_all(&challenge.solution)?.pop();
-        let (Some(last), Some((idle, kind))) = (last, self.latest) else {
+        let mut reports = self.follow_all(&challenge.solution)?;
+        check_one_challenge_per_move(&reports)?;
+        let (Some(last), Some((idle, kind))) = (reports.pop(), self.latest) else {
             return Err("the solution makes no move".to_owned());
         };
         if !last.met.contains(&challenge.id) {
@@ -231,6 +232,17 @@ impl<'a> Visitor<'a> {
         session.play_ahead(session.now_us() + QUIET_US, MAX_QUIET_STEPS);
         Ok(session.run().index().iter().skip(from).any(|it| it.kind == StepKind::Command || it.is_action()))
     }
+}
+
+/// Checks that no move of a game is the first to meet two challenges.
+fn check_one_challenge_per_move(reports: &[Report]) -> Result<(), String> {
+    for (index, report) in reports.iter().enumerate() {
+        let is_new = |id: &&String| reports[..index].iter().all(|earlier| !earlier.met.contains(id));
+        if let [first, second, ..] = Vec::from_iter(report.met.iter().filter(is_new))[..] {
+            return Err(format!("“{}” meets both {first} and {second}", report.moves));
+        }
+    }
+    Ok(())
 }
 
 /// Moves the cursor on to `step`, unless it is there or further.
@@ -287,7 +299,8 @@ pub fn text_problems(lab: &Lab, script: &Script) -> Vec<String> {
 }
 
 /// Checks that a variant starts without requests, has an opening and three challenges, that each solution meets its
-/// challenge, and that waiting instead does not. Returns the problems, each as one line.
+/// challenge, that waiting instead does not, and that no button or move of a solution meets two.
+/// Returns the problems, each as one line.
 pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Vec<String> {
     let visitor = match Visitor::new(lab, script, variant, false, Lang::En) {
         Ok(visitor) => visitor,
@@ -298,6 +311,11 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
         Ok(false) => {}
         Ok(true) => problems.push("requests are made by themselves; change “start” or “traffic”".to_owned()),
         Err(error) => problems.push(format!("traffic: {error}")),
+    }
+    let controls = random_moves::control_moves(session);
+    for press in controls.chunks(1).filter(|it| matches!(it, [Instruction::Press(_)])) {
+        let reports = visitor.clone().follow_all(press);
+        problems.extend(reports.and_then(|reports| check_one_challenge_per_move(&reports)).err());
     }
     let challenges: Vec<&Challenge> = script.challenges(session).collect();
     let hard = challenges.iter().filter(|challenge| challenge.is_hard).count();

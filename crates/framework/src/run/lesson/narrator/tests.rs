@@ -160,6 +160,11 @@ fn check_rejects_a_challenge_that_needs_no_move_or_is_missed() {
     for (from, to, expected) in [
         ("solve do crash.n3", "solve until time >= 1s", "waiting has the same outcome"),
         ("solve do restart.n3", "solve do crash.n1", "does not meet it"),
+        (
+            "challenge revive",
+            "challenge back\n  en: Back\n  reach made restart\n  try\n    en: Go\n  solve wait\nchallenge revive",
+            "meets both back and revive",
+        ),
         ("reach made restart and", "reach", "needs a “made”"),
         ("variants once", "variants twice", "line 10: there is no variant “twice”"),
         ("goes round", "goes round.", "line 4: remove the final punctuation"),
