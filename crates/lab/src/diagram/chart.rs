@@ -107,10 +107,20 @@ impl WidgetPainter<'_> {
             let x = chart.axis.x(rect, at_us);
             let style = Style::stroke(ColorToken::InkSoft, 1.0).dashed(2.0, 3.0);
             let mut event = self.nested(()).exact();
-            event.pen().line(Point::new(x, rect.y), Point::new(x, rect.bottom()), style);
+            // The line starts below an earlier event's label.
+            let top = if x < free_x { (rect.y + 14.0).min(rect.bottom()) } else { rect.y };
+            event.pen().line(Point::new(x, top), Point::new(x, rect.bottom()), style);
             if x >= free_x {
                 let space =
                     Rect::new(x + 3.0, rect.y + 1.0, rect.right() - x - 3.0, 13.0_f64.min(rect.height - 1.0));
+                let width = font::CAPTION.width_of(label);
+                if width > 0.0 && width <= space.width {
+                    event.pen().rect(
+                        Rect { width, ..space },
+                        2.0,
+                        Style::fill(ColorToken::Sheet).faded(0.85),
+                    );
+                }
                 free_x = space.x + event.first_fitting(space, &[label], font::CAPTION, ColorToken::InkSoft);
             }
         }
