@@ -99,6 +99,6 @@ fn moves_hold_under_faults() {
         assert!(is_satisfied(&session, "placed"), "{link}");
         views += session.run().head().world.servers().find_map(store_of).unwrap().view.version();
     }
-    // A change takes three views. A coordinator that crashes loses the commands that it had yet to handle.
+    // A change takes three views. A coordinator that is down or frozen gets no commands.
     assert!(views > 36 * 3 * 10, "most moves should take place: {views}");
 }
