@@ -5,7 +5,12 @@ use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Point, Rect, Scene, S
 
 pub(super) fn add(scene: &mut Scene) {
     let mut edges: Vec<(Point, Point)> = Vec::new();
-    let is_line = |mark: &&Mark| matches!(mark.hit_target, HitTarget::Partition(_) | HitTarget::Link(..));
+    let is_line = |mark: &&Mark| match mark.hit_target {
+        HitTarget::Partition(_) | HitTarget::Link(..) => true,
+        // An arrow or guide that a lab draws behind its nodes.
+        HitTarget::None => mark.style.fill.is_none() && !matches!(mark.shape, Shape::Rect { .. }),
+        _ => false,
+    };
     for mark in scene.layer(Layer::Links).iter().chain(scene.layer(Layer::Partitions)).filter(is_line) {
         match &mark.shape {
             Shape::Line { from, to } => edges.push((*from, *to)),
