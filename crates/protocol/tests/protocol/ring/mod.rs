@@ -69,7 +69,7 @@ impl TestOracle<Ring> for ReadOracle {
                 self.misses.push(key);
             }
             Reply::NotFound { .. } | Reply::Unavailable { .. } => {}
-            Reply::Changed { .. } | Reply::Refused { .. } | Reply::Scanned { .. } => {
+            Reply::Queued | Reply::Changed { .. } | Reply::Refused { .. } | Reply::Scanned { .. } => {
                 panic!("{command:?} answered by {reply:?}")
             }
         }
