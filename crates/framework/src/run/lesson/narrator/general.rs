@@ -79,6 +79,8 @@ fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang
         MoveKind::Undo(undone, Some(label)) if has_command(undone) => {
             fill!(strings::NARRATOR_UNDID_PRESS, lang, label = label.get(lang))
         }
+        // The text of a command names nodes by their ids.
+        MoveKind::Undo(undone, None) if has_command(undone) => strings::NARRATOR_UNDID.get(lang).to_owned(),
         MoveKind::Undo(undone, _) if (1..=MAX_LISTED_ACTIONS).contains(&undone.len()) => {
             fill!(strings::NARRATOR_UNDID_ACTIONS, lang, moves = list_actions(forecast, undone, lang))
         }
