@@ -101,7 +101,7 @@ fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartiti
     let line = || {
         drawn_line(diagram, &one, &other)
             .or_else(|| Crack::around(diagram, smaller).map(PartitionBoundary::Crack))
-            .or_else(|| separating_line(diagram, &one, &other))
+            .or_else(|| separating_line(diagram, &one, &other).filter(|_| !diagram.encloses_partitions))
     };
     if !is_partial && let Some(line) = line() {
         return line;
@@ -225,7 +225,11 @@ fn draw_crack(diagram: &mut Diagram<'_>, partition: &NetworkPartition, crack: &C
         [(-64.0, 0.0), (64.0, 0.0), (0.0, -12.0), (0.0, 12.0)].map(|(x, y)| at + Point::new(x, y))
     };
     let ends = [crack.line[0], crack.line[crack.line.len() - 1]];
-    draw_label(diagram, partition, &ends.map(around).concat());
+    let mut anchors = ends.map(around).concat();
+    // A label along the line would hide it, and lie under the crosses of lost messages.
+    let is_on_line = |at: Point| crack.separates(at - Point::new(0.0, 11.0), at + Point::new(0.0, 11.0));
+    anchors.retain(|&at| ![-32.0, 0.0, 32.0].into_iter().any(|x| is_on_line(at + Point::new(x, 0.0))));
+    draw_label(diagram, partition, &anchors);
 }
 
 fn draw_outline(diagram: &mut Diagram<'_>, partition: &NetworkPartition, enclosure: &Enclosure) {
