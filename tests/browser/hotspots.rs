@@ -6,6 +6,8 @@ use crate::prelude::*;
 checks![
     Once(mouse_drags_a_message_and_switches_the_variant),
     Once(finger_drags_a_message),
+    Once(finger_switches_a_vote_and_drags_coins),
+    Once(finger_moves_a_ring_server_and_reads_a_key),
     Once(click_holds_a_message),
     Once(clock_hand_can_be_dragged),
     Once(keyboard_adds_an_event),
@@ -38,6 +40,38 @@ fn finger_drags_a_message() {
     let [from, to] = timeline_ends(&mut page);
     page.swipe(from, to);
     wait_for_url(&mut page, "do.n1.send.n3", true);
+    page.finish();
+}
+
+fn finger_switches_a_vote_and_drags_coins() {
+    let mut page = Page::open_run("commit:2pc;r1;s7;participants=3;clients=1;transfers=0;t7", View::PHONE);
+    wait_for_lab(&mut page, "commit");
+    let (x, y) = click_targets(&mut page)["hotspot:Make Bank C vote NO next time"];
+    page.tap_at(x, y);
+    wait_for_url(&mut page, "do.n4.refuse", true);
+    let targets = click_targets(&mut page);
+    let [from, to] = ["A", "C"].map(|bank| targets[&format!("hotspot:Move coins from Bank {bank}")]);
+    page.swipe(from, to);
+    wait_for_url(&mut page, "do.c1.transfer.20.n2.n4", true);
+    page.finish();
+}
+
+fn finger_moves_a_ring_server_and_reads_a_key() {
+    let mut page = Page::open("#ring", View::PHONE);
+    wait_for_lab(&mut page, "ring");
+    page.tap("[data-view=play]");
+    page.wait_for("document.querySelector('.narrator')?.textContent.includes('clockwise')");
+    page.settle();
+    let told = |text: &str| format!("document.querySelector('.narrator').textContent.includes('{text}')");
+    let targets = click_targets(&mut page);
+    // The ring's own target is at position 75. The drag is steep, and must not scroll the page.
+    let ring = targets.iter().find(|(name, _)| name.starts_with("hotspot:Add a server")).unwrap().1;
+    page.swipe(targets["n2"], *ring);
+    page.fast_forward_until(&told("ape and frog moved from cache-1 to cache-2"));
+    let (x, y) = click_targets(&mut page)["hotspot:Look up “ape”"];
+    page.tap_at(x, y);
+    page.fast_forward_until(&told("cache-2 has “ape”"));
+    wait_for_url(&mut page, "do.n1.move.n2.0.75", true);
     page.finish();
 }
 
