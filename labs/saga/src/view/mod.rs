@@ -94,7 +94,7 @@ impl LabView for SagaModel {
             _ if is_wide => (0.19 * top.width).min(170.0),
             _ => 0.19 * top.width,
         };
-        let clients = top.take_left(margin).take_left((0.88 * margin).min(84.0));
+        let clients = top.take_left(margin).take_left((0.94 * margin).min(84.0));
         if is_event_driven {
             top = top.centered(300.0_f64.min(top.width - 16.0), 44.0);
         } else if is_wide && services.len() <= 3 {
