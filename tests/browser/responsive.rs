@@ -315,13 +315,13 @@ fn play_is_in_view() {
     assert!(hidden.is_empty(), "{hidden:#?}");
 }
 
+/// Opening all labs' questions takes minutes, so only the exhaustive tier does. The cache lab has long steps.
 fn every_answer_is_in_view() {
     let mut hidden = Vec::new();
     for view in [View { height: 720, ..View::DESKTOP }, View::PHONE] {
         let mut page = Page::open_with_script("#raft", view, FIRST_VISIT_JS);
-        for lesson in
-            LABS.iter().flat_map(|lab| lab.lessons).map(|source| Lesson::parse(source.text).unwrap())
-        {
+        let labs = LABS.iter().filter(|lab| is_exhaustive() || lab.id == "cache");
+        for lesson in labs.flat_map(|lab| lab.lessons).map(|source| Lesson::parse(source.text).unwrap()) {
             for index in (0..lesson.steps.len()).filter(|&index| lesson.steps[index].question.is_some()) {
                 page.eval(&format!(
                     "location.hash = '{};pstory_{}_{}'",
