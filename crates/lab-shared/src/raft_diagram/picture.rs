@@ -73,6 +73,9 @@ fn draw_client<'a>(
     {
         remark.text(rect.width).clone_into(&mut style.status);
         (style.tint, style.status_tint) = (remark.tint, remark.tint);
+    } else if let Some(remark) = remark.filter(|_| font::CAPTION.width_of(&style.status) > rect.width) {
+        // The request alone is shorter than a warning about it, whose colour it keeps.
+        remark.text(rect.width).clone_into(&mut style.status);
     }
     if rect.width < 70.0 {
         style.name.clear();

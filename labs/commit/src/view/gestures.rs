@@ -132,8 +132,8 @@ fn draw_switch(diagram: &mut Diagram<'_>, bank: &DrawnBank<'_>) {
         if is_on { (ColorToken::Warn, ColorToken::Warn) } else { (ColorToken::Control, ColorToken::InkSoft) };
     let mut widgets = diagram.widgets(node.id);
     widgets.nested("track").pen().rect(track, 7.0, Style::fill(fill));
-    let knob = track.inset(7.0, 0.0).at(if is_on { 1.0 } else { 0.0 }, 0.5);
-    widgets.nested("knob").pen().circle(knob, 5.0, Style::fill(ColorToken::Sheet));
+    let thumb = track.inset(7.0, 0.0).at(if is_on { 1.0 } else { 0.0 }, 0.5);
+    widgets.nested("thumb").pen().circle(thumb, 5.0, Style::fill(ColorToken::Sheet));
     widgets.reserve(track);
     rect.take_left(5.0);
     widgets.first_fitting(rect, &[caption], font::BODY, ink);

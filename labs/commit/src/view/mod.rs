@@ -68,6 +68,9 @@ impl Layout {
         };
         let share = if acceptors > 0 { 0.95 } else { 0.75 };
         let clients = top.take_left(left).take_left(if is_wide { 92.0 } else { (share * left).min(76.0) });
+        // A narrow client's caption extends into the margin, so that its result is not shortened.
+        let overhang = (66.0 - clients.width).clamp(0.0, 10.0);
+        let clients = Rect { x: clients.x - overhang, width: clients.width + overhang, ..clients };
         let side = top.take_right(right);
         let request = Rect { height: 44.0, ..header.take_left(if is_wide { left } else { 0.0 }) };
         Self {
