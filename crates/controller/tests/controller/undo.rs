@@ -64,3 +64,14 @@ fn direct_control_is_one_undo_step() {
     page.send(Intent::Undo);
     assert!(page.session().run().actions().is_empty(), "{}", page.url());
 }
+
+#[test]
+fn link_keeps_the_order_of_moves_at_one_instant() {
+    // After a change of setting, an action can claim to follow more steps than its instant has.
+    let mut page = Page::open("raft:basic;r1;s1;@1234+5crash.n2");
+    page.send(Intent::SeekTime(1_234));
+    page.send(Intent::Act(Action::Restart(NodeId::server(2))));
+    let before = page.diagram();
+    page.reload();
+    assert!(page.diagram() == before, "{}", page.url());
+}
