@@ -171,7 +171,7 @@ pub(crate) fn step_to_clickable_message(page: &mut Page) -> (u64, Point) {
 pub(crate) fn select_message(page: &mut Page, (x, y): Point) {
     page.move_to(x, y);
     page.settle();
-    if page.eval("document.querySelector('.diagram-canvas').hasAttribute('data-hotspot')") == true {
+    if page.eval("document.querySelector('.diagram-canvas').dataset.over") == "hotspot" {
         page.right_click_at(x, y);
     } else {
         page.click_at(x, y);

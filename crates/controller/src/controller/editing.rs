@@ -209,6 +209,10 @@ impl Controller {
             _ => self.run.read().now_us(),
         };
         let Some(mut session) = self.adopt_reopened(reopened) else { return };
+        // Another variant's start may take longer, and must not go on behind the user's back.
+        let start =
+            &session.run().actions()[..self.script().map_or(0, |script| script.start_actions(&session))];
+        let now_us = start.last().map_or(now_us, |last| last.time.at_us.max(now_us));
         if !session.advance(now_us, session.step_budget(MAX_STEPS_PER_FRAME)) {
             self.player.playback.set_target(PlaybackTarget::Time(now_us));
         }

@@ -94,7 +94,8 @@ impl Controller {
 
     /// Returns whether the open exercise, if any, rules out an interaction. A notice then says so.
     pub(super) fn refuses_interaction(&mut self, interaction: &Interaction) -> bool {
-        let keeps_past = matches!(interaction, Interaction::Act(_) | Interaction::Select(_));
+        let keeps_past =
+            matches!(interaction, Interaction::Act(_) | Interaction::Select(_) | Interaction::Refuse(_));
         self.report_unless(keeps_past || self.open_exercise().is_none())
     }
 

@@ -98,6 +98,7 @@ impl Controller {
             exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
             masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
             masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
+            is_paused: !self.player.playback.is_playing(),
             is_dashboard: self.is_on_call(),
             accepts_gestures: self.accepts_drags(),
             ..RenderOptions::default()
@@ -123,7 +124,7 @@ impl Controller {
             Some(_) => strings::DRAG_FURTHER,
             None => strings::ALREADY_ISOLATED,
         };
-        let reason = reason.fill(lang, &[("node", &session.node_name(node, lang))]);
+        let reason = session.with_node_names(&reason.fill(lang, &[("node", &node.to_string())]), lang);
         drop(session);
         self.refuse_gesture(reason);
     }

@@ -84,7 +84,7 @@ impl Controller {
     }
 
     /// Returns the lab's script while *Play* shows its sentences.
-    fn script(&self) -> Option<&Script> {
+    pub(super) fn script(&self) -> Option<&Script> {
         Some(&self.narrator().filter(|_| self.shows_play_panel())?.script)
     }
 

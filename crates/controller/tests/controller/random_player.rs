@@ -25,7 +25,7 @@ const SHRUNK_PROBLEMS: usize = 3;
 const SHARDS: usize = 2;
 
 fn seeds() -> Range<u64> {
-    let Ok(range) = std::env::var("FAULTSCOPE_GAMES") else { return 0..by_tier(12, 1_000) };
+    let Ok(range) = std::env::var("FAULTSCOPE_GAMES") else { return 0..by_tier(18, 1_000) };
     let (first, end) = range.split_once("..").expect("FAULTSCOPE_GAMES should be a range, such as 0..100");
     first.parse().unwrap()..end.parse().unwrap()
 }

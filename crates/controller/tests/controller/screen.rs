@@ -11,6 +11,8 @@ use crate::prelude::*;
 /// The sizes of the diagram in *Play* at 1280 × 720 and at 390 × 844.
 pub(crate) const DESKTOP: (f64, f64) = (870.0, 588.0);
 pub(crate) const PHONE: (f64, f64) = (390.0, 444.0);
+/// The size on that phone if the lab's controls take two rows.
+pub(crate) const SHORT_PHONE: (f64, f64) = (390.0, 400.0);
 
 pub(crate) struct Screen {
     pub(crate) page: Page,
@@ -21,7 +23,7 @@ pub(crate) struct Screen {
 impl Screen {
     /// Opens a link in *Play*. On a phone, the pointer is a finger.
     pub(crate) fn open(link: &str, size: (f64, f64), lang: Lang) -> Self {
-        let environment = Environment { lang, is_phone: size == PHONE, ..Environment::default() };
+        let environment = Environment { lang, is_phone: size != DESKTOP, ..Environment::default() };
         let mut page = Page::open_in(link, None, environment);
         page.send(Intent::SetViewMode(ViewMode::Play));
         let mut screen = Self { page, surface: Surface::default(), size };
@@ -63,7 +65,7 @@ impl Screen {
         now_ms: f64,
         handle: fn(&mut Surface, Pointer) -> Option<SurfaceEvent>,
     ) {
-        let event = handle(&mut self.surface, Pointer { at, is_touch: self.size == PHONE, now_ms });
+        let event = handle(&mut self.surface, Pointer { at, is_touch: self.size != DESKTOP, now_ms });
         if let Some(SurfaceEvent::Input(input)) = &event {
             self.page.input(input.clone());
         }

@@ -137,6 +137,10 @@ pub fn render_with_hotspots(
     }
     dimming::conceal(&mut diagram, focus);
     if options.is_text_view {
+        // Messages are listed separately, but a paused frame also names those that were just lost.
+        if options.is_paused && !options.is_dashboard {
+            messages::draw(&mut diagram, variant, focus, world, &barriers);
+        }
         return (diagram.scene, Vec::new());
     }
     dimming::dim(&mut diagram, focus);

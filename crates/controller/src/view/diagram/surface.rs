@@ -108,7 +108,7 @@ impl Surface {
             }
             Gesture::Node(..) if self.drop_hotspot().is_some() => {}
             Gesture::Node(node, from) => {
-                let label = || fill!(strings::DRAG_ISOLATES, lang, node = name(node));
+                let label = || session.with_node_names(&fill!(strings::DRAG_ISOLATES, lang, node), lang);
                 geometry::draw_node_drag(&mut self.scene, from, to, is_isolating(from, to).then(label));
             }
             _ => match (self.hovered_hotspot().cloned(), self.focused) {

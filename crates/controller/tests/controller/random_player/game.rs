@@ -13,7 +13,7 @@ use super::moves::{Move, UNDO, VARIANT};
 use super::{lab_rules, picture, wording};
 use crate::driver::narrator_text;
 use crate::prelude::*;
-use crate::screen::{DESKTOP, PHONE, Screen};
+use crate::screen::{DESKTOP, PHONE, SHORT_PHONE, Screen};
 
 /// The longest frame that the page plays in full, in milliseconds.
 const FRAME_MS: f64 = 50.0;
@@ -79,7 +79,7 @@ pub(super) struct Game {
 impl Game {
     /// Plays `moves` in the variant, the language and on the screen that `seed` selects.
     pub(super) fn play(lab: &'static Lab, seed: u64, moves: &[Move]) -> Outcome {
-        let (size, lang) = ([DESKTOP, PHONE][seed as usize % 2], Lang::ALL[seed as usize / 2 % 2]);
+        let (size, lang) = ([DESKTOP, PHONE, SHORT_PHONE][seed as usize % 3], Lang::ALL[seed as usize % 2]);
         // Most users stay in the first variant, so it has a quarter of the games more.
         let drawn = Move::draw(seed, 0).pick("variant", lab.variants).filter(|_| seed % 16 >= 4);
         let link = format!("{}:{}", lab.id, drawn.unwrap_or(&lab.variants[0]).info().id);

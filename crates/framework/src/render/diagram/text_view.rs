@@ -39,7 +39,8 @@ impl TextView {
             let whole =
                 scene.shortened_texts.iter().find(|(_, shown)| *shown == text.content && shown.contains('…'));
             let words = with_chip_state(whole.map_or(&text.content, |(whole, _)| whole), text, body, lang);
-            if words.is_empty() || matches!(mark.hit_target, HitTarget::Partition(_)) {
+            if words.is_empty() || matches!(mark.hit_target, HitTarget::Partition(_) | HitTarget::Message(_))
+            {
                 continue;
             }
             if let Some(texts) = texts {
@@ -95,7 +96,7 @@ fn node_parts(session: &Session, id: NodeId, texts: &[String], lang: Lang) -> Ve
     let known = parts.len();
     // A body starts with the name, or with its parts, as in "Client" and "c1".
     for text in texts.iter().skip_while(|text| name.contains(*text)) {
-        if !parts[..known].contains(text) && *text != id.to_string() {
+        if !parts[..known].contains(text) && *text != id.to_string() && format!("{text} {id}") != name {
             parts.push(text.clone());
         }
     }
