@@ -42,7 +42,8 @@ fn popover_does_not_cover_selection(lab: &'static Lab) {
         for (node, at) in node_positions(&mut page) {
             page.key("Escape");
             page.wait_for("!document.querySelector('.popover')");
-            page.click_at(at.0, at.1);
+            // A plain click on Raft's client sends a write.
+            page.right_click_at(at.0, at.1);
             let [popover, canvas] = popover_and_canvas_bounds(&mut page);
             assert!(
                 distance_to_rect(popover, at) > 30.0,
