@@ -166,7 +166,8 @@ impl<D> LabModel for ChallengeModel<D> {
         };
         // Without the clients' own requests, liveness has no obligation to meet.
         for property in &mut properties {
-            property.had_obligation &= settings.read(setting::CLIENTS) > 0 && settings.read(setting::AUTOMATIC);
+            property.had_obligation &=
+                settings.read(setting::CLIENTS) > 0 && settings.read(setting::AUTOMATIC);
         }
         properties
     }
