@@ -5,7 +5,7 @@ use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
 use faultscope_framework::run::{link_recovery, opening};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
-use faultscope_sim::{RunSpec, ScheduledAction};
+use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 /// The result of reopening a run.
 pub struct ReopenedRun {
@@ -58,6 +58,15 @@ fn reopen(old: &Session, spec: RunSpec, required_key: Option<&str>) -> Result<Re
     let ReopenedRun { session, mut omitted } = open_lenient(spec, required_key)?;
     let mut spec = session.spec_without_cursor();
     omitted.extend(remove_stale_actions(old, &mut spec));
+    // Variants may share a parser, which then accepts commands that this one refuses.
+    let offers = |run: &Session, name: &String| run.variant().commands().iter().any(|it| it.name == name);
+    let is_withdrawn = |it: &mut ScheduledAction| match &it.action {
+        Action::Command { tokens, .. } => {
+            tokens.first().is_some_and(|name| offers(old, name) && !offers(&session, name))
+        }
+        _ => false,
+    };
+    omitted.extend(spec.actions.extract_if(.., is_withdrawn).map(|it| it.action.to_string()));
     if spec.actions.len() == session.run().actions().len() {
         return Ok(ReopenedRun { session, omitted });
     }
@@ -92,7 +101,6 @@ fn open_lenient(spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun
 mod tests {
     use faultscope_catalogue::LABS;
     use faultscope_core::NodeId;
-    use faultscope_sim::Action;
 
     use super::*;
 

@@ -127,12 +127,11 @@ fn message_items(session: &Session, lang: Lang) -> (Vec<ListEntry>, usize) {
 /// Describes a message's content and endpoints, and its arrival time or why it is delayed.
 pub(crate) fn describe_message(session: &Session, flight: &InFlightMessage, lang: Lang) -> String {
     let message = session.variant().describe_message(&flight.body, true);
-    let (from, to) = (session.node_name(flight.from, lang), session.node_name(flight.to, lang));
     let text = match (flight.held, flight.waiting) {
         (true, _) => strings::MESSAGE_HELD,
         (false, true) => strings::MESSAGE_WAITING,
         (false, false) => strings::MESSAGE_IN_FLIGHT,
     };
     let time = format_time(flight.arrives_us.saturating_sub(session.now_us()));
-    fill!(text, lang, message, from, to, time)
+    session.with_node_names(&fill!(text, lang, message, from = flight.from, to = flight.to, time), lang)
 }

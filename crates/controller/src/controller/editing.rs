@@ -250,7 +250,15 @@ impl Controller {
         let versus = self.run.read().comparison().cloned();
         let own = ComparisonSpec::Variant(session.variant().info().id.to_owned());
         session.set_comparison(versus.filter(|versus| *versus != own));
-        self.notice = self.omission_notice(&omitted);
+        self.notice = match self.script() {
+            // A student has chosen moves, but knows neither their syntax nor the settings of the start.
+            Some(script) => {
+                let moves = |run: &Session| run.run().actions().len() - script.start_actions(run);
+                (moves(&session) < moves(&self.run.read()))
+                    .then(|| strings::MOVES_OMITTED.get(self.environment.lang).to_owned().into())
+            }
+            None => self.omission_notice(&omitted),
+        };
         Some(session)
     }
 

@@ -28,7 +28,8 @@ pub(super) struct Player {
     pub(super) speed: i32,
     /// Whether the user has set the speed. Until then, playback is paced.
     pub(super) is_speed_chosen: bool,
-    /// Whether playback stopped only for a drag or because no events remained, so that a move in *Play* starts it again.
+    /// Whether playback stands still although the user has not paused it: at a link's cursor, during a drag, or after the last
+    /// event. A move in *Play* then starts it.
     pub(super) is_idle: bool,
     after_loading: AfterLoading,
     pub(super) clock: FrameClock,
@@ -205,10 +206,8 @@ impl Controller {
     pub(super) fn advance_playback(&mut self, real_us: u64) -> TickOutcome {
         let Player { speed, is_speed_chosen, .. } = self.player;
         let (was_animating, was_searching) = (self.player.is_animating(), self.player.is_searching());
-        let next = match self.player.playback.target() {
-            PlaybackTarget::LinkCursor => self.player.after_loading,
-            _ => AfterLoading::Stay,
-        };
+        let was_loading = matches!(self.player.playback.target(), PlaybackTarget::LinkCursor);
+        let next = if was_loading { self.player.after_loading } else { AfterLoading::Stay };
         self.player.playback.set_lang(self.environment.lang);
         let was_in_beat_clip = self.is_in_beat_clip();
         let is_lesson = was_in_beat_clip || (was_animating && self.lesson.state.active().is_some());
@@ -239,6 +238,8 @@ impl Controller {
             TickOutcome::ReachedTarget if was_animating => self.on_animation_end(),
             TickOutcome::ReachedTarget => {
                 self.hide_future();
+                self.player.is_idle |=
+                    was_loading && self.shows_play_panel() && !self.environment.prefers_reduced_motion;
                 if let Some(notification) = self.take_notifications() {
                     self.notice = Some(notification.into());
                 }

@@ -441,3 +441,38 @@ fn most_frames_do_not_render_the_sentence() {
         assert!(renders <= 30, "{renders}");
     }
 }
+
+#[test]
+fn move_in_a_linked_run_plays_its_effects() {
+    let mut page = Page::open("raft:basic;r1;s7;t60");
+    assert!(!page.is_playing());
+    page.send(Intent::Act(Action::crash(NodeId::server(1))));
+    assert!(page.is_playing());
+}
+
+#[test]
+fn another_variant_says_what_is_different() {
+    let mut page = play("raft");
+    page.send(Intent::Variant("check-quorum-prevote"));
+    assert!(
+        page.said().ends_with(page.session().variant().info().description.get(Lang::En)),
+        "{}",
+        page.said()
+    );
+
+    let mut page = play("saga");
+    page.send(Intent::Press(0));
+    page.listen(30);
+    page.send(Intent::Variant("tcc"));
+    let tells_event = page.remarks().iter().any(|it| matches!(it.kind, RemarkKind::Event(_)));
+    assert!(page.said().contains("were replayed") && tells_event, "{}", page.said());
+}
+
+#[test]
+fn another_variant_omits_the_commands_that_it_lacks() {
+    let mut page = play("ring");
+    page.send(Intent::Act(Action::command(NodeId::server(1), "move.n2.0.50")));
+    page.send(Intent::Variant("jump"));
+    assert!(!page.url().contains("move."), "{}", page.url());
+    assert!(page.controller.notice().unwrap().message().starts_with("Some of your moves"));
+}

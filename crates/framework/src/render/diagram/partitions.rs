@@ -137,8 +137,15 @@ fn drawn_line(
         [normal, normal * -1.0].into_iter().find_map(|normal| {
             let offset = dot(from, normal);
             let is_beyond = |body: &NodePlacement| dot(body.bounds.center(), normal) > offset;
-            (!one.iter().any(is_beyond) && other.iter().all(is_beyond))
-                .then_some(PartitionBoundary::Line { normal, offset })
+            // A line through the middle half of a node would not show on which side it is.
+            let is_split = |body: &NodePlacement| {
+                let (at, reach) = project(body.bounds, body.is_round, normal);
+                (at - offset).abs() < reach / 2.0
+            };
+            (!one.iter().chain(other).any(is_split)
+                && !one.iter().any(is_beyond)
+                && other.iter().all(is_beyond))
+            .then_some(PartitionBoundary::Line { normal, offset })
         })
     })
 }

@@ -204,9 +204,21 @@ impl Story {
         let general = |kind, clause: &str| Remark::new(kind, None, clause, voice);
         let mut remarks = vec![match &self.acknowledgement {
             Some((clause, line)) => Remark::new(RemarkKind::Move, *line, clause.get(lang), voice),
-            None => written(RemarkKind::Opening, Role::Opening)
-                .unwrap_or_else(|| general(RemarkKind::Opening, general::describe_lab(session, lang))),
+            None => written(RemarkKind::Opening, Role::Opening).unwrap_or_else(|| {
+                general(RemarkKind::Opening, general::as_clause(session.lab().description, lang))
+            }),
         }];
+        // An opening that the lab's first variant shares does not say what is different about this one.
+        let (own, first) = (session.variant().info(), session.lab().variants[0].info());
+        let is_shared = || {
+            script
+                .sections_for(first.id)
+                .flat_map(|it| &it.lines)
+                .any(|it| Some(it.number) == remarks[0].line)
+        };
+        if self.acknowledgement.is_none() && own.id != first.id && is_shared() {
+            remarks.push(general(RemarkKind::Opening, general::as_clause(own.description, lang)));
+        }
         remarks.extend(self.events.iter().filter(|event| event.step() <= session.step()).map(|event| {
             let clause = event.clause(session.step(), lang);
             Remark::new(RemarkKind::Event(event.step()), event.line, &clause, voice)
@@ -319,7 +331,8 @@ fn acknowledge(script: &Script, forecast: &Forecast<'_>, made: &Move) -> (Locali
         let clause = Context::of_move(session, &state, forecast.before(), made).apply(line)?;
         Some((clause, Some(line.number)))
     });
-    written.unwrap_or_else(|| (general::describe_move(script, forecast, made), None))
+    let (clause, line) = written.unwrap_or_else(|| (general::describe_move(script, forecast, made), None));
+    (general::mention_replay(clause, script, session, made), line)
 }
 
 /// Returns the first step, from `told_step` on, at which the run is in the situation in which the move's effects end. If

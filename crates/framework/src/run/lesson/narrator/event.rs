@@ -1,15 +1,18 @@
 //! Finds the events that follow a move, merges equal ones, and chooses those that are told.
 
+use std::ops::Range;
+
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_lab::i18n::{Lang, LocalizedString, format_list};
-use faultscope_sim::{Payload, SimState, Step, StepKind};
+use faultscope_sim::{Action, Payload, Run, SimState, Step, StepKind};
 
 use super::condition::{Context, EVENT_NODES, Line, Role, Trigger};
 use super::forecast::{Forecast, violation_step};
 use super::general;
 use super::script::Script;
 use crate::run::lesson::placeholders;
+use crate::run::move_log::{MoveKind, VARIANT_KEY};
 use crate::run::session::{CursorPosition, Session};
 
 /// The maximum number of events that are told after a move.
@@ -85,21 +88,16 @@ fn role_of(key: &str) -> Option<usize> {
     EVENT_NODES.iter().position(|name| key.split('|').next() == Some(name))
 }
 
-/// Returns the events to tell, in order: the first one, and the most important others. Violations are the most important,
-/// and then the events whose lines come first. `present` is the user's session, whose cursor may be beyond the forecast.
+/// Returns the events to tell, in order: the move's first consequence, and the most important others: violations, further
+/// consequences, and then those whose lines come first.
+/// `present` is the user's session, whose cursor may be beyond the forecast.
 pub(super) fn choose(script: &Script, forecast: &Forecast<'_>, present: &Session) -> Vec<Event> {
     let session = forecast.session();
     let lines: Vec<&Line> = script.lines(Role::Event, session).collect();
-    let mut scanner = Scanner { session, lines: &lines, events: Vec::new() };
-    let start = forecast.before().world.steps();
-    let mut before = forecast.before().clone();
-    session.run().replay(start + 1, session.step(), |state, step| {
-        let is_notable =
-            step.number - start <= TESTED_STEPS || !step.notes.is_empty() || step.kind == StepKind::Reply;
-        scanner.observe([&before, state], step, is_notable);
-        before = state.clone();
-    });
-    let mut events = scanner.events;
+    let mut events = scan(session, &lines, session.run(), forecast.before().world.steps()..session.step());
+    if let Some(request_step) = replayed_request(script, forecast).filter(|_| events.is_empty()) {
+        events = scan(session, &lines, session.run(), request_step..session.step());
+    }
     let later = present.state().properties.iter().filter(|it| violation_step(it) > Some(session.step()));
     let violations = forecast.violations().map(|it| (it, session)).chain(later.map(|it| (it, present)));
     for (property, run) in violations {
@@ -117,12 +115,57 @@ pub(super) fn choose(script: &Script, forecast: &Forecast<'_>, present: &Session
             }));
         }
     }
-    let first = events.iter().enumerate().min_by_key(|(_, event)| event.step()).map(|(index, _)| index);
+    let unrelated =
+        if events.len() > MAX_EVENTS { events_without_move(forecast, &lines, &events) } else { Vec::new() };
+    let is_unrelated = |event: &Event| {
+        unrelated.iter().any(|it| (it.line, it.position.now_us) == (event.line, event.position.now_us))
+    };
+    let first = (0..events.len()).min_by_key(|&index| (is_unrelated(&events[index]), events[index].step()));
     let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
-    sort_by_key(&mut ranked, |(index, event)| (Some(*index) != first, !event.is_violation, event.line));
+    sort_by_key(&mut ranked, |(index, event)| {
+        (Some(*index) != first, !event.is_violation, is_unrelated(event), event.line)
+    });
     ranked.truncate(MAX_EVENTS);
     sort_by_key(&mut ranked, |(index, event)| (event.step(), *index));
     ranked.into_iter().map(|(_, event)| event).collect()
+}
+
+/// Returns the first event of each line after step `steps.start` of `run`, up to and including `steps.end`.
+fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec<Event> {
+    let (mut scanner, mut before) =
+        (Scanner { session, lines, events: Vec::new() }, run.state_after(steps.start));
+    run.replay(steps.start + 1, steps.end, |state, step| {
+        let is_notable = step.number - steps.start <= TESTED_STEPS
+            || !step.notes.is_empty()
+            || step.kind == StepKind::Reply;
+        scanner.observe([&before, state], step, is_notable);
+        before = state.clone();
+    });
+    scanner.events
+}
+
+/// Returns the events that would happen without the move's actions, up to the last of `events`.
+fn events_without_move(forecast: &Forecast<'_>, lines: &[&Line], events: &[Event]) -> Vec<Event> {
+    let (session, start) = (forecast.session(), forecast.before().world.steps());
+    if forecast.made().is_none_or(|made| made.actions().is_empty()) || session.traits().restores_by_replay {
+        return Vec::new();
+    }
+    let mut run = session.run().clone();
+    run.rewind(start);
+    run.schedule_actions(Vec::new());
+    let until_us = events.iter().map(|event| event.position.now_us).max().unwrap_or(0);
+    run.play_with_observer(until_us, TESTED_STEPS, |_, _| {});
+    scan(session, lines, &run, start..run.len())
+}
+
+/// Returns the step before the user's latest command, if the move has replayed that in another variant and the run is over.
+/// Only those events can explain why the picture has changed.
+fn replayed_request(script: &Script, forecast: &Forecast<'_>) -> Option<u64> {
+    let session = forecast.session();
+    let made = forecast.made().filter(|it| matches!(it.kind, MoveKind::Change(VARIANT_KEY, _)))?;
+    let index = made.history.iter().rposition(|it| matches!(it.action, Action::Command { .. }))?;
+    (index >= script.start_actions(session) && session.world().is_quiescent())
+        .then(|| session.run().common_prefix_len(&made.history[..index]))
 }
 
 /// Returns the event of the first line that is about the violation of `property` at `step`.

@@ -1,7 +1,7 @@
 //! The sentences that suit any lab: what the user did, and what stands in for a line that the script lacks.
 
-use faultscope_lab::control::Control;
-use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_percent};
+use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_percent};
 use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit};
 use faultscope_lab::units::{format_duration, format_thousands};
 use faultscope_sim::{Action, Property, ScheduledAction, Status};
@@ -35,6 +35,8 @@ pub(super) fn describe_move(script: &Script, forecast: &Forecast<'_>, made: &Mov
             fill!(strings::NARRATOR_NO_EFFECT, lang, action)
         } else if wipes_live_node {
             fill!(strings::NARRATOR_MEMORY_SURVIVES, lang, action)
+        } else if matches!(made.actions(), [ScheduledAction { action: Action::Disk { .. }, .. }]) {
+            fill!(strings::NARRATOR_AT_NEXT_WRITE, lang, action)
         } else {
             action
         }
@@ -119,9 +121,30 @@ fn describe_value(setting: &Setting, value: SettingValue, lang: Lang) -> Option<
     })
 }
 
-/// Returns the lab's summary as a clause.
-pub(super) fn describe_lab(session: &Session, lang: Lang) -> &'static str {
-    session.lab().description.get(lang).trim_end_matches(['.', '。'])
+/// Returns a sentence without its final punctuation.
+pub(super) fn as_clause(sentence: LocalizedText, lang: Lang) -> &'static str {
+    sentence.get(lang).trim_end_matches(['.', '。'])
+}
+
+/// Adds to the `clause` about a change of a setting or the variant that it also applies to the user's earlier moves, if there
+/// are any. The traffic switch says so itself, and a typed text is the subject of its own sentence.
+pub(super) fn mention_replay(
+    clause: LocalizedString,
+    script: &Script,
+    session: &Session,
+    made: &Move,
+) -> LocalizedString {
+    let MoveKind::Change(key, _) = made.kind else { return clause };
+    let is_explained = script.traffic(session).is_some_and(|it| it.key == key)
+        || session
+            .variant()
+            .controls(session.world(), session.settings())
+            .iter()
+            .any(|it| it.kind == ControlKind::TextField(key));
+    if is_explained || made.history.len() <= script.start_actions(session) {
+        return clause;
+    }
+    LocalizedString::from_fn(&|lang| fill!(strings::NARRATOR_REPLAYED, lang, action = clause.get(lang)))
 }
 
 /// Returns a clause about a run of which the script has nothing to say.
