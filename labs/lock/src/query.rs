@@ -1,5 +1,6 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
+use faultscope_core::elapsed_us;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination::{Server, SessionId, State, Zxid};
 use faultscope_protocol::lock::{
@@ -95,6 +96,37 @@ pub(super) fn grantees(world: World<'_>) -> Vec<NodeId> {
         _ => world.servers().any(has_setex_key),
     };
     if is_pending { Vec::new() } else { holders(world) }
+}
+
+/// A grant that depends on the disk of a store that is down.
+pub(super) struct DurableGrant {
+    pub(super) client: NodeId,
+    pub(super) token: Option<u64>,
+    /// The virtual time at which its lease ends, or `u64::MAX` if it has none.
+    pub(super) until_us: u64,
+}
+
+/// Returns the grant that [`holders`] omits because the latest primary, or part of a majority of masters, is down.
+pub(super) fn durable_grant(world: World<'_>) -> Option<DurableGrant> {
+    let stores = world.servers().filter_map(|node| Some((node, as_store(node)?)));
+    let (voters, quorum) = if world.params()?.variant == Variant::Redlock {
+        (Vec::from_iter(stores), world.servers().filter(|node| node.role() != RESOURCE).count() / 2 + 1)
+    } else {
+        let primaries = stores.filter(|(node, store)| store.is_primary(node.id));
+        (Vec::from_iter(primaries.max_by_key(|(_, store)| store.epoch)), 1)
+    };
+    let keys = || voters.iter().filter_map(|&(node, store)| Some((node, store.lock?)));
+    let now_us = world.now_us();
+    let end_us = |node: Node<'_>, expires_us: Option<i64>| {
+        expires_us.map_or(u64::MAX, |it| now_us.saturating_add(elapsed_us(node.clock.wall_us(now_us), it)))
+    };
+    keys().filter(|&(node, _)| node.status == Status::Down && !has_setex_key(node)).find_map(|(_, key)| {
+        let copies = keys().filter(|(_, copy)| copy.owner == key.owner);
+        let mut ends_us = Vec::from_iter(copies.map(|(node, copy)| end_us(node, copy.expires_us)));
+        sort(&mut ends_us);
+        let until_us = *ends_us.iter().nth_back(quorum - 1)?;
+        Some(DurableGrant { client: key.owner.client, token: key.token, until_us })
+    })
 }
 
 /// Returns whether a store's key was set by `SETEX`, which in its variant is the only source of an expiry time.

@@ -63,27 +63,15 @@ pub(super) fn client_appearance(world: World<'_>, id: NodeId, client: &Client, l
     } else if !uses_lock || !is_writing {
         return appearance;
     }
+    let is_kept_on_disk = || query::durable_grant(world).is_some_and(|grant| grant.client == id);
     let problem = match query::holders(world)[..] {
         [holder] if holder == id => return appearance,
         ref holders if holders.contains(&id) => strings::NOT_ALONE,
-        [] if client.holding.is_some() && is_kept_on_disk(world, id) => return appearance,
+        [] if client.holding.is_some() && is_kept_on_disk() => return appearance,
         _ if is_writing => strings::WRITES_UNLOCKED,
         _ => strings::HAS_LOST_LOCK,
     };
     NodeAppearance { remark: problem.get(lang).to_owned(), severity: Severity::Danger, ..appearance }
-}
-
-/// Returns whether every primary is down, and one has the client's key on disk, so that nobody else can get the lock.
-fn is_kept_on_disk(world: World<'_>, client: NodeId) -> bool {
-    let stores = world.servers().filter_map(|node| Some((node, query::as_store(node)?)));
-    let mut has_key = false;
-    for (node, store) in stores.filter(|(node, store)| store.is_primary(node.id)) {
-        if node.status != Status::Down {
-            return false;
-        }
-        has_key |= store.lock.is_some_and(|key| key.owner.client == client);
-    }
-    has_key && world.params().is_some_and(|params| params.variant != Variant::Redlock)
 }
 
 /// Describes what a client is doing in a word or two, for a box that is too narrow for its [`activity`].

@@ -5,9 +5,9 @@ use std::collections::VecDeque;
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::coordination::Zxid;
-use faultscope_protocol::lock::{Lock, Note, RESOURCE, SERVICE};
+use faultscope_protocol::lock::{Lock, Note, RESOURCE, SERVICE, Stable};
 
-use crate::{Step, World, query};
+use crate::{Node, Step, World, query};
 
 /// The number of finished spans kept.
 const MAX_FINISHED_SPANS: usize = 128;
@@ -30,7 +30,7 @@ pub(super) struct TimelineInterval {
     pub(super) client: NodeId,
     pub(super) token: Option<u64>,
     pub(super) from_us: u64,
-    /// The end time in microseconds, or `u64::MAX` while the span is open.
+    /// The end time in microseconds, or `u64::MAX` while that is unknown.
     pub(super) until_us: u64,
 }
 
@@ -54,6 +54,10 @@ pub(crate) struct History {
     zxid: Option<Zxid>,
     /// The last request that the counter rejected, until its client's next write.
     pub(super) rejected: Option<Rejection>,
+    /// The number of increments last seen on the counter's disk.
+    flushed_increments: u64,
+    /// The number of increments lost with the counter's disk, of which the counter itself knows nothing.
+    pub(super) erased_increments: u64,
 }
 
 impl History {
@@ -77,7 +81,10 @@ impl History {
                 && !current.contains(&(span.client, span.token))
         };
         for span in self.open.iter().filter(|span| has_ended(span)) {
-            self.finished.push_bounded(TimelineInterval { until_us: at_us, ..*span }, MAX_FINISHED_SPANS);
+            self.finished.push_bounded(
+                TimelineInterval { until_us: at_us.min(span.until_us), ..*span },
+                MAX_FINISHED_SPANS,
+            );
         }
         self.open.retain(|span| !has_ended(span));
         for &(client, token) in current {
@@ -85,6 +92,28 @@ impl History {
                 self.first_us.get_or_insert(at_us);
                 self.open.push(TimelineInterval { kind, client, token, from_us: at_us, until_us: u64::MAX });
             }
+        }
+    }
+
+    fn record_grants(&mut self, world: World<'_>, at_us: u64) {
+        let token = query::granted_token(world);
+        let mut grants: Vec<_> = query::grantees(world).into_iter().map(|client| (client, token)).collect();
+        let durable = query::durable_grant(world).filter(|grant| grants.is_empty() && grant.until_us > at_us);
+        grants.extend(durable.iter().map(|grant| (grant.client, grant.token)));
+        self.update(SpanKind::Granted, None, &grants, at_us);
+        // A store that is down takes no step when its lease ends, so the end is recorded in advance.
+        for span in
+            self.open.iter_mut().filter(|span| span.kind == SpanKind::Granted && span.until_us > at_us)
+        {
+            span.until_us = durable.as_ref().map_or(u64::MAX, |grant| grant.until_us);
+        }
+    }
+
+    fn record_counter(&mut self, node: Node<'_>) {
+        if let Some(Stable::Resource(disk)) = node.durable() {
+            self.flushed_increments = disk.acknowledged;
+        } else if node.status == Status::Down {
+            self.erased_increments += std::mem::take(&mut self.flushed_increments);
         }
     }
 
@@ -110,6 +139,7 @@ impl faultscope_sim::History<Lock> for History {
             return self.update(SpanKind::Frozen, Some(node.id), pause.as_slice(), step.at_us);
         }
         if node.role() == RESOURCE {
+            self.record_counter(node);
             return step.notes().for_each(|note| self.record_note(note));
         }
         if node.role() == SERVICE {
@@ -119,8 +149,6 @@ impl faultscope_sim::History<Lock> for History {
                 return;
             }
         }
-        let token = query::granted_token(world);
-        let grants: Vec<_> = query::grantees(world).into_iter().map(|client| (client, token)).collect();
-        self.update(SpanKind::Granted, None, &grants, step.at_us);
+        self.record_grants(world, step.at_us);
     }
 }

@@ -203,6 +203,10 @@ impl LabView for LockModel {
         ]
     }
 
+    fn summary(&self, _: World<'_>, history: &History, _: &Settings) -> Map<String, Value> {
+        merge_fields([json!({ "erased_increments": history.erased_increments })])
+    }
+
     /// Returns the epoch of the service's current holder.
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         query::grantees(world).first().map_or(0, |&client| appearance::client_epoch(client))

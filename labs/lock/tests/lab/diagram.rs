@@ -85,3 +85,13 @@ fn chubby_is_drawn_in_its_own_terms() {
         assert!(!seen.iter().any(|text| text.contains(term)), "{term}: {seen:?}");
     }
 }
+
+#[test]
+fn grant_lasts_until_its_lease_ends_while_the_service_is_down() {
+    let spec = "lock:ttl-fenced;r1;s1;clients=2;increments=0;work_us=300000;ttl_us=500000;\
+        backoff_us=100000-150000;@37589cut.n1;@94213do.c1.increment;@706261crash.n2";
+    for (at_us, is_shown) in [(1_300_000, true), (4_000_000, false)] {
+        let texts = texts_at(&session_at(&LAB, spec, at_us), DESKTOP);
+        assert_eq!(texts.iter().any(|text| text == "c1 · token 34"), is_shown, "{at_us}: {texts:?}");
+    }
+}
