@@ -20,6 +20,12 @@ fn list(workers: &[NodeId]) -> String {
     workers.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ")
 }
 
+/// Shortens the word of a label such as "cat 2", and keeps its count, which would mean nothing alone.
+fn elide_word(label: &str, width: f64) -> Option<String> {
+    let (word, count) = label.split_at(label.rfind(' ').unwrap_or(label.len()));
+    Some(elide(word, font::CAPTION, width - font::CAPTION.width_of(count))? + count)
+}
+
 /// Draws chips in rows, at the largest size at which all fit. Any that still overflow are shown as a count.
 fn draw_words(diagram: &mut Diagram<'_>, rect: Rect, card: (&str, u16), chips: &[Chip]) {
     let layout = |(height, font, padding): (f64, TextStyle, f64), reserved: f64| {
@@ -49,7 +55,7 @@ fn draw_words(diagram: &mut Diagram<'_>, rect: Rect, card: (&str, u16), chips: &
         for (index, (&cell, chip)) in cells.iter().zip(chips).enumerate() {
             // Equal words are interchangeable, so their order tells them apart.
             let copy = chips[..index].iter().filter(|other| other.label == chip.label).count();
-            let label = elide(&chip.label, font::CAPTION, cell.width).unwrap_or_default();
+            let label = elide_word(&chip.label, cell.width).unwrap_or_default();
             widgets.nested((card, copy)).chip(cell, &Chip { label, ..*chip });
         }
     }
