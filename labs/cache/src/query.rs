@@ -29,6 +29,15 @@ pub(super) fn version(world: World<'_>, id: NodeId) -> Version {
     world.node(id).and_then(Node::durable).map_or(0, |stable| stable.version)
 }
 
+/// Returns the version with which a database answers: that on its disk or, if the disk was wiped, in its memory.
+pub(super) fn served_version(world: World<'_>, id: NodeId) -> Version {
+    let has_only_memory = |node: Node<'_>| node.durable().is_none() && node.pending_writes().next().is_none();
+    match database(world, id) {
+        Some(database) if world.node(id).is_some_and(has_only_memory) => database.stable.version,
+        _ => version(world, id),
+    }
+}
+
 /// Returns whether the get that a step answered was a hit, or `None` if it answered none.
 pub(super) fn is_hit(step: Step<'_>) -> Option<bool> {
     step.notes().find_map(|note| match note {

@@ -38,8 +38,14 @@ pub(super) fn task_list(worker: &Worker) -> String {
     running_tasks(worker).map(|task| task.to_string()).collect::<Vec<_>>().join(", ")
 }
 
+/// Returns a worker's blocks, from disk if it is down.
+pub(super) fn held_blocks(node: Node<'_>) -> impl Iterator<Item = (&BlockId, &Lines)> {
+    let blocks = as_worker(node).map(|worker| &worker.blocks).or_else(|| Some(&node.durable()?.blocks));
+    blocks.into_iter().flat_map(|blocks| blocks.iter())
+}
+
 /// Returns the contents of a block from any disk, including those of crashed workers.
-pub(super) fn block_on_disks(world: World<'_>, block: BlockId) -> Option<&Lines> {
+fn block_on_disks(world: World<'_>, block: BlockId) -> Option<&Lines> {
     world.servers().find_map(|node| node.durable()?.blocks.get(&block))
 }
 

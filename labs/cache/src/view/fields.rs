@@ -50,7 +50,7 @@ pub(super) fn progress(world: World<'_>) -> Value {
         "strategy": world.params().map(|params| params.strategy.id()),
         "is_automatic": query::is_automatic(world),
         "is_healthy": world.partitions().is_empty() && world.nodes().all(|node| node.status == Status::Up),
-        "holds_old_price": held.is_some_and(|version| version < query::version(world, PRIMARY)),
+        "holds_old_price": held.is_some_and(|version| version < query::served_version(world, PRIMARY)),
         "writer_phase": writer.map(|node| query::app(node).map_or("down", phase)),
         "writer_next": writer.and_then(|node| node.machine()?.next_operation()),
     })

@@ -55,7 +55,7 @@ pub(crate) struct Trace {
 }
 
 pub(super) fn values(world: World<'_>, params: &Params) -> Values {
-    let price = |id| Cached::Price(query::version(world, id));
+    let price = |id| Cached::Price(query::served_version(world, id));
     [Cached::of(world), price(params.read_copy()), price(PRIMARY)]
 }
 
@@ -106,7 +106,7 @@ impl Trace {
         params.workload == Workload::Rounds
             && world.node(node).and_then(Node::machine).is_some_and(CacheAside::is_automatic)
             // The race that left an old price stays in view for as long as that price does.
-            && query::store(world).and_then(Store::price).is_none_or(|it| it == query::version(world, PRIMARY))
+            && query::store(world).and_then(Store::price).is_none_or(|it| it == query::served_version(world, PRIMARY))
             && world.nodes().filter(is_busy).count() == 1
             && self.entries.iter().any(|entry| entry.actor == node)
     }

@@ -54,7 +54,7 @@ impl LabView for CacheModel {
         let remark = match role {
             _ if params.workload.is_open_loop() => String::new(),
             Role::Cache => values::Cached::of(world).chip(lang).label,
-            Role::Primary | Role::Replica => strings::price(query::version(world, node.id)),
+            Role::Primary | Role::Replica => strings::price(query::served_version(world, node.id)),
             _ if node.machine().is_some_and(CacheAside::is_busy) => text::BUSY.get(lang).to_owned(),
             _ => text::IDLE.get(lang).to_owned(),
         };

@@ -67,7 +67,7 @@ impl Freshness {
     pub(super) fn of(world: World<'_>) -> Self {
         match Cached::of(world) {
             Cached::Empty | Cached::Lease => Self::Empty,
-            Cached::Price(version) if version >= query::version(world, PRIMARY) => Self::Current,
+            Cached::Price(version) if version >= query::served_version(world, PRIMARY) => Self::Current,
             Cached::Price(_) if query::is_settled(world) => Self::Stale,
             Cached::Price(_) => Self::Behind,
         }

@@ -6,7 +6,7 @@ mod orders;
 mod skills;
 mod view;
 
-use faultscope_conformance::testing::state_of;
+use faultscope_conformance::testing::{session_at, state_of, texts_at};
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use serde_json::Value;
@@ -32,4 +32,10 @@ fn is_stale(session: &Session) -> bool {
 
 fn summary(session: &Session, key: &str) -> Value {
     session.variant().summary(&session.run().state_after(session.step()), session.settings())[key].clone()
+}
+
+#[test]
+fn wiping_a_running_node_keeps_its_drawn_data() {
+    let texts = |spec| texts_at(&session_at(&lab_cache::LAB, spec, 1_500_001), (760.0, 520.0));
+    assert_eq!(texts("cache:lease;r1;s1;@1500000wipe.n2"), texts("cache:lease;r1;s1"));
 }

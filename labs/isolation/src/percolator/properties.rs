@@ -38,9 +38,13 @@ fn consistent_snapshots((): &mut (), _: World<'_>, step: Step<'_>) -> Observatio
     }))
 }
 
-/// Returns both row servers if `step` changed the disk of either.
+/// Returns both row servers if `step` changed the disk of either, or crashed one that had only its memory.
 fn changed_rows<'a>(world: World<'a>, step: Step<'_>) -> Option<[Node<'a>; 2]> {
-    step.node.filter(|id| step.changes_disk && ROWS.contains(id))?;
+    let node = world.node(step.node.filter(|id| ROWS.contains(id))?)?;
+    let loses_row = step.kind == StepKind::Crash && node.durable().is_none();
+    if !step.changes_disk && !loses_row {
+        return None;
+    }
     Some([world.node(ROWS[0])?, world.node(ROWS[1])?])
 }
 

@@ -17,10 +17,12 @@ pub(super) fn row_key(id: NodeId) -> &'static str {
     if id == ROWS[0] { "Bob" } else { "Joe" }
 }
 
-/// Returns the row on a row server's disk. Clients learn of no change before it is there.
+/// Returns the row on a row server's disk. Clients learn of no change before it is there. If the disk was wiped,
+/// a running server still answers from its memory.
 pub(super) fn row(node: Node<'_>) -> Cow<'_, Row> {
-    match node.durable() {
-        Some(Some(Percolator::Row(row))) => Cow::Borrowed(row),
+    match (node.machine(), node.durable()) {
+        (_, Some(Some(Percolator::Row(row)))) => Cow::Borrowed(row),
+        (Some(Percolator::Row(row)), None) if node.pending_writes().next().is_none() => Cow::Borrowed(row),
         _ => Cow::Owned(Row::initial(node.id)),
     }
 }

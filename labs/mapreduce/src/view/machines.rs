@@ -5,7 +5,7 @@ use faultscope_protocol::mapreduce::{BlockId, Task, part_name};
 
 use super::appearance::brief_status;
 use super::tasks::Job;
-use crate::query::{MASTER, as_worker, running_tasks};
+use crate::query::{MASTER, as_worker, held_blocks, running_tasks};
 use crate::{Node, strings};
 
 /// The width of the master's box relative to a worker's.
@@ -79,9 +79,9 @@ fn draw_machine(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: Node
         true => (verdicts[2], ColorToken::Danger),
         false => (diagram.localize(strings::BLOCKS), ColorToken::Quiet),
     };
-    let disk = node.durable().into_iter().flat_map(|disk| disk.blocks.keys());
+    let held = held_blocks(node).map(|(block, _)| block);
     let blocks: Vec<String> =
-        disk.filter(|block| matches!(block, BlockId::Text(_))).map(BlockId::to_string).collect();
+        held.filter(|block| matches!(block, BlockId::Text(_))).map(BlockId::to_string).collect();
     let has_label = inside.width >= font::CAPTION.width_of(label) + 17.0 * blocks.len() as f64;
     let mut widgets = diagram.widgets(node.id);
     if is_presumed_dead && (blocks.is_empty() || !has_label) {

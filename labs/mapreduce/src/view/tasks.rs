@@ -10,7 +10,7 @@ use faultscope_protocol::mapreduce::{
     partition_for,
 };
 
-use crate::query::{as_worker, block_on_disks, master};
+use crate::query::{as_worker, held_blocks, master};
 use crate::{Step, World};
 
 /// The latest completed attempt of a task.
@@ -197,12 +197,15 @@ impl<'a> Job<'a> {
         let (blocks, is_complete) = match self.scheduled(Task::Reduce(part)) {
             Some(state) => (&state.file, state.is_finalized),
             None => {
-                let outcome = &self.world.servers().next()?.durable()?.outcome;
+                let on_disk = || Some(&self.world.servers().next()?.durable()?.outcome);
+                let outcome = self.master.map(|master| &master.outcome).or_else(on_disk)?;
                 (outcome.files.get(usize::from(part)).filter(|_| outcome.job == self.number)?, true)
             }
         };
-        let chunks = blocks.iter().filter_map(|&block| block_on_disks(self.world, block));
-        let mut lines: Vec<Arc<str>> = chunks.flat_map(|lines| lines.iter().cloned()).collect();
+        let chunks = blocks
+            .iter()
+            .filter_map(|block| self.world.servers().flat_map(held_blocks).find(|it| it.0 == block));
+        let mut lines: Vec<Arc<str>> = chunks.flat_map(|(_, lines)| lines.iter().cloned()).collect();
         sort(&mut lines);
         let is_visible = is_complete || !(self.params.is_enabled(Rule::AtomicRename) || lines.is_empty());
         is_visible.then_some((lines, is_complete))

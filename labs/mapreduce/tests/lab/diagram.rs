@@ -103,3 +103,16 @@ fn master_names_every_missing_block() {
     let texts = texts_at(&session, (870.0, 511.0));
     assert!(texts.iter().any(|text| text == "missing: 2, 4"), "{texts:?}");
 }
+
+#[test]
+fn count_keeps_the_start_of_a_long_word() {
+    let spec = "mapreduce:mapreduce;r1;s1;jobs=1;text=dog+dog+internationalization+cat";
+    let texts = texts_at(&session_at(&LAB, spec, 1_500_000), (760.0, 520.0));
+    assert!(texts.iter().any(|text| text.starts_with("inter") && text.ends_with("… 1")), "{texts:?}");
+}
+
+#[test]
+fn wiping_a_running_node_keeps_its_drawn_data() {
+    let texts = |spec| texts_at(&session_at(&LAB, spec, 1_500_001), (760.0, 520.0));
+    assert_eq!(texts("mapreduce:mapreduce;r1;s1;@1500000wipe.n2"), texts("mapreduce:mapreduce;r1;s1"));
+}

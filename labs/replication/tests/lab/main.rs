@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{
     all_series, assert_agrees, assert_shows, body_of, counterexample, node_labels, observe, open,
-    oracle_trials, play, property_of, random_trial, sent_messages, session_at, state_of, trial_values,
-    violated_properties, violations_of, visit_forwards_and_backwards,
+    oracle_trials, play, property_of, random_trial, sent_messages, session_at, state_of, texts_at,
+    trial_values, violated_properties, violations_of, visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
 use faultscope_protocol::replication::{Message, Reply, Stable, Write};
@@ -258,4 +258,10 @@ fn old_primary_shows_what_it_has_not_heard_and_what_it_discards() {
     assert!(
         !node_labels(&session_at(&LAB, spec, 2_500_000), old).iter().any(|label| label.contains("discarded"))
     );
+}
+
+#[test]
+fn wiping_a_running_node_keeps_its_drawn_data() {
+    let texts = |spec| texts_at(&session_at(&LAB, spec, 1_500_001), (760.0, 520.0));
+    assert_eq!(texts("replication:quorum-ack;r1;s1;@1500000wipe.n2"), texts("replication:quorum-ack;r1;s1"));
 }
