@@ -4,6 +4,8 @@
 //! once their records are durable. A state becomes *visible* when its record is durable or no forced write delays
 //! its announcement; until then the previous state is shown. A crashed node is described by its disk alone.
 
+use std::borrow::Cow;
+
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::commit::{
     self, Commit, CoordinatorRecord, CoordinatorTransaction, Decision, Log, Participant, ParticipantRecord,
@@ -413,18 +415,33 @@ pub(super) fn blocked_transaction(node: Node<'_>) -> Option<TransactionId> {
     transactions.find(|(_, txn)| txn.is_blocked()).map(|(&id, _)| id)
 }
 
-/// Returns the balance of an account on a bank's disk. It changes when the bank's commit becomes visible.
-pub(super) fn durable_balance(node: Node<'_>, account: u32) -> i64 {
-    let written = match node.durable() {
+/// Returns whether a node's disk is empty despite earlier writes, even if another write is under way.
+pub(super) fn lacks_earlier_writes(node: Node<'_>) -> bool {
+    node.has_lost_disk()
+        || node.durable().is_none() && node.pending_writes().next().is_some_and(|write| write.id > 1)
+}
+
+/// Returns a bank's disk or, after a wipe, the copy in its memory, which its next write restores.
+fn bank_disk(node: Node<'_>) -> Option<Cow<'_, Stable>> {
+    match node.machine().and_then(Commit::as_participant) {
+        Some(bank) if lacks_earlier_writes(node) => Some(Cow::Owned(Stable::Participant(bank.disk.clone()))),
+        _ => node.durable().map(Cow::Borrowed),
+    }
+}
+
+/// Returns the balance of an account. It changes when the bank's commit becomes visible.
+pub(super) fn visible_balance(node: Node<'_>, account: u32) -> i64 {
+    let written = match bank_disk(node).as_deref() {
         Some(Stable::Participant(disk)) => disk.balances.get(&account).copied(),
         _ => None,
     };
     written.or(node.params().map(|params| params.initial_balance)).unwrap_or(0)
 }
 
-/// Returns the transactions that are prepared but undecided on a bank's disk, each with its net change.
+/// Returns the transactions that are prepared but undecided on a [`bank_disk`], each with its net change.
 pub(super) fn in_doubt_on_disk(node: Node<'_>) -> Vec<(TransactionId, i64)> {
-    let Some(stable @ Stable::Participant(disk)) = node.durable() else { return Vec::new() };
+    let stable = bank_disk(node);
+    let Some(stable @ Stable::Participant(disk)) = stable.as_deref() else { return Vec::new() };
     let in_doubt = |(_, record): (u64, &ParticipantRecord)| match record {
         ParticipantRecord::Prepared { transaction, changes, .. }
             if stable.decision(*transaction).is_none() =>

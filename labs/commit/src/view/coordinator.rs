@@ -288,7 +288,9 @@ fn has_stored_votes(node: Node<'_>, transaction: TransactionId) -> bool {
 
 /// Returns the node's decision and a note on how it is stored.
 fn decision(node: Node<'_>, transfer: Option<&Transfer>, lang: Lang) -> (Chip, Option<LocalizedText>) {
-    let none = Chip::new(strings::NO_DECISION.get(lang), Tint::Neutral).with_state(ChipState::Absent);
+    let has_decided = transfer.is_some_and(|transfer| transfer.decisions.contains_key(&node.id));
+    let label = if has_decided { strings::NO_RECORD } else { strings::NO_DECISION };
+    let none = Chip::new(label.get(lang), Tint::Neutral).with_state(ChipState::Absent);
     let Some(transfer) = transfer else { return (none, None) };
     let entries = query::entries(node);
     let record = entries.iter().find(|entry| {

@@ -3,7 +3,8 @@
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
-    Commit, Decision, Message, NoVoteReason, Note, ParticipantTransaction, Reply, TransactionId, TransferPart,
+    Commit, Decision, Message, NoVoteReason, Note, ParticipantTransaction, Reply, State, TransactionId,
+    TransferPart,
 };
 use faultscope_scene::digest;
 
@@ -59,7 +60,7 @@ pub(super) struct Transfer {
 impl Transfer {
     fn new(world: World<'_>, id: TransactionId, parts: &[TransferPart]) -> Self {
         let overdraws = |part: &TransferPart| {
-            let balance = |bank| query::durable_balance(bank, part.account);
+            let balance = |bank| query::visible_balance(bank, part.account);
             world.node(part.participant).is_some_and(|bank| balance(bank).saturating_add(part.amount) < 0)
         };
         Self {
@@ -136,6 +137,12 @@ pub(crate) struct TransferHistory {
     deliveries: Vec<(NodeId, u32)>,
     /// Whether the latest step delivered one of those again.
     pub(super) is_repeat: bool,
+    /// The nodes from whose disks a wipe has removed something.
+    wiped: VecSet<NodeId>,
+    /// Those of them that have been without both their memory and their disk.
+    pub(super) erased: VecSet<NodeId>,
+    /// Whether such a client gave its latest request the ID of a finished transfer.
+    pub(super) is_id_reused: bool,
 }
 
 impl TransferHistory {
@@ -144,13 +151,20 @@ impl TransferHistory {
     }
 
     /// Returns the net amount of the one-phase transfers that some banks have committed and the rest still may.
-    pub(super) fn awaiting_their_turn(&self) -> i64 {
+    pub(super) fn awaiting_their_turn(&self, world: World<'_>) -> i64 {
+        // The balance of a wiped bank comes from its memory, and so changes before it announces the commit.
+        let has_applied = |transfer: &Transfer, part: &TransferPart| {
+            let wiped = world.node(part.participant).filter(|&bank| query::lacks_earlier_writes(bank));
+            transfer.decisions.get(&part.participant) == Some(&Decision::Commit)
+                || wiped.and_then(|bank| bank.machine()?.state(transfer.id)) == Some(State::Committed)
+        };
         let is_underway = |transfer: &&Transfer| {
-            transfer.is_one_phase && transfer.has_decision(Decision::Commit) && !transfer.has_conflict()
+            transfer.is_one_phase
+                && transfer.parts.iter().any(|part| has_applied(transfer, part))
+                && !transfer.has_conflict()
         };
         let remainder = |transfer: &Transfer| -> i64 {
-            let undecided =
-                transfer.parts.iter().filter(|part| !transfer.decisions.contains_key(&part.participant));
+            let undecided = transfer.parts.iter().filter(|part| !has_applied(transfer, part));
             undecided.map(|part| part.amount).sum()
         };
         self.transfers.iter().filter(is_underway).map(remainder).sum()
@@ -246,6 +260,24 @@ impl TransferHistory {
         }
     }
 
+    fn record_data_loss(&mut self, world: World<'_>, step: Step<'_>) {
+        if let Some(Action::Wipe(id)) = &step.action
+            && step.changes_disk
+        {
+            self.wiped.insert(*id);
+        }
+        for node in self.wiped.iter().filter_map(|&id| world.node(id)) {
+            if node.status == Status::Down && node.has_lost_disk() {
+                self.erased.insert(node.id);
+            }
+        }
+        if let Some(client) = step.node.filter(|id| id.is_client() && step.command().is_some()) {
+            let is_finished = |id| self.transfer(id).is_some_and(|transfer| transfer.reply.is_some());
+            self.is_id_reused =
+                self.erased.contains(&client) && open_transfers(world, client).any(is_finished);
+        }
+    }
+
     fn on_note(&mut self, world: World<'_>, node: Node<'_>, note: &Note, at_us: u64) {
         match *note {
             Note::CommitsNext { transaction, .. } => {
@@ -264,7 +296,7 @@ impl TransferHistory {
             }
             Note::VotedYes { transaction } => self.update(transaction, |transfer| {
                 let account = transfer.part(node.id).map_or(1, |part| part.account);
-                transfer.yes_votes.entry(node.id).or_insert(query::durable_balance(node, account));
+                transfer.yes_votes.entry(node.id).or_insert(query::visible_balance(node, account));
             }),
             Note::VotedNo { transaction, refusal } | Note::Failed { transaction, refusal } => {
                 if refusal == NoVoteReason::Asked {
@@ -298,6 +330,7 @@ impl TransferHistory {
 
 impl History<Commit> for TransferHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        self.record_data_loss(world, step);
         self.is_repeat = false;
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
         self.record_delivery(node.id, step);

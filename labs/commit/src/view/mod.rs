@@ -147,7 +147,7 @@ impl LabView for CommitModel {
                 let account = participant.locks.keys().next().copied();
                 let text = if account.is_some() { strings::ACCOUNT_LOCKED } else { strings::ACCOUNT_BALANCE };
                 let account = account.unwrap_or(1);
-                let balance = dollars(query::durable_balance(node, account));
+                let balance = dollars(query::visible_balance(node, account));
                 appearance.remark = fill!(text, lang, account, balance);
             }
             Some(Commit::Client(client)) => {
@@ -555,7 +555,7 @@ fn progress(
 /// Returns a command in which the richest bank pays all the others, so that it can be repeated indefinitely.
 fn transfer_command(world: World<'_>) -> String {
     let mut banks: Vec<Node<'_>> = world.servers().filter(|node| node.role() == PARTICIPANT).collect();
-    let richest = banks.iter().enumerate().min_by_key(|(_, node)| -query::durable_balance(**node, 1));
+    let richest = banks.iter().enumerate().min_by_key(|(_, node)| -query::visible_balance(**node, 1));
     let end = richest.map_or(0, |(index, _)| index + 1);
     banks[..end].rotate_right(end.min(1));
     let amount = if banks.len() <= 3 { 20 } else { 10 };

@@ -7,7 +7,7 @@ use super::history::TransferHistory;
 use crate::strings::{self, dollars, setting};
 use crate::{Node, World, query};
 
-/// The money on the banks' disks. Amounts are in dollars.
+/// The money in the banks. Amounts are in dollars.
 pub(super) struct Money {
     /// The number of accounts that count towards a bank's balance.
     pub(super) accounts: u32,
@@ -25,7 +25,7 @@ impl Money {
         // Only random transfers use accounts other than the first.
         let accounts = if settings.read(setting::TRANSFERS) > 0 { params.accounts } else { 1 };
         let banks = || world.servers().filter(|node| node.role() == PARTICIPANT);
-        let balance = |node| (1..=accounts).map(|account| query::durable_balance(node, account)).sum();
+        let balance = |node| (1..=accounts).map(|account| query::visible_balance(node, account)).sum();
         let owed = |node: Node<'_>| -> i64 {
             let has_aborted = |id| {
                 history.transfer(id).is_some_and(|known| {
@@ -41,7 +41,7 @@ impl Money {
         Some(Self {
             accounts,
             balances: banks().map(balance).collect(),
-            pending: banks().map(owed).sum::<i64>() + history.awaiting_their_turn(),
+            pending: banks().map(owed).sum::<i64>() + history.awaiting_their_turn(world),
             initial: params.initial_balance * i64::from(accounts),
         })
     }
@@ -80,10 +80,13 @@ impl Money {
         };
         let terms = self.balances.iter().map(|&balance| dollars(balance)).collect::<Vec<_>>().join(" + ");
         let line = |sum: &str| fill!(strings::TOTAL, lang, sum);
+        let settled = dollars(self.total() - pending);
         let choices = [
             Some(line(&format!("{terms}{rest} = {total}"))),
-            (pending != 0).then(|| line(&format!("{}{rest} = {total}", dollars(self.total() - pending)))),
-            Some(line(&total)),
+            (pending != 0).then(|| line(&format!("{settled}{rest} = {total}"))),
+            // Without the pending amount, the balances would not add up to the total.
+            (pending != 0).then(|| line(&format!("{settled}{rest} = {}", dollars(self.total())))),
+            (pending == 0).then(|| line(&total)),
         ];
         let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 13.0 }).end();
         let Some(text) = choices.iter().flatten().find(|text| font.width_of(text) + 22.0 <= rect.width)

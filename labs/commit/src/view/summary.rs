@@ -18,6 +18,9 @@ use crate::{Node, World, query};
 /// - `down_in_doubt`: the banks that are down with an undecided YES.
 /// - `unreachable`: the banks that are not running, or are partitioned from the coordinator.
 /// - `has_majority`: whether a running acceptor reaches a majority of them. The coordinator counts as one.
+/// - `unsaved`: the servers whose log survives only in memory, because their disk was wiped.
+/// - `erased_banks`, `erased_coordinator`: the banks that have lost both memory and disk, and whether the coordinator has.
+/// - `reused_id`: whether a client that lost both gave its latest request the ID of a finished transfer.
 /// - `repeat`: whether the latest step delivered a message that its receiver already had.
 pub(super) fn figures(world: World<'_>, history: &TransferHistory, money: &Money) -> Map<String, Value> {
     let focus = history.focus(world);
@@ -30,6 +33,7 @@ pub(super) fn figures(world: World<'_>, history: &TransferHistory, money: &Money
     let is_in_doubt = |bank: Node<'_>| !query::in_doubt_on_disk(bank).is_empty();
     let is_cut_off = |bank: Node<'_>| !is_connected(world, NodeId::server(1), bank.id);
     let (votes, acks) = missing_responses(world);
+    let unsaved = world.servers().filter(|&node| node.has_lost_disk() && !query::entries(node).is_empty());
     merge_fields([json!({
         "total": money.total(),
         "missing": money.expected() - money.total(),
@@ -45,6 +49,10 @@ pub(super) fn figures(world: World<'_>, history: &TransferHistory, money: &Money
         "down_in_doubt": list(banks(&|bank| bank.status == Status::Down && is_in_doubt(bank))),
         "unreachable": list(banks(&|bank| bank.status != Status::Up || is_cut_off(bank))),
         "has_majority": has_majority(world),
+        "unsaved": list(unsaved.map(|node| node.id).collect()),
+        "erased_banks": list(banks(&|bank| history.erased.contains(&bank.id))),
+        "erased_coordinator": history.erased.contains(&NodeId::server(1)),
+        "reused_id": history.is_id_reused,
         "repeat": history.is_repeat,
     })])
 }

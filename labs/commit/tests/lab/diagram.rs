@@ -1,7 +1,7 @@
 //! Tests that compare the diagram with the nodes' state.
 
 use faultscope_conformance::testing::{
-    any_contains, diagram_at, marks_of, node_labels, session_at, texts_of, visit_random_run,
+    any_contains, assert_shows, diagram_at, marks_of, node_labels, session_at, texts_of, visit_random_run,
 };
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
@@ -254,4 +254,22 @@ fn nodes_that_are_down_do_not_follow_later_transfers() {
     assert!(any_contains(&bank, "PREPARED") && any_contains(&bank, "$20"), "{bank:?}");
     let coordinator = labels("@200000crash.n1;@300000do.c1.transfer.7.n2.n3", 1, 330_000);
     assert!(any_contains(&coordinator, "needs all 3"), "{coordinator:?}");
+}
+
+/// Three banks, of which the first pays $20 to the second after 10 ms.
+const PAYMENT: &str = "r1;s7;participants=3;clients=1;accounts=1;transfers=0;@10000do.c1.transfer.20.n2.n3";
+
+#[test]
+fn wiped_bank_keeps_its_balance_until_it_crashes() {
+    let slow_write = ";@510000disk.n2.200000-200001;@520000do.c1.transfer.20.n2.n3";
+    for (actions, balance) in [("", "$80"), (slow_write, "$80"), (";@510000crash.n2", "$100")] {
+        let session = session_at(&LAB, &format!("commit:2pc;{PAYMENT};@500000wipe.n2{actions}"), 650_000);
+        assert_shows(&session, NodeId::server(2), balance);
+    }
+}
+
+#[test]
+fn crashed_coordinator_has_no_record_of_its_abort() {
+    let session = session_at(&LAB, &format!("commit:2pc;{PAYMENT};@10001pause.n3;@600000crash.n1"), 650_000);
+    assert_shows(&session, NodeId::server(1), "no record");
 }
