@@ -243,7 +243,8 @@ fn draw_bucket(
         let mut rest = inside.centered(90.0, inside.height);
         for key in cluster.table.keys.iter().filter(|key| key.after == server) {
             let chip = Chip { tint: tint(key.before), ..cluster.chip(key) };
-            let chip = chip.pending_if(!cluster.is_switched() && !cluster.has_arrived(key));
+            let is_awaited = !cluster.has_arrived(key) && !cluster.lost.contains(&key.key);
+            let chip = chip.pending_if(!cluster.is_switched() && is_awaited);
             let slot = rest.take_bottom((inside.height / fullest as f64).min(26.0));
             diagram.part("keys", |diagram| {
                 owned_by(diagram, server, key.moves(), &mut |diagram| {

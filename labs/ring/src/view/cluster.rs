@@ -65,6 +65,8 @@ pub(super) struct Cluster<'a> {
     pub(super) table: &'a KeyTable,
     /// The moving keys that their new owner does not have, in the table's order.
     pub(super) absent: Vec<&'a KeyOwners>,
+    /// The keys of which no participant has a copy.
+    pub(super) lost: VecSet<u32>,
     pub(super) lookup: Option<KeyLookup>,
     /// The membership after the pending change and all queued ones.
     pub(super) planned: Membership,
@@ -86,18 +88,41 @@ impl<'a> Cluster<'a> {
             ownership,
             table,
             absent: Vec::new(),
+            lost: VecSet::new(),
             lookup: None,
             planned,
             is_preview: false,
         };
         cluster.absent = table.keys.iter().filter(|key| !cluster.has_arrived(key)).collect();
+        if cluster.may_lack_keys() {
+            let servers: Vec<NodeId> = cluster.participants().collect();
+            let is_lost = |&key: &u32| !servers.iter().any(|&server| cluster.stores(server, key));
+            cluster.lost = params.key_ids().filter(is_lost).collect();
+        }
         Some(cluster)
+    }
+
+    /// Returns whether a server has departed or lost its disk. Until then no key can be lost.
+    pub(super) fn may_lack_keys(&self) -> bool {
+        self.history.has_wipe || !self.view.dead().is_empty() || !self.view.membership().retired.is_empty()
+    }
+
+    /// Returns the members and the joining server, without those that have been declared dead.
+    pub(super) fn participants(&self) -> impl Iterator<Item = NodeId> {
+        let servers = self.world.servers().map(|node| node.id);
+        servers.filter(|id| self.view.involves(*id) && !self.view.dead().contains(id))
+    }
+
+    /// Counts the lost keys that change owner, for which there is nothing to copy.
+    pub(super) fn lost_moves(&self) -> u64 {
+        self.table.keys.iter().filter(|key| key.moves() && self.lost.contains(&key.key)).count() as u64
     }
 
     /// Returns the cluster as it would be in `view`, after the change that `ownership` describes.
     pub(super) fn preview(&self, view: &'a View, ownership: &'a Ownership) -> Self {
         let (table, planned) = (ownership.keys(self.params), view.membership().clone());
-        Self { view, ownership, table, absent: Vec::new(), lookup: None, planned, is_preview: true, ..*self }
+        let (absent, lost) = (Vec::new(), self.lost.clone());
+        Self { view, ownership, table, absent, lost, lookup: None, planned, is_preview: true, ..*self }
     }
 
     /// Returns whether each server has one position, which commands can choose.
@@ -246,9 +271,15 @@ impl<'a> Cluster<'a> {
         })
     }
 
-    /// Counts the keys that reads look for on a server that does not have them.
+    /// Counts the moving keys that reads look for on a server that does not have them.
     pub(super) fn missing_keys(&self) -> u64 {
         if self.is_switched() { self.absent.len() as u64 } else { 0 }
+    }
+
+    /// Counts the keys that are missing after the latest change, or were lost at any time.
+    pub(super) fn missing_or_lost_keys(&self) -> u64 {
+        let late = self.absent.iter().filter(|key| self.is_switched() && !self.lost.contains(&key.key));
+        (self.lost.len() + late.count()) as u64
     }
 
     /// Counts the keys that move between servers that neither join, leave nor move in the latest change.
@@ -285,6 +316,7 @@ impl<'a> Cluster<'a> {
         let owner = self.serving(key.before, key.after);
         let items = self.world.node(owner).and_then(items_of).filter(|_| !self.is_preview);
         let state = match self.is_switched() {
+            _ if self.lost.contains(&key.key) => ChipState::Lost,
             _ if items.is_some_and(|items| !items.contains_key(&key.key)) => ChipState::Lost,
             true if key.moves() => ChipState::Emphasized,
             _ if is_traced => ChipState::Emphasized,

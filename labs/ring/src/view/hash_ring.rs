@@ -363,7 +363,9 @@ impl RingGeometry {
             widgets.pen().circle(start, 3.5, Style::fill(ColorToken::Accent));
             if is_on_ring && self.radius >= 100.0 {
                 let hash = fill!(strings::HASH_OF, diagram.lang(), key = lookup.name);
-                let before = turn - self.turns(if self.radius < 150.0 { 42.0 } else { 46.0 });
+                // A long label moves back until it ends before the arrow starts.
+                let reach = 0.75 * style.0.width_of(&hash) * self.center.direction(start).y.abs();
+                let before = turn - self.turns(reach.max(if self.radius < 150.0 { 42.0 } else { 46.0 }));
                 self.draw_inner_label(diagram, before, depth + 8.0, &hash, style);
             }
         });

@@ -49,10 +49,13 @@ pub(crate) struct RingHistory {
     pub(super) written_key: Option<u32>,
     /// The owners of the keys that were read last, oldest first.
     pub(super) read_owners: Vec<NodeId>,
+    /// Whether a disk has been wiped.
+    pub(super) has_wipe: bool,
 }
 
 impl History<Ring> for RingHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        self.has_wipe |= matches!(step.action, Some(Action::Wipe(_)));
         match step.command() {
             Some(&Command::Put { key, .. }) if matches!(step.action, Some(Action::Command { .. })) => {
                 self.written_key = Some(key);

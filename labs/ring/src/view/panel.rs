@@ -135,12 +135,13 @@ fn draw_headline(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
                 && !is_kept()
         };
         let doomed = cluster.table.keys.iter().filter(is_doomed).count() as u64;
-        let moved = format_thousands(if doomed > 0 { doomed } else { cluster.table.moved() });
+        let moved = cluster.table.moved() - if cluster.is_preview { cluster.lost_moves() } else { 0 };
+        let moved = format_thousands(if doomed > 0 { doomed } else { moved });
         let caption = if doomed > 0 {
             strings::KEYS_WOULD_BE_LOST
         } else if cluster.is_preview {
             strings::KEYS_WOULD_MOVE
-        } else if cluster.missing_keys() > 0 {
+        } else if cluster.lost_moves() > 0 || cluster.missing_keys() > 0 {
             strings::KEYS_REASSIGNED
         } else if cluster.is_changing() {
             strings::KEYS_MOVE
@@ -182,11 +183,10 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
     if let Some(bound) = cluster.load_bound() {
         remarks.push((counted(strings::LOAD_BOUND, bound), ColorToken::Ink));
     }
-    if cluster.missing_keys() > 0 {
-        remarks.push((
-            fitting(strings::MISSING_KEYS, strings::MISSING_KEYS_SHORT, cluster.missing_keys()),
-            ColorToken::Danger,
-        ));
+    let missing = cluster.missing_or_lost_keys();
+    if missing > 0 {
+        remarks
+            .push((fitting(strings::MISSING_KEYS, strings::MISSING_KEYS_SHORT, missing), ColorToken::Danger));
     }
     let needless = cluster.needless_moves();
     if needless > 0 {
@@ -318,6 +318,9 @@ fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
     let chip = |key: &KeyOwners| {
         let state = match cluster.stores(server, key.key) {
             _ if cluster.is_preview && !cluster.view.replicas(key.key).contains(&server) => return None,
+            false if cluster.lost.contains(&key.key) => {
+                (cluster.serving(key.before, key.after) == server).then_some(ChipState::Lost)?
+            }
             false if cluster.is_preview => ChipState::Pending,
             true if key.moves() && key.after == server => ChipState::Emphasized,
             true => ChipState::Stored,

@@ -8,6 +8,7 @@ use faultscope_protocol::ring::placement::{Algorithm, Proxy};
 
 use super::cluster::{Cluster, tint};
 use super::gestures::Drag;
+use crate::strings;
 
 /// The diameter of a disc that holds a host name, in pixels.
 const NAMED_DIAMETER: f64 = 50.0;
@@ -185,7 +186,14 @@ fn waiting_places(bounds: Rect, radius: f64, diameter: f64, own: Point) -> Vec<P
 
 /// Returns a client's style, which is red after a missed read.
 pub(super) fn client_style(cluster: &Cluster<'_>, diagram: &Diagram<'_>, client: NodeId) -> NodeStyle {
-    let style = diagram.node_style(client, NodeShape::Disc);
+    let mut style = diagram.node_style(client, NodeShape::Disc);
+    // An earlier miss would be taken for the result of the lookup that is traced from the client.
+    let machine = cluster.world.node(client).and_then(|node| node.machine()?.as_client());
+    let missed =
+        machine.filter(|it| cluster.is_running(client) && it.call().is_none()).and_then(|it| it.missed());
+    if missed.is_some() && cluster.lookup.as_ref().is_some_and(|lookup| lookup.key != missed) {
+        (style.status, style.status_tint) = (diagram.localize(strings::IDLE).to_owned(), Tint::Neutral);
+    }
     let tint = if style.status_tint == Tint::Danger { Tint::Danger } else { Tint::Neutral };
     // One of several clients is known by its ID.
     let icon = style.icon.filter(|_| cluster.world.clients().len() == 1);

@@ -33,7 +33,7 @@ impl Access {
             Some(&server) => Self::Replica(server),
             None if copies.iter().any(|&server| cluster.is_running(server)) => Self::CutOff,
             None if !copies.is_empty() => Self::Offline,
-            None if participants(cluster).any(|server| cluster.stores(server, key)) => Self::Misplaced,
+            None if cluster.participants().any(|server| cluster.stores(server, key)) => Self::Misplaced,
             None => Self::Lost,
         }
     }
@@ -54,28 +54,25 @@ fn is_reachable(cluster: &Cluster<'_>, server: NodeId) -> bool {
     cluster.is_running(server) && is_connected(cluster.world, server, NodeId::client(1))
 }
 
-/// Returns the members and the joining server, without those that have been declared dead.
-fn participants(cluster: &Cluster<'_>) -> impl Iterator<Item = NodeId> {
-    let servers = cluster.world.servers().map(|node| node.id);
-    servers.filter(|id| cluster.view.involves(*id) && !cluster.view.dead().contains(id))
-}
-
 /// Returns the figures of the keys that faults affect, and of the servers for which a change would wait.
-fn fault_figures(cluster: &Cluster<'_>) -> [(&'static str, Value); 6] {
-    let has_departures = !cluster.view.dead().is_empty() || !cluster.view.membership().retired.is_empty();
+fn fault_figures(cluster: &Cluster<'_>) -> [(&'static str, Value); 8] {
     // Until then every count is zero, and the keys need not be visited.
-    let is_affected = has_departures || participants(cluster).any(|server| !is_reachable(cluster, server));
+    let is_affected =
+        cluster.may_lack_keys() || cluster.participants().any(|server| !is_reachable(cluster, server));
     let keys = if is_affected { cluster.params.key_ids() } else { 0..0 };
     let accesses: Vec<Access> = keys.map(|key| Access::of(cluster, key)).collect();
     let count = |test: fn(&Access) -> bool| Value::from(accesses.iter().filter(|it| test(it)).count());
     let servers = |test: &dyn Fn(NodeId) -> bool| -> Value {
-        participants(cluster).filter(|&server| test(server)).map(|server| server.to_string()).collect()
+        cluster.participants().filter(|&server| test(server)).map(|server| server.to_string()).collect()
     };
+    let is_wiped = |server| cluster.world.node(server).is_some_and(|node| node.has_lost_disk());
     [
         ("replica_keys", count(|it| matches!(it, Access::Replica(_)))),
         ("cut_off_keys", count(|it| *it == Access::CutOff)),
         ("offline_keys", count(|it| *it == Access::Offline)),
         ("lost_keys", count(|it| *it == Access::Lost)),
+        ("unsaved", servers(&|server| is_wiped(server) && !cluster.is_down(server))),
+        ("erased", servers(&|server| is_wiped(server) && cluster.is_down(server))),
         ("stopped", servers(&|server| !cluster.is_running(server))),
         ("cut_off", servers(&|server| !is_connected(cluster.world, server, NodeId::server(1)))),
     ]

@@ -411,3 +411,13 @@ fn removals_that_finish_in_one_step_are_shown_as_one_change() {
         assert!(texts.iter().any(|text| text.starts_with(expected)), "{expected} in {texts:?}");
     }
 }
+
+#[test]
+fn lost_keys_stay_missing_during_the_next_change() {
+    let spec = "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
+                key_names=words;clients=1;reads=none;join_after_us=0;leave_after_us=0;@20000crash.n3;\
+                @30000do.n1.remove.n3;@500000cut.n2;@510000join.n4;@520000do.n4.join";
+    let texts = texts(&session_at(&LAB, spec, 900_000));
+    assert!(texts.iter().any(|text| text == "keys reassigned"), "{texts:?}");
+    assert!(texts.iter().any(|text| text.starts_with("Missing") && text.ends_with(": 6")), "{texts:?}");
+}
