@@ -246,7 +246,7 @@ impl<'a> Picture<'a> {
         position: usize,
         title: Option<(&str, TextStyle, ColorToken)>,
     ) -> Leftover<'a> {
-        let (Server { id, tally, remark, .. }, place) =
+        let (Server { id, role, tally, remark, .. }, place) =
             (&self.cluster.servers[position], &self.layout.servers[position]);
         let (id, tally, remark) = (*id, tally.as_ref(), remark.as_ref());
         let replicas = tally.filter(|tally| !tally.is_vote);
@@ -262,8 +262,12 @@ impl<'a> Picture<'a> {
         let log_height = claim(has_log, 0.0, row);
         let seats_height = claim(replicas.is_some(), MIN_SEATS_HEIGHT, row + 6.0);
         let has_width = |remark: &Remark| font::CAPTION.width_of(remark.text(panel.width)) <= panel.width;
+        // Seats above a leader replace its crown, so only a violation may displace its title too.
+        let is_uncrowned = *role == Some(Role::Leader) && replicas.is_some() && seats_height == 0.0;
+        let leader_height = claim(is_uncrowned && remark.is_none_or(|it| it.tint != Tint::Danger), 13.0, row);
         let remark_height = claim(remark.is_some_and(has_width), 13.0, REMARK_HEIGHT);
-        let title_height = claim(true, 15.0, if place.anchor == Anchor::Middle { 0.8 * row } else { row });
+        let title_height =
+            leader_height + claim(true, 15.0, if place.anchor == Anchor::Middle { 0.8 * row } else { row });
         if !has_log && place.anchor != Anchor::Middle {
             // The title is level with the server.
             panel.take_top((place.center.y - title_height / 2.0 - panel.y).min(spare));
@@ -276,7 +280,7 @@ impl<'a> Picture<'a> {
         let title_row = panel.take_top(title_height);
         if let Some((text, font, color)) = title.filter(|_| title_height > 0.0) {
             let font = TextStyle { size: font.size.min((title_height / 1.15) as f32), ..font };
-            let font = if font.width_of(text) > panel.width {
+            let font = if font.width_of(text) > panel.width || font.size < font::CAPTION.size {
                 TextStyle { size: font::CAPTION.size, ..font }
             } else {
                 font

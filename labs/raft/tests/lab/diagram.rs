@@ -350,3 +350,11 @@ fn only_a_single_configuration_has_one_count() {
         assert_eq!((shows("Leader"), shows("a majority")), (true, is_single), "{texts:?}");
     }
 }
+
+#[test]
+fn leader_keeps_its_title_when_seats_replace_its_crown() {
+    let spec = "raft:check-quorum-prevote;r1;s1;clients=1;commands=0;think_us=150000-250000;@300000do.c1.write.x.1;\
+                @775285cut.n3;@1445585disk.n1.200000-200001;@2186640do.c1.write.x.2;@2658937+1fire.n2.0";
+    let texts = texts_at(&session_at(&LAB, spec, 2_900_000), (390.0, 450.0));
+    assert!(texts.iter().any(|text| text == "Leader"), "{texts:?}");
+}
