@@ -203,6 +203,8 @@ pub struct Node {
     pub(crate) durable: Option<Payload>,
     pub(crate) writes: VecDeque<PendingWrite>,
     pub(crate) next_write: u64,
+    /// Whether an action has ever erased data from the disk. A crash during the first write also leaves it empty.
+    pub(crate) was_wiped: bool,
     pub(crate) last_forced: u64,
     pub(crate) disk: Option<DiskConfig>,
     /// The processing time per input in microseconds, if the processor is slow.
@@ -243,6 +245,7 @@ impl Clone for Node {
             durable: self.durable.clone(),
             writes: self.writes.clone(),
             next_write: self.next_write,
+            was_wiped: self.was_wiped,
             last_forced: self.last_forced,
             disk: self.disk.clone(),
             processor_us: self.processor_us.clone(),
@@ -277,6 +280,7 @@ impl Node {
             durable: None,
             writes: VecDeque::new(),
             next_write: 1,
+            was_wiped: false,
             last_forced: 0,
             disk: None,
             processor_us: None,
@@ -370,7 +374,7 @@ impl Node {
 
     /// Returns whether the disk was written to and has since been erased.
     pub fn has_lost_disk(&self) -> bool {
-        self.durable.is_none() && self.writes.is_empty() && self.next_write > 1
+        self.durable.is_none() && self.writes.is_empty() && self.was_wiped
     }
 
     /// Returns the processing time per input in microseconds, if the processor is slow.

@@ -172,3 +172,14 @@ fn text_view_and_menu_header_of_a_bank_agree_with_its_picture() {
         assert_eq!(BANKS.map(role), ["committed", "", "committed"]);
     }
 }
+
+#[test]
+fn crash_during_the_first_write_loses_no_disk() {
+    let (mut page, bank) = (Screen::open("commit", DESKTOP, Lang::En).page, NodeId::server(2));
+    page.send(Intent::Press(0));
+    while page.session().world().node(bank).unwrap().pending_writes().len() == 0 {
+        page.send(Intent::StepForward);
+    }
+    page.send(Intent::Act(Action::crash(bank)));
+    assert!(!page.session().world().node(bank).unwrap().has_lost_disk());
+}

@@ -518,6 +518,7 @@ impl World {
     fn wipe(&mut self, id: NodeId, step: &mut Step) {
         if let Some(node) = self.node_mut(id) {
             step.changes_disk = node.durable.take().is_some();
+            node.was_wiped |= step.changes_disk;
         }
     }
 

@@ -137,9 +137,7 @@ pub(crate) struct TransferHistory {
     deliveries: Vec<(NodeId, u32)>,
     /// Whether the latest step delivered one of those again.
     pub(super) is_repeat: bool,
-    /// The nodes from whose disks a wipe has removed something.
-    wiped: VecSet<NodeId>,
-    /// Those of them that have been without both their memory and their disk.
+    /// The nodes that have been without both their memory and their disk.
     pub(super) erased: VecSet<NodeId>,
     /// Whether such a client gave its latest request the ID of a finished transfer.
     pub(super) is_id_reused: bool,
@@ -261,15 +259,9 @@ impl TransferHistory {
     }
 
     fn record_data_loss(&mut self, world: World<'_>, step: Step<'_>) {
-        if let Some(Action::Wipe(id)) = &step.action
-            && step.changes_disk
-        {
-            self.wiped.insert(*id);
-        }
-        for node in self.wiped.iter().filter_map(|&id| world.node(id)) {
-            if node.status == Status::Down && node.has_lost_disk() {
-                self.erased.insert(node.id);
-            }
+        if matches!(step.action, Some(Action::Wipe(_))) || step.kind == StepKind::Crash {
+            let erased = world.nodes().filter(|node| node.status == Status::Down && node.has_lost_disk());
+            self.erased.extend(erased.map(|node| node.id));
         }
         if let Some(client) = step.node.filter(|id| id.is_client() && step.command().is_some()) {
             let is_finished = |id| self.transfer(id).is_some_and(|transfer| transfer.reply.is_some());
