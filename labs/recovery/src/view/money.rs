@@ -30,9 +30,13 @@ impl Money {
             Some(RecoveryNode::Client(client)) => client.cash,
             _ => node.durable().map_or(0, |stable| stable.cash),
         };
+        // Money that was sent but not received is lost once nothing remains that could deliver it.
+        let is_over = world.is_quiescent()
+            && world.messages_in_flight().next().is_none()
+            && world.servers().all(|node| node.status == Status::Up);
         Self {
             balances: accounts().map(|(_, account)| account.balance).sum(),
-            in_flight: in_flight.sum(),
+            in_flight: if is_over { 0 } else { in_flight.sum() },
             debited: accounts().map(|(_, account)| account.paid_out).sum(),
             held: world.clients().map(cash_held).sum(),
         }
