@@ -25,7 +25,7 @@ pub(crate) fn PlayPanel(PlayProps { panel, view }: &PlayProps) -> Html {
     let commentary = use_node_ref();
     // The button or link that led here may be gone.
     use_effect_with(commentary.clone(), |commentary| {
-        focus::set(commentary.cast().filter(|_| focus::is_lost()))
+        focus::set(commentary.cast().filter(|_| focus::is_lost()));
     });
     let sentences = Remark::sentences(&view.remarks, &panel.handle.read(), lang);
     let count = sentences.len();

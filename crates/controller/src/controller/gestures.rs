@@ -49,7 +49,7 @@ impl Controller {
         }
         match interaction {
             Interaction::Act(actions) if actions.is_empty() => {
-                self.refuse_gesture(strings::NOTHING_TO_ACT_ON.get(self.environment.lang).to_owned())
+                self.refuse_gesture(strings::NOTHING_TO_ACT_ON.get(self.environment.lang).to_owned());
             }
             Interaction::Act(actions) => self.on_intent(Intent::ActAndPlay(actions)),
             Interaction::Insert(added) => {

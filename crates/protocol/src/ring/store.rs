@@ -140,10 +140,10 @@ impl Store {
             Input::Command { op, body: Command::Remove { node } } => self.remove_node(op, node, fx),
             Input::Command { op, body: Command::Split { at, node } } => self.split(op, at, node, fx),
             Input::Command { op, body: Command::Add { node, position } } => {
-                self.place_token(op, node, None, position, fx)
+                self.place_token(op, node, None, position, fx);
             }
             Input::Command { op, body: Command::Move { node, token, position } } => {
-                self.place_token(op, node, Some(token), position, fx)
+                self.place_token(op, node, Some(token), position, fx);
             }
             Input::Command {
                 op,

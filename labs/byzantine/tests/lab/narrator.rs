@@ -5,7 +5,7 @@ use faultscope_lab::i18n::Lang;
 use lab_byzantine::LAB;
 
 fn script() -> Script {
-    Script::parse(include_str!("../../lessons/byzantine.narrator")).unwrap()
+    Script::parse(include_str!("../../lessons/byzantine.narrator")).expect("the narrator should parse")
 }
 
 #[test]

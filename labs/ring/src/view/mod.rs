@@ -88,7 +88,7 @@ impl LabView for RingModel {
         }
         for node in world.servers().filter(|node| cluster.view.involves(node.id)) {
             diagram.part("arcs", |diagram| {
-                diagram.part("keys", |diagram| describe_server(&cluster, diagram, node))
+                diagram.part("keys", |diagram| describe_server(&cluster, diagram, node));
             });
         }
     }
@@ -178,7 +178,7 @@ fn draw_cluster(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
         let beside = area.take_right((0.34 * area.width).clamp(MIN_PANEL_WIDTH, 330.0));
         area.take_right(12.0);
         hash_ring::draw(cluster, diagram, area, &|cluster, diagram| {
-            panel::draw_beside(cluster, diagram, beside)
+            panel::draw_beside(cluster, diagram, beside);
         });
     } else {
         // Dots need less room than names, and say less than the bars below them.
@@ -186,7 +186,7 @@ fn draw_cluster(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
         let below =
             area.take_bottom((area.height - ring_height).min(150.0).max(panel::min_height_below(cluster)));
         hash_ring::draw(cluster, diagram, area, &|cluster, diagram| {
-            panel::draw_below(cluster, diagram, below)
+            panel::draw_below(cluster, diagram, below);
         });
         panel::draw_current_phase(cluster, diagram, area);
     }

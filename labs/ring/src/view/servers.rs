@@ -189,8 +189,9 @@ pub(super) fn client_style(cluster: &Cluster<'_>, diagram: &Diagram<'_>, client:
     let mut style = diagram.node_style(client, NodeShape::Disc);
     // An earlier miss would be taken for the result of the lookup that is traced from the client.
     let machine = cluster.world.node(client).and_then(|node| node.machine()?.as_client());
-    let missed =
-        machine.filter(|it| cluster.is_running(client) && it.call().is_none()).and_then(|it| it.missed());
+    let missed = machine
+        .filter(|it| cluster.is_running(client) && it.call().is_none())
+        .and_then(faultscope_protocol::ring::Client::missed);
     if missed.is_some() && cluster.lookup.as_ref().is_some_and(|lookup| lookup.key != missed) {
         (style.status, style.status_tint) = (diagram.localize(strings::IDLE).to_owned(), Tint::Neutral);
     }

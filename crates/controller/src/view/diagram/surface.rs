@@ -122,7 +122,7 @@ impl Surface {
                 (None, Some(FocusedItem::Subject(subject))) => outline(&mut self.scene, subject),
                 (None, None) if self.accepts_drags => match self.hovered {
                     HitTarget::Partition(_) => {
-                        geometry::draw_tooltip(&mut self.scene, to, strings::HEAL.get(lang))
+                        geometry::draw_tooltip(&mut self.scene, to, strings::HEAL.get(lang));
                     }
                     HitTarget::Node(_) => outline(&mut self.scene, self.hovered),
                     _ => {}

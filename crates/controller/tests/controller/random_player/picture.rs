@@ -99,11 +99,11 @@ fn points_on(shape: &Shape) -> Vec<Point> {
         Shape::Line { from, to } => edge(from, to),
         Shape::Path(ref segments) => flatten(segments, edge),
         Shape::Rect { rect, .. } => {
-            (0..4).for_each(|side| edge(rect.corners()[side], rect.corners()[(side + 1) % 4]))
+            (0..4).for_each(|side| edge(rect.corners()[side], rect.corners()[(side + 1) % 4]));
         }
         Shape::Circle { center, radius } => trace(6.0 * radius, &|turn| center.polar(radius, turn)),
         Shape::Arc { center, radius, start, sweep } => {
-            trace(6.0 * radius, &|it| center.polar(radius, start + it * sweep))
+            trace(6.0 * radius, &|it| center.polar(radius, start + it * sweep));
         }
         Shape::Diamond { .. } | Shape::Arrowhead { .. } | Shape::Text(_) | Shape::Glyph { .. } => {}
     }
@@ -160,6 +160,6 @@ fn each_kind_of_illegible_text_is_found() {
     check("clipped", &|scene| shorten(scene, &[("the same", "the sa…")]));
     check("both shortened", &|scene| shorten(scene, &[("owns #2", "#2"), ("watches #2", "#2")]));
     check("crosses", &|scene| {
-        _ = scene.pen(Layer::Partitions, HitTarget::Partition(1)).line(from, to, stroke)
+        _ = scene.pen(Layer::Partitions, HitTarget::Partition(1)).line(from, to, stroke);
     });
 }

@@ -16,7 +16,7 @@ pub(super) fn add(scene: &mut Scene) {
             Shape::Line { from, to } => edges.push((*from, *to)),
             Shape::Path(segments) => flatten(segments, |from, to| edges.push((from, to))),
             Shape::Rect { rect, .. } => {
-                edges.extend(rect.corners().into_iter().zip(rect.corners().into_iter().cycle().skip(1)))
+                edges.extend(rect.corners().into_iter().zip(rect.corners().into_iter().cycle().skip(1)));
             }
             _ => {}
         }

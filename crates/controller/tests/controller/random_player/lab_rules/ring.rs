@@ -35,7 +35,7 @@ pub(super) fn problems(session: &Session, scene: &Scene) -> Vec<String> {
         match (&mark.shape, mark.layer) {
             (&Shape::Arc { radius: own, .. }, _) if own == radius => cover.push(mark),
             (Shape::Arrowhead { .. }, Layer::Links) | (Shape::Circle { .. }, Layer::Nodes) => {
-                cover.push(mark)
+                cover.push(mark);
             }
             (&Shape::Circle { center: at, radius }, Layer::Links) if is_on_ring(at) => {
                 match radius <= MAX_KEY_RADIUS {
