@@ -10,7 +10,7 @@ use faultscope_scene::{MarkRole, Shape};
 use super::appearance::status_remark;
 use super::cluster::{Cluster, KeyLookup, tint};
 use super::gestures::{Drag, Gestures};
-use super::ownership::{ArcOwners, KeyOwners, KeyTable};
+use super::ownership::{ArcOwners, KeyOwners, KeyTable, MAX_ARCS};
 use super::parts::owned_by;
 use super::servers::{NodePositions, ServerDisc};
 use crate::strings;
@@ -592,8 +592,21 @@ fn draw_keys(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingGeo
         }
     }
     if let Some(lookup) = cluster.lookup.as_ref().filter(|lookup| !has_names || lookup.key.is_none()) {
-        let direction = Point::default().polar(1.0, cluster.ownership.turn(lookup.position));
-        diagram
-            .part("hash", |diagram| geometry.draw_named_key(diagram, direction, &lookup.chip(), &mut placed));
+        let (turn, chip) = (cluster.ownership.turn(lookup.position), lookup.chip());
+        diagram.part("hash", |diagram| {
+            // The arcs of a crowded ring are sampled, and may lack the one on which this key lies.
+            if cluster.ownership.arcs(cluster.params).len() >= MAX_ARCS {
+                let (sweep, style) =
+                    (geometry.turns(2.0), Style::stroke(chip.tint.stroke(), geometry.width as f32));
+                diagram.widgets(None).behind().pen().arc(
+                    geometry.center,
+                    geometry.radius,
+                    turn - sweep,
+                    sweep,
+                    style,
+                );
+            }
+            geometry.draw_named_key(diagram, Point::default().polar(1.0, turn), &chip, &mut placed)
+        });
     }
 }

@@ -17,7 +17,7 @@ use crate::{Step, World};
 pub(super) const MAX_NAMED_KEYS: u32 = 16;
 
 /// The number of arcs above which the ring is sampled, since they would be thinner than two pixels.
-const MAX_ARCS: usize = 600;
+pub(super) const MAX_ARCS: usize = 600;
 
 /// The number of recent reads whose servers are kept.
 const RECENT_READS: usize = 10;
