@@ -113,8 +113,13 @@ impl Game {
         self.outcome.problems.push(Problem { what: what.into(), moves: self.moves.clone(), link, scene });
     }
 
-    fn frame_of(&self, session: &Session) -> Scene {
-        render(session, &self.screen.options(session))
+    /// Describes how the runs or the frames of two sessions differ, if they do.
+    fn difference(&self, one: &Session, other: &Session) -> Option<String> {
+        let [first, second] = [one, other].map(|session| render(session, &self.screen.options(session)));
+        (one.spec_without_cursor() != other.spec_without_cursor() || first != second).then(|| {
+            let marks = first.marks().zip(second.marks()).find(|(one, other)| one != other);
+            format!("{} at {} µs, not {} µs; {marks:?}", one.spec(), one.now_us(), other.now_us())
+        })
     }
 
     fn make(&mut self, made: Move) {
@@ -233,10 +238,8 @@ impl Game {
         if after.now_us() == acted_us && after.step() > before.step() {
             before.go_to(after.cursor_position(), u64::MAX);
         }
-        if after.spec_without_cursor() != before.spec_without_cursor()
-            || self.frame_of(&after) != self.frame_of(&before)
-        {
-            self.report(format!("undo does not restore the frame\n{}", before.spec()));
+        if let Some(difference) = self.difference(&after, &before) {
+            self.report(format!("undo does not restore the frame\n{difference}"));
         }
     }
 
@@ -246,8 +249,8 @@ impl Game {
         let mut reopened = faultscope_catalogue::open(&session.link()).unwrap();
         let is_at_step = reopened.step() == session.step();
         reopened.go_to(session.cursor_position(), u64::MAX);
-        if !is_at_step || self.frame_of(&reopened) != self.frame_of(&session) {
-            self.report("the link opens another frame");
+        if let Some(difference) = self.difference(&reopened, &session).or((!is_at_step).then(String::new)) {
+            self.report(format!("the link opens another frame\n{difference}"));
         }
     }
 }

@@ -5,6 +5,8 @@
 //! In a beat, all this applies only to the lit types. Other messages are faint dots, which are not drawn before they
 //! have left their senders.
 
+use std::borrow::Cow;
+
 use faultscope_core::collections::{sort, sort_by_key};
 use faultscope_lab::Variant;
 use faultscope_lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
@@ -13,7 +15,7 @@ use faultscope_lab::node_name;
 use faultscope_scene::{
     ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Shape, Style, digest,
 };
-use faultscope_sim::{Action, DeliveryOutcome, DroppedMessage, InFlightMessage, World};
+use faultscope_sim::{Action, DeliveryOutcome, DroppedMessage, InFlightMessage, Node, Status, World};
 
 use super::labels::{self, Candidate, Label, MAX_UNCROWDED};
 use super::partitions::PartitionShape;
@@ -121,7 +123,8 @@ pub(super) fn draw(
                 style.zip(cross).map(|(style, cross)| (&lost.message, style, cross)).or(latest_loss);
         }
     }
-    let mut in_flight: Vec<&InFlightMessage> = world.messages_in_flight().collect();
+    let current = Vec::from_iter(world.messages_in_flight().map(|message| as_of(world, message, now_us)));
+    let mut in_flight: Vec<&InFlightMessage> = current.iter().map(AsRef::as_ref).collect();
     in_flight.retain(|message| !is_hidden(message) && !focus.withholds(world, message, now_us));
     let pointed = [diagram.options.selected_message, diagram.options.hovered_message];
     let pointed =
@@ -140,6 +143,21 @@ pub(super) fn draw(
     if let Some((message, style, cross)) = latest_loss {
         label_lost(diagram, name_of(message, &style), cross);
     }
+}
+
+/// Marks a message as waiting if it has reached a frozen or slow node by `now_us`. That takes no step, so whether the world
+/// knows it depends on how the cursor was reached.
+fn as_of<'a>(world: &World, message: &'a InFlightMessage, now_us: u64) -> Cow<'a, InFlightMessage> {
+    let defers = |node: &Node| node.status == Status::Paused || node.slow_processor_us().is_some();
+    let has_arrived = message.arrives_us <= now_us && !message.held && !message.waiting && !world.is_manual();
+    let mut current = Cow::Borrowed(message);
+    if has_arrived
+        && world.node(message.to).is_some_and(defers)
+        && !world.is_partitioned(message.from, message.to)
+    {
+        current.to_mut().waiting = true;
+    }
+    current
 }
 
 fn is_unlit(focus: &Focus, message: &InFlightMessage) -> bool {

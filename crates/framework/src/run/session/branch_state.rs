@@ -72,6 +72,13 @@ impl BranchState {
     fn set_cursor(&mut self, step: u64) {
         if step != self.step() {
             self.cursor = self.run.state_after(step);
+            // While looking for a next step, the head may have queued messages that have yet to arrive.
+            let world = &self.cursor.world;
+            if step == self.run.len()
+                && world.messages_in_flight().any(|it| it.waiting && it.arrives_us > world.now_us())
+            {
+                self.run.replay(step, step, |state, _| self.cursor = state.clone());
+            }
         }
     }
 
