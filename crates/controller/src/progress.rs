@@ -11,7 +11,8 @@ impl CompletedLessons {
     /// Returns whether a lesson is in the set, under any of its ids.
     pub fn contains(&self, lab: &Lab, lesson: &str) -> bool {
         let mut entries = self.0.split_ascii_whitespace().filter_map(|entry| entry.split_once('/'));
-        entries.any(|(lab_id, id)| lab_id == lab.id && lab.current_lesson_id(id) == lesson)
+        // A challenge may have the id that a lesson once had.
+        entries.any(|(lab_id, id)| lab_id == lab.id && [id, lab.current_lesson_id(id)].contains(&lesson))
     }
 
     /// Adds a lesson. Returns whether it is new.

@@ -476,3 +476,11 @@ fn another_variant_omits_the_commands_that_it_lacks() {
     assert!(!page.url().contains("move."), "{}", page.url());
     assert!(page.controller.notice().unwrap().message().starts_with("Some of your moves"));
 }
+
+#[test]
+fn challenge_with_a_lessons_former_id_can_be_met() {
+    let (lab, mut met) =
+        (faultscope_catalogue::lab("balance").unwrap(), Environment::default().met_challenges);
+    assert_ne!(lab.current_lesson_id("overload"), "overload");
+    assert!(met.insert(lab, "overload") && met.contains(lab, "overload"));
+}
