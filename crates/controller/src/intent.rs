@@ -157,7 +157,7 @@ pub enum Intent {
     MarkSteps(Vec<u64>),
     /// Collapses or expands a side pane.
     TogglePane(Pane),
-    /// Reports that a lazy panel has loaded, which may change the layout.
+    /// Reports that a panel has loaded or unfolded, which may change the layout.
     PanelLoaded,
     /// Shows a notice, such as the reason why a button cannot be used.
     Notify(String),

@@ -64,6 +64,8 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
     });
     let (advanced, usual): (Vec<_>, Vec<_>) = actions.iter().partition(|action| action.is_advanced);
     let button = |action| context_actions::button(session, action, props.lang, &props.on_intent);
+    // The popover is placed when the diagram is painted, which a run at rest does not do by itself.
+    let ontoggle = props.on_intent.reform(|_: Event| Intent::PanelLoaded);
     let lab_button = |(label, intent): (String, Intent)| {
         let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
         html! {
@@ -80,7 +82,7 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
                 if !advanced.is_empty() {
                     // The style sheet shows the advanced actions while this is open, wherever they are folded away.
                     <li class="more-actions">
-                        <details><summary class="context-action">
+                        <details {ontoggle}><summary class="context-action">
                             { icon(Icon::More) }<span>{ strings::MORE_ACTIONS.get(props.lang) }</span>
                         </summary></details>
                     </li>
