@@ -123,6 +123,7 @@ fn effects_of_a_direct_control_are_paced_and_playback_continues() {
 #[test]
 fn fault_while_paused_waits_for_playback() {
     let (mut page, crash) = open_cluster();
+    page.send(Intent::Pause);
     page.send(Intent::Act(crash));
     assert!(!page.is_playing());
     page.send(Intent::TogglePlay);
