@@ -31,9 +31,8 @@ pub(super) fn version(world: World<'_>, id: NodeId) -> Version {
 
 /// Returns the version with which a database answers: that on its disk or, if the disk was wiped, in its memory.
 pub(super) fn served_version(world: World<'_>, id: NodeId) -> Version {
-    let has_only_memory = |node: Node<'_>| node.durable().is_none() && node.pending_writes().next().is_none();
     match database(world, id) {
-        Some(database) if world.node(id).is_some_and(has_only_memory) => database.stable.version,
+        Some(database) if world.node(id).is_some_and(|node| node.has_lost_disk()) => database.stable.version,
         _ => version(world, id),
     }
 }

@@ -30,8 +30,7 @@ pub(super) fn flushed_lsn(node: Node<'_>) -> u64 {
 /// Returns the last LSN visible to reads. This is capped at the flushed LSN because responses wait for the
 /// disk, unless that has been wiped and there is no write to wait for.
 pub(super) fn applied_lsn(node: Node<'_>, server: &Server) -> u64 {
-    let has_only_memory = node.durable().is_none() && node.pending_writes().next().is_none();
-    if has_only_memory { server.applied } else { server.applied.min(flushed_lsn(node)) }
+    if node.has_lost_disk() { server.applied } else { server.applied.min(flushed_lsn(node)) }
 }
 
 /// Returns the live primary with the highest epoch, preferring the one promoted last.
