@@ -97,8 +97,10 @@ impl Game {
         let result = catch_unwind(AssertUnwindSafe(|| {
             game.check_narrator();
             game.check_rest();
-            moves.iter().for_each(|made| game.make(*made));
-            game.check_link();
+            for made in moves {
+                game.make(*made);
+                game.check_link();
+            }
         }));
         if result.is_err() {
             game.moves.push("…".to_owned());
