@@ -93,11 +93,12 @@ impl LabPage {
 
     /// Renders the link to the lab, and a warning if the run is outside its assumptions.
     pub(super) fn view_embed_footer(&self, lang: Lang) -> Html {
+        // An on-call exercise hides its fault, and a lesson's clip explains its run in its own words.
+        let may_warn = !self.controller.is_on_call() && self.controller.clip_caption().is_none();
         html! {
             <>
                 { full_page_link(&self.controller, lang) }
-                // The warning would reveal the fault that an on-call exercise hides.
-                if !self.controller.is_on_call() { { assumption_warning(&self.controller.session().read(), "", lang) } }
+                if may_warn { { assumption_warning(&self.controller.session().read(), "", lang) } }
             </>
         }
     }

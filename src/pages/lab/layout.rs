@@ -220,6 +220,10 @@ impl LabPage {
     /// Renders the violations below the diagram. Until there is one, *Play* says there what can be touched.
     fn view_status_line(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let controller = &self.controller;
+        // A lesson's clip says what goes wrong in its own words, and may begin after the first violation.
+        if controller.clip_caption().is_some() {
+            return violation_list(Vec::new(), None);
+        }
         let lesson = controller.lesson_state().active();
         let lines =
             violations::lines(&controller.session().read(), lesson, controller.shows_evidence(), lang);
