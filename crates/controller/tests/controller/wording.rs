@@ -22,7 +22,7 @@ fn evidence_of_a_violation_stays_in_inspect() {
     let mut page = open_step("ring", "hash-mod-n", 2);
     let summary = lines(&page);
     assert!(
-        matches!(&summary[..], [line] if line.contains("run: “Every key is on its owner”")),
+        matches!(&summary[..], [line] if line.contains("failed to guarantee “Every key is on its owner”")),
         "{summary:?}"
     );
     let run = faultscope_sim::RunSpec { panels: Vec::new(), ..page.session().spec() };
