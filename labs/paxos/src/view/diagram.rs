@@ -77,7 +77,7 @@ pub(crate) trait DiagramSource {
     fn headline(&self) -> (String, String, Tint);
     /// Returns a proposer's latest ballot and its value.
     fn proposal(&self, id: NodeId) -> (Option<&BallotResponses>, Option<CaptionedValue>);
-    /// Returns the highest ballot that an acceptor has promised.
+    /// Returns the highest ballot that an acceptor has promised. It rejects lower ones even before that is on disk.
     fn promise(&self, id: NodeId) -> Option<Ballot>;
     /// Returns the proposers to which a rejection from an acceptor is in flight.
     fn rejected_proposers(&self, id: NodeId) -> Vec<NodeId>;

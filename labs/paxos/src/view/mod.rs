@@ -52,7 +52,17 @@ impl LabView for PaxosModel {
     /// Adds `has_adopted`: whether some proposer's latest ballot carries a value other than its own.
     fn summary(&self, world: World<'_>, history: &PaxosHistory, _: &Settings) -> Map<String, Value> {
         let has_adopted = history.attempts.values().any(|it| it.value.is_some_and(|value| value != it.own));
-        merge_fields([Value::Object(summary(&world)), json!({ "has_adopted": has_adopted })])
+        let chosen = history.chosen().first().map(|vote| vote.value);
+        let adopters = history.attempts.iter().filter(|(_, it)| {
+            it.progress.instance == history.instance()
+                && chosen.is_some_and(|value| it.value == Some(value) && it.own != value)
+        });
+        let outcome = json!({
+            "has_adopted": has_adopted,
+            "adopters": adopters.map(|(&id, _)| id).collect::<Vec<_>>(),
+            "chosen": chosen.map(u64::from),
+        });
+        merge_fields([Value::Object(summary(&world)), outcome])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -242,7 +252,12 @@ impl DiagramSource for PaxosDiagramSource<'_> {
     }
 
     fn promise(&self, id: NodeId) -> Option<Ballot> {
-        self.slot(id).map(|slot| slot.promised)
+        match self.world.node(id)?.machine() {
+            Some(Paxos::Acceptor(acceptor)) => {
+                acceptor.slots.get(&self.history.instance()).map(|slot| slot.promised)
+            }
+            _ => self.slot(id).map(|slot| slot.promised),
+        }
     }
 
     fn rejected_proposers(&self, id: NodeId) -> Vec<NodeId> {

@@ -114,3 +114,9 @@ fn chosen_value_is_solid_only_where_it_has_been_learned() {
     assert!(!has(30_000, 3, is_marked_chosen) && has(40_000, 3, is_marked_chosen));
     assert!(has(40_000, 1, is_dashed) && !has(50_000, 1, is_dashed) && has(50_000, 3, is_dashed));
 }
+
+#[test]
+fn a_promise_is_drawn_while_a_slow_disk_writes_it() {
+    let spec = "paxos:single;r1;s1;clients=0;@0disk.n4.90000-90000;@1000do.n1.propose.1.7";
+    assert_shows(&session_at(&LAB, spec, 50_000), NodeId::server(4), "≥1");
+}

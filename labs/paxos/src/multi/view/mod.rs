@@ -185,7 +185,10 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
     }
 
     fn promise(&self, id: NodeId) -> Option<Ballot> {
-        durable_acceptor_state(self.world.node(id)?)?.0
+        match self.world.node(id)?.machine() {
+            Some(MultiPaxosNode::Acceptor(acceptor)) => acceptor.promised,
+            _ => durable_acceptor_state(self.world.node(id)?)?.0,
+        }
     }
 
     fn rejected_proposers(&self, id: NodeId) -> Vec<NodeId> {
