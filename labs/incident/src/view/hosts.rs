@@ -34,6 +34,13 @@ pub(super) fn draw_machines(
     }
 }
 
+/// Returns whether there has been no incident, and every node is running and connected.
+pub(super) fn is_uneventful(world: World<'_>, history: &IncidentHistory) -> bool {
+    let is_connected = |id| world.nodes().all(|other| other.id == id || world.is_connected(id, other.id));
+    history.timeline.latest.is_none()
+        && world.nodes().all(|node| node.status == Status::Up && is_connected(node.id))
+}
+
 /// Returns whether the balancer uses only this replica of a service that should have more.
 fn is_last_in_rotation(world: World<'_>, params: &Params, id: NodeId) -> bool {
     query::balancer(world).is_some_and(|balancer| {
@@ -117,8 +124,10 @@ fn draw_host(
     if !has_body && let Some(line) = lines.first().filter(is_shown) {
         ((style.status, style.status_tint), style.icon) = (line.clone(), None);
     }
-    if node.status != Status::Up && rect.width < 150.0 {
-        // The fault's label would otherwise displace the id.
+    let is_ready = query::host(node).and_then(|host| host.replica).is_some_and(|replica| replica.is_ready());
+    let has_inline_outcomes = is_ready && !has_body && style.status.is_empty() && rect.width >= 108.0;
+    if has_inline_outcomes || (node.status != Status::Up && rect.width < 150.0) {
+        // The outcomes or the fault's label would otherwise displace the id.
         style.icon = None;
     }
     let mut inside = diagram.node(node.id, rect, &style);
@@ -138,10 +147,11 @@ fn draw_host(
         );
     }
     let mut widgets = diagram.widgets(node.id);
-    let is_ready = query::host(node).and_then(|host| host.replica).is_some_and(|replica| replica.is_ready());
-    if is_ready && inside.height >= 16.0 * lines.len() as f64 + 11.0 {
-        widgets
-            .outcomes(inside.take_bottom(12.0), history.outcomes.get(&node.id).copied().unwrap_or_default());
+    let outcomes = history.outcomes.get(&node.id).copied().unwrap_or_default();
+    if has_inline_outcomes {
+        widgets.outcomes(rect.inset(7.0, 0.0).take_right(34.0).centered(34.0, 12.0), outcomes);
+    } else if is_ready && inside.height >= 16.0 * lines.len() as f64 + 11.0 {
+        widgets.outcomes(inside.take_bottom(12.0), outcomes);
     }
     if has_body && inside.height < 32.0 {
         // There is room for one row, which a fault and its diagnosis share if they can.

@@ -12,6 +12,8 @@ const MIN_LANDSCAPE_WIDTH: f64 = 600.0;
 const TITLE_HEIGHT: f64 = 17.0;
 /// The height of the monitor and the console, in pixels.
 const MONITOR_HEIGHT: f64 = 30.0;
+/// The height of a host until something fails, in pixels.
+const SMALL_HOST_HEIGHT: f64 = 30.0;
 /// The number of hosts on each machine.
 const SLOTS: usize = 3;
 
@@ -116,6 +118,13 @@ impl Layout {
             replicas,
             chart,
             channel,
+        }
+    }
+
+    /// Reduces each host to one line. Its base stays in place.
+    pub(super) fn shrink_hosts(&mut self) {
+        for (_, rect) in &mut self.hosts {
+            *rect = rect.take_bottom(SMALL_HOST_HEIGHT.min(rect.height));
         }
     }
 

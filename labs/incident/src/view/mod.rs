@@ -115,7 +115,10 @@ impl LabView for IncidentModel {
         if let Some(incident) = postmortem::shown(&history.timeline, diagram) {
             return postmortem::draw(world, incident, history.timeline.previous, diagram);
         }
-        let layout = Layout::new(diagram.area(), params.console.is_some());
+        let mut layout = Layout::new(diagram.area(), params.console.is_some());
+        if hosts::is_uneventful(world, history) {
+            layout.shrink_hosts();
+        }
         chart::draw(history, diagram, layout.chart);
         // A line between the nodes would run on through the chart.
         diagram.encloses_partitions = true;

@@ -220,3 +220,15 @@ fn chart_marks_recovery_only_once_purchases_succeed() {
         assert_eq!(texts.contains(&"only replica".into()), is_only_replica, "{texts:?}");
     }
 }
+
+#[test]
+fn services_are_small_until_one_fails() {
+    for (fault, size) in [("crash.n3", (860.0, 520.0)), ("do.n3.hang", (636.0, 424.0))] {
+        let [before, after] = [400_000, 510_000].map(|at_us| {
+            let session = session_at(&LAB, &format!("incident:whole;r1;s1;@500000{fault}"), at_us);
+            let scene = draw(&session, false, size, Lang::En);
+            scene.body_of(HitTarget::Node(NodeId::server(3).code())).unwrap().height
+        });
+        assert!(after >= 1.5 * before, "{fault}: {before} to {after}");
+    }
+}
