@@ -46,7 +46,7 @@ pub(super) fn ExercisePanel(props: &ExerciseProps) -> Html {
             </div>
         }
     };
-    let is_over = matches!(state, AttemptState::Missed | AttemptState::SolutionShown);
+    let is_over = matches!(state, AttemptState::Missed | AttemptState::Solved | AttemptState::SolutionShown);
     let offers_help = !matches!(state, AttemptState::Solved | AttemptState::SolutionShown);
     html! {
         <div class="prompt exercise" ref={container}>
@@ -56,7 +56,7 @@ pub(super) fn ExercisePanel(props: &ExerciseProps) -> Html {
                 { paragraph("prose", &report.summary) }
                 { paragraph(if class == "pending" { "advice" } else { "prose" }, &report.reason) }
             </div>
-            if is_over { { button("btn primary retry", strings::TRY_AGAIN, LessonIntent::Retry) } }
+            if view.can_retry && is_over { { button("btn primary retry", strings::TRY_AGAIN, LessonIntent::Retry) } }
             if !report.progress.is_empty() {
                 { paragraph("goal-progress", &fill!(strings::GOAL_PROGRESS, lang, progress = report.progress)) }
             }

@@ -51,6 +51,8 @@ impl Controller {
         let ((lesson, current), state) = (self.attempt()?, self.attempt_state()?);
         let (session, lang) = (self.run.read(), self.environment.lang);
         let mut view = ExerciseView::new(lesson, &current.attempt, state, &session, lang);
+        // Without its lesson, a solved exercise has no other way to go on.
+        view.can_retry |= self.lesson.is_only_exercise && state == AttemptState::Solved;
         if let Some(((_, story), narrator)) = current.story.as_ref().zip(self.narrator())
             && self.is_playing_effects()
         {

@@ -498,3 +498,17 @@ fn targets_are_marked_and_effects_are_narrated() {
     page.settle();
     assert!(page.controller.environment.met_challenges == Environment::default().met_challenges);
 }
+
+#[test]
+fn solved_exercise_offers_another_try_only_without_its_lesson() {
+    let mut page = user_exercise("reach n2.status = down; within 100ms; allow crash 1; solve do crash.n2");
+    let crash = || Intent::Act(Action::parse("crash.n2").unwrap());
+    assert_eq!(play(&mut page, crash()), AttemptState::Solved);
+    assert!(!view(&page).can_retry);
+    faultscope_controller::script_api::execute(&mut page.controller, "exercise").0.unwrap();
+    for _ in 0..2 {
+        assert_eq!(play(&mut page, Intent::Lesson(LessonIntent::Retry)), AttemptState::Ready);
+        assert_eq!(play(&mut page, crash()), AttemptState::Solved);
+        assert!(view(&page).can_retry);
+    }
+}
