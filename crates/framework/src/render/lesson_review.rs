@@ -3,6 +3,7 @@
 
 use std::cell::OnceCell;
 
+use faultscope_core::NodeId;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_scene::{HitTarget, Mark, Scene, Shape};
@@ -12,7 +13,7 @@ use crate::render::diagram::{self, Frame};
 use crate::render::sentence::name_style;
 use crate::run::focus::{Focus, spells_type};
 use crate::run::lesson::sentence::{MarkedText, Role};
-use crate::run::lesson::{PlayedBeat, Player};
+use crate::run::lesson::{LessonStep, PlayedBeat, Player};
 use crate::run::pacing::MAX_EVENT_US;
 use crate::run::session::Session;
 use crate::strings;
@@ -73,7 +74,8 @@ impl Warning {
     }
 }
 
-/// Returns the warnings for the step that `player` has just entered. For a step without beats, only masks are examined.
+/// Returns the warnings for the step that `player` has just entered. For a step without beats, only its question and
+/// masks are examined.
 pub fn warnings(player: &Player, session: &Session) -> Vec<Warning> {
     let mut found = warnings_at(LAPTOP_SIZE, player, session);
     for warning in warnings_at(PHONE_SIZE, player, session) {
@@ -88,9 +90,10 @@ pub fn warnings(player: &Player, session: &Session) -> Vec<Warning> {
 
 fn warnings_at(size: (f64, f64), player: &Player, session: &Session) -> Vec<Warning> {
     let masked_nodes = player.masked_nodes();
-    let is_examined = |has_beats, mask_count| has_beats || mask_count + masked_nodes.len() > 0;
-    let Some(step) = player.step().filter(|step| is_examined(step.has_beats, step.named_masks().count()))
-    else {
+    let is_examined = |step: &&LessonStep| {
+        step.has_beats || step.question.is_some() || step.named_masks().count() + masked_nodes.len() > 0
+    };
+    let Some(step) = player.step().filter(is_examined) else {
         return Vec::new();
     };
     let (beats, mut session) = (player.beats(), session.fork());
@@ -105,10 +108,11 @@ fn warnings_at(size: (f64, f64), player: &Player, session: &Session) -> Vec<Warn
     if beats.len() > MAX_BEATS {
         warn(step.line, WarningKind::TooManyBeats);
     }
-    if step.has_beats && step.question.is_some() {
+    if step.question.is_some() {
         let mut names = undrawn(session.focus(), &frames);
         for lang in Lang::ALL {
-            names.extend(frames[0].missing_names(&player.marked_question(lang).unwrap_or_default(), lang));
+            let question = player.marked_question(true, lang).unwrap_or_default();
+            names.extend(frames[0].missing_names(&question, lang));
         }
         names.into_iter().for_each(|name| warn(step.line, WarningKind::NotDrawn(name)));
     }
@@ -188,16 +192,28 @@ impl Still {
 
     /// Returns the nodes and data of a sentence that the picture lacks, and the words of its note if it lacks those.
     fn missing_names(&self, sentence: &MarkedText, lang: Lang) -> Vec<String> {
-        let names = sentence.0.iter().filter_map(|(role, label)| match role {
-            // The dashboard hides the nodes on purpose.
-            Role::Node(id) => {
-                (!self.options.is_dashboard && !self.shows_node(id.code())).then(|| id.to_string())
+        let (mut nodes, mut names) = (Vec::new(), Vec::new());
+        for (role, label) in &sentence.0 {
+            match role {
+                Role::Node(id) => nodes.push(*id),
+                Role::Datum if name_style(self.scene(lang), *role, label).is_none() => {
+                    names.push(label.clone())
+                }
+                Role::Datum => {}
+                // An ID need not be a placeholder.
+                Role::Plain | Role::Emphasis => nodes.extend(
+                    (label.split(|ch: char| !ch.is_ascii_alphanumeric()))
+                        .filter_map(|word| word.parse::<NodeId>().ok())
+                        .filter(|id| self.session.world().node(*id).is_some()),
+                ),
             }
-            Role::Datum => name_style(self.scene(lang), *role, label).is_none().then(|| label.clone()),
-            Role::Plain | Role::Emphasis => None,
-        });
+        }
+        // The dashboard hides the nodes on purpose.
+        nodes.retain(|id| !self.options.is_dashboard && !self.shows_node(id.code()));
+        names.extend(nodes.iter().map(ToString::to_string));
         let note = self.session.focus().note.as_ref().map(|note| note.text.get(lang));
-        names.chain(note.filter(|words| !self.shows_words(words, lang)).map(str::to_owned)).collect()
+        names.extend(note.filter(|words| !self.shows_words(words, lang)).map(str::to_owned));
+        names
     }
 
     fn shows_node(&self, code: u16) -> bool {
@@ -295,6 +311,13 @@ mod tests {
         format!("  beat\n    text: {text}\n    {lines}\n")
     }
 
+    /// Returns a step without beats that asks about a node.
+    fn question(node: &str) -> String {
+        let option =
+            |kind| format!("    {kind}\n      text: It is {kind}.\n      explanation\n        text: So.\n");
+        format!("  text: Look.\n  ask\n    text: Is {node} up?\n{}{}", option("correct"), option("wrong"))
+    }
+
     #[test]
     fn well_formed_beat_has_no_warning() {
         assert_eq!(kinds(&beat("{n1} throws for 1.5 s.", "until arrives Ball\n    focus n1 Ball")), []);
@@ -317,6 +340,9 @@ mod tests {
             (beat("Where?", "focus n1 logs"), not_drawn("logs")),
             (beat("Where?", "note n9\n      text: here"), not_drawn("here")),
             (beat("See {n2}.", "") + "hide n2\n", not_drawn("n2")),
+            (beat("See n2.", "") + "hide n2\n", not_drawn("n2")),
+            (question("{n2}") + "hide n2\n", not_drawn("n2")),
+            (question("n2") + "hide n2\n", not_drawn("n2")),
             (beat("The [dog].", ""), not_drawn("dog")),
             (beat("Masked.", "") + "  mask charts\n", not_drawn("charts")),
             (beat("Sent.", "until message Ball\n    focus Ball"), WarningKind::NeverFlies("Ball".to_owned())),

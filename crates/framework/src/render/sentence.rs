@@ -34,7 +34,8 @@ impl LessonProgress {
 
     /// Returns the text of the current step's question, with names as in [`Self::sentences`].
     pub fn question_sentence(&self, session: &Session, lang: Lang) -> Option<Sentence> {
-        Some(self.style(&self.player().marked_question(lang)?, &mut None, session, lang))
+        let text = self.player().marked_question(self.player().step()?.has_beats, lang)?;
+        Some(self.style(&text, &mut None, session, lang))
     }
 
     fn style(&self, text: &MarkedText, scene: &mut Option<Scene>, session: &Session, lang: Lang) -> Sentence {

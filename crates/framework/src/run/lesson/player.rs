@@ -328,10 +328,10 @@ impl Player {
         placeholders::fill(text.get(lang), &|key| self.value(key, lang))
     }
 
-    /// Returns the text of the current question. If the step has beats, the names of nodes are marked.
-    pub(crate) fn marked_question(&self, lang: Lang) -> Option<MarkedText> {
-        let (has_beats, text) = (self.step()?.has_beats, self.question()?.text.get(lang));
-        let node = |key: &str| placeholders::named_node(key, self.bindings()).filter(|_| has_beats);
+    /// Returns the text of the current question. With `marks_nodes`, the names of nodes are marked.
+    pub(crate) fn marked_question(&self, marks_nodes: bool, lang: Lang) -> Option<MarkedText> {
+        let text = self.question()?.text.get(lang);
+        let node = |key: &str| placeholders::named_node(key, self.bindings()).filter(|_| marks_nodes);
         Some(MarkedText::plain(text).fill(&|key| self.value(key, lang), &node))
     }
 
