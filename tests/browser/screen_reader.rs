@@ -93,9 +93,7 @@ fn lesson_is_announced_in_order() {
             let sentence = player.narration(lang);
             wait_for_lesson_text(&mut page);
             assert_step_text(&mut page, &sentence);
-            let mut lines = transcript(&mut page, "region", region);
-            // The browser names a focusable task after its text, which then follows as its content.
-            lines.retain(|line| !line.starts_with("generic: "));
+            let lines = transcript(&mut page, "region", region);
             if std::env::args().any(|arg| arg == "--nocapture") {
                 println!("---- {}\n{}", lab.id, lines.join("\n"));
             }

@@ -215,7 +215,7 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
                     <div aria-live="polite">{ for skipped.into_iter().map(|earlier| sentence(earlier, "earlier-sentence")) }</div>
                 </div>
                 // Screen readers announce the sentence, then the question and its options, then the explanation.
-                <div aria-live="polite" id={has_goal.then_some("task")} tabindex={has_goal.then_some("-1")}>
+                <div aria-live="polite" id={has_goal.then_some("task")} role={has_goal.then_some("group")} tabindex={has_goal.then_some("-1")}>
                     { current.map(|current| sentence(current, "narration")) }
                     { question.map(|question| question_view(question, lesson, &panel.handle.read(), cx)) }
                 </div>
