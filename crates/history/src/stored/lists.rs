@@ -9,6 +9,8 @@ use crate::workload::transactions::{Access, Model, Transaction};
 /// A list that a committed transaction read.
 pub(super) struct ListRead {
     pub(super) operation: usize,
+    /// Its index among the accesses of its transaction.
+    pub(super) step: usize,
     pub(super) key: u64,
     /// The appends that it shows, in order.
     pub(super) appends: Vec<Access>,
@@ -32,8 +34,15 @@ pub(super) fn longest(
     }
     let outcome = |append: &Access| sources.get(append).map(|source| transactions[source.0].outcome);
     if model == Model::ReadUncommitted {
-        // A dirty read may show an append that is rolled back later.
         for read in &mut reads {
+            // The other models find a cycle or an aborted read here.
+            let later = &transactions[read.operation].accesses[read.step..];
+            if let Some(&early) = later.iter().find(|access| read.appends.contains(access)) {
+                let anomaly =
+                    names.with_access(Anomaly::new(AnomalyKind::InternalRead, &[read.operation]), early);
+                judgment.add_invalid_read(anomaly.with("other_value", names.accessed(early)), model);
+            }
+            // A dirty read may show an append that is rolled back later.
             read.appends.retain(|append| outcome(append).is_none_or(|outcome| outcome == Outcome::Ok));
         }
     }

@@ -44,7 +44,7 @@ impl Transactions {
                 let append = |element| Access { is_write: true, key, value: number(element) };
                 let appends: Vec<_> = value.items()?.iter().map(append).collect();
                 let last = appends.last().and_then(|append| append.value);
-                list_reads.push(ListRead { operation, key, appends });
+                list_reads.push(ListRead { operation, step: accesses.len(), key, appends });
                 last
             } else if *value == Value::Nil {
                 None

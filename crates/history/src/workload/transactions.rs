@@ -416,9 +416,8 @@ impl Versions {
         let source = self.source(read.access);
         let other = source.filter(|write| write.id != read.id);
         let own_step = source.filter(|write| write.id == read.id).map(|write| write.step);
-        // Under read uncommitted, another transaction's write may come between a write and a read.
-        let misses_own_write =
-            own_step != read.previous_write && (model >= Model::ReadCommitted || other.is_none());
+        // Every model requires this, even if another transaction's write came between (Adya 1999, section 3.1).
+        let misses_own_write = own_step != read.previous_write;
         let is_unrepeatable = model >= Model::SnapshotIsolation
             && read.previous.is_some_and(|previous| previous.value != read.access.value);
         let dirty = other.filter(|write| model >= Model::ReadCommitted && !write.is_installed());

@@ -66,8 +66,8 @@ fn later_reads_of_a_register_also_order_its_writes() {
     for (text, model, name) in [
         ("wx1 ry_ ry1 wy2, wy1 rx1 wx2", Model::ReadUncommitted, Some("G0")),
         ("wx1 rx2, wx2 rx1", Model::ReadUncommitted, Some("G0")),
-        ("wx1 rx2, wx2", Model::ReadUncommitted, None),
-        ("wx1 wy1 rx2 ry2 wy3, wx2 wy2?", Model::ReadUncommitted, None),
+        ("wx1 rx2, wx2", Model::ReadUncommitted, Some("internal")),
+        ("wx1 wy1 rx2 ry2 wy3, wx2 wy2?", Model::ReadUncommitted, Some("internal")),
         ("wx1 rx2, wx2", Model::ReadCommitted, Some("G1c")),
         ("wx1 ry_ ry1, wy1 rx1", Model::ReadCommitted, Some("G1c")),
     ] {
