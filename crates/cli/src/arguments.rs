@@ -240,6 +240,9 @@ pub(crate) struct CheckArgs {
     /// continues until liveness can be decided (default: 20s). Fault levels scale it to each run's workload (default: 6s).
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
+    /// Report a failing run as it was found, without shrinking it.
+    #[arg(long, conflicts_with = "efficiency")]
+    pub(crate) no_shrink: bool,
     /// Output JSON.
     #[arg(long)]
     pub(crate) json: bool,

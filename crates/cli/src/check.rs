@@ -121,12 +121,11 @@ pub(crate) struct Report {
     spec: RunSpec,
     session: Session,
     totals: CheckSummary,
-    counterexamples: Counterexamples,
     is_swarm: bool,
 }
 
 impl Report {
-    /// Runs the trials and shrinks their violations.
+    /// Runs the trials. Their violations are shrunk when the report is written.
     pub(crate) fn new(args: &CheckArgs, spec: &RunSpec) -> Result<Self, CliError> {
         let session = run::open_without_actions(spec)?;
         let base_trial = |seed| Trial {
@@ -146,8 +145,7 @@ impl Report {
             false => base_trial(seed).with_settling_time(),
         };
         let totals = run_trials(args, &trial)?;
-        let counterexamples = shrink_violations(&totals);
-        Ok(Self { spec: spec.clone(), session, totals, counterexamples, is_swarm: args.swarm })
+        Ok(Self { spec: spec.clone(), session, totals, is_swarm: args.swarm })
     }
 
     /// Returns whether the check passed.
@@ -156,11 +154,11 @@ impl Report {
     }
 
     pub(crate) fn to_json(&self, args: &CheckArgs) -> Value {
-        report_json(args, &self.spec, &self.session, &self.totals, &self.counterexamples)
+        report_json(args, &self.spec, &self.session, &self.totals, &shrink_violations(args, &self.totals))
     }
 
     pub(crate) fn write(&self, args: &CheckArgs, out: &mut dyn Write) -> std::io::Result<()> {
-        write_report(args, &self.spec, &self.session, &self.totals, &self.counterexamples, out)
+        write_report(args, &self.spec, &self.session, &self.totals, out)
     }
 }
 
@@ -193,14 +191,17 @@ type Counterexamples = BTreeMap<&'static str, (u64, ShrunkRun)>;
 
 /// Shrinks violating runs of each safety property until one needs only a single fault, and keeps the shortest. Only
 /// one run of a liveness property is shrunk.
-fn shrink_violations(totals: &CheckSummary) -> Counterexamples {
+fn shrink_violations(args: &CheckArgs, totals: &CheckSummary) -> Counterexamples {
     let violated: Vec<&PropertySummary> =
         totals.properties.values().filter(|property| !property.violations.is_empty()).collect();
     let bar = progress::bar(violated.len() as u64, "shrinking");
     let shortest = |property: &PropertySummary| {
         let mut candidates = Vec::new();
         for ViolatingRun { trial, result, trial_result, .. } in &property.violations {
-            let shrunk = trial.shrink(trial_result, result);
+            let shrunk = match args.no_shrink {
+                true => ShrunkRun::unshrunk(trial_result, result),
+                false => trial.shrink(trial_result, result),
+            };
             let is_short = shrunk.run.actions.len() <= SINGLE_FAULT_ACTIONS;
             candidates.push((result.id, (trial.seed, shrunk)));
             // Each replay of a liveness violation lasts the whole settling time.
@@ -436,7 +437,6 @@ fn write_report(
     spec: &RunSpec,
     session: &Session,
     totals: &CheckSummary,
-    counterexamples: &Counterexamples,
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
     let lab = session.lab();
@@ -479,6 +479,8 @@ fn write_report(
     if let Some(violated_assumption) = assumptions::summarize(&beyond, Lang::En) {
         writeln!(out, "{violated_assumption}")?;
     }
+    out.flush()?;
+    let counterexamples = shrink_violations(args, totals);
     for ((_, id), property) in &totals.properties {
         let note = match property.excused_runs {
             _ if !property.is_claimed => " [not claimed]".to_owned(),

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use faultscope_assignment::program::{LevelTotals, describe_result};
 use faultscope_framework::analysis::program::{
-    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Remark, trials,
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Remark, Violation, trials,
 };
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::run::link;
@@ -33,8 +33,8 @@ const PROGRESS_STEPS: u64 = 500;
 struct LevelReport {
     level: FaultLevel,
     totals: LevelTotals,
-    /// The property that the lowest failing seed violates, and the shrunk run.
-    failure: Option<(&'static str, ShrunkRun)>,
+    /// The violation of the lowest failing seed, and the shortest known run that shows it.
+    failure: Option<(Violation, ShrunkRun)>,
     /// The first violation of each rule that goes beyond the challenge.
     remarks: Vec<Remark>,
 }
@@ -59,12 +59,20 @@ impl LevelReport {
                 }
             }
             if let Some(violation) = run.violation {
-                report.failure = Some((violation.property_id(), violation.shrink()));
+                let found = violation.unshrunk();
+                report.failure = Some((violation, found));
                 break;
             }
         }
         bar.finish_and_clear();
         report
+    }
+
+    /// Shrinks the failing run, if there is one.
+    fn shrink(&mut self) {
+        if let Some((violation, shrunk)) = &mut self.failure {
+            *shrunk = violation.shrink();
+        }
     }
 
     /// Returns whether every run was decided without a violation, and some operation succeeded.
@@ -75,14 +83,17 @@ impl LevelReport {
     /// Describes why the program did not pass this level.
     fn reason(&self, session: &Session, lang: Lang) -> String {
         match &self.failure {
-            Some((id, shrunk)) => FailureReport::new(session.lab(), id, shrunk, lang).message,
+            Some((violation, shrunk)) => {
+                FailureReport::new(session.lab(), violation.property_id(), shrunk, lang).message
+            }
             None => self.totals.inconclusive_reason().unwrap_or_default().localize(lang),
         }
     }
 
     fn to_json(&self, session: &Session) -> Value {
         let OperationCost { operations, successes, messages, max_latency_us, .. } = self.totals.cost;
-        let failure = self.failure.as_ref().map(|(id, shrunk)| {
+        let failure = self.failure.as_ref().map(|(violation, shrunk)| {
+            let id = violation.property_id();
             let report = FailureReport::new(session.lab(), id, shrunk, Lang::En);
             json!({
                 "property": id,
@@ -113,16 +124,28 @@ impl LevelReport {
         })
     }
 
-    fn write(&self, session: &Session, file: Option<&str>, out: &mut dyn Write) -> std::io::Result<()> {
+    /// Returns the line that says whether the level has passed. Shrinking does not change it.
+    fn verdict(&self, session: &Session) -> String {
         let (id, runs) = (plan(session).annotate(self.level.id(), self.level, Lang::En), self.totals.runs);
-        let Some((property, shrunk)) = &self.failure else {
-            return match self.totals.cost.describe(Lang::En).filter(|_| self.has_passed()) {
-                Some([messages, latency]) => writeln!(out, "{id}: passed {runs} runs; {messages}; {latency}"),
-                None => writeln!(out, "{id}: inconclusive: {}", self.reason(session, Lang::En)),
-            };
-        };
+        if let Some((violation, shrunk)) = &self.failure {
+            return format!("{id}: FAILED with seed {}: {}", shrunk.run.seed, violation.property_id());
+        }
+        match self.totals.cost.describe(Lang::En).filter(|_| self.has_passed()) {
+            Some([messages, latency]) => format!("{id}: passed {runs} runs; {messages}; {latency}"),
+            None => format!("{id}: inconclusive: {}", self.reason(session, Lang::En)),
+        }
+    }
+
+    fn write_failure(
+        &self,
+        session: &Session,
+        file: Option<&str>,
+        out: &mut dyn Write,
+    ) -> std::io::Result<()> {
+        let Some((violation, shrunk)) = &self.failure else { return Ok(()) };
+        let property = violation.property_id();
         let (run, report) = (&shrunk.run, FailureReport::new(session.lab(), property, shrunk, Lang::En));
-        writeln!(out, "{id}: FAILED with seed {}: {property}\n  {}", run.seed, report.message)?;
+        writeln!(out, "  {}", report.message)?;
         for step in &report.steps {
             writeln!(out, "  step {}: {}", step.number, step.label())?;
         }
@@ -133,7 +156,7 @@ impl LevelReport {
             if code_setting::binary_of(run).is_some() {
                 writeln!(out, "  messages and standard error: add --format events, whose ids count from n1")?;
             }
-            if *property == linearizability::STRINGS.id {
+            if property == linearizability::STRINGS.id {
                 writeln!(out, "  explain: faultscope history --run '{short}' --node {file}")?;
             }
         }
@@ -191,9 +214,16 @@ pub(crate) fn check(
     let (lab, variant) = (session.lab().id, session.variant().info().id);
     let mut reports = Vec::new();
     for &level in levels {
-        let report = LevelReport::new(session, level, seeds.clone(), until_us);
+        let mut report = LevelReport::new(session, level, seeds.clone(), until_us);
         if !args.json {
-            report.write(session, args.selection.node.as_deref(), out)?;
+            writeln!(out, "{}", report.verdict(session))?;
+            out.flush()?;
+        }
+        if !args.no_shrink {
+            report.shrink();
+        }
+        if !args.json {
+            report.write_failure(session, args.selection.node.as_deref(), out)?;
             out.flush()?;
         }
         reports.push(report);

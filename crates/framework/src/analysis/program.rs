@@ -151,6 +151,11 @@ impl Violation {
         self.property.id
     }
 
+    /// Returns the run as it was found.
+    pub fn unshrunk(&self) -> ShrunkRun {
+        ShrunkRun::unshrunk(&self.result, &self.property)
+    }
+
     /// Removes the faults that the violation does not need.
     pub fn shrink(&self) -> ShrunkRun {
         if self.round_count == 0 {

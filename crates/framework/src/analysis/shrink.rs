@@ -50,6 +50,13 @@ pub struct ShrunkRun {
 }
 
 impl ShrunkRun {
+    /// Returns a trial's counterexample as it was found.
+    pub fn unshrunk(trial_result: &TrialResult, result: &PropertyResult) -> Self {
+        let run = trial_result.counterexample(result);
+        let PropertyResult { verdict, stall_reason, .. } = result.clone();
+        Self { is_minimal: run.actions.is_empty(), run, verdict, stall_reason, replays: 0 }
+    }
+
     /// Explains a verdict that has no evidence of its own.
     pub fn reason(&self, lang: Lang) -> Option<String> {
         explain_verdict(&self.verdict, self.stall_reason.as_ref(), lang)
