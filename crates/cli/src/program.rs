@@ -7,7 +7,8 @@ use std::ops::Range;
 
 use faultscope_assignment::program::{LevelTotals, describe_result};
 use faultscope_framework::analysis::program::{
-    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Remark, Violation, trials,
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Remark, Shrinking, Situations,
+    Violation, trials,
 };
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::run::link;
@@ -33,6 +34,7 @@ const PROGRESS_STEPS: u64 = 500;
 struct LevelReport {
     level: FaultLevel,
     totals: LevelTotals,
+    situations: Situations,
     /// The violation of the lowest failing seed, and the shortest known run that shows it.
     failure: Option<(Violation, ShrunkRun)>,
     /// The first violation of each rule that goes beyond the challenge.
@@ -43,7 +45,13 @@ impl LevelReport {
     /// Runs the seeds until one violates a property.
     fn new(session: &Session, level: FaultLevel, seeds: Range<u64>, until_us: u64) -> Self {
         let trial = trials(session, until_us);
-        let mut report = Self { level, totals: LevelTotals::default(), failure: None, remarks: Vec::new() };
+        let mut report = Self {
+            level,
+            totals: LevelTotals::default(),
+            situations: Situations::default(),
+            failure: None,
+            remarks: Vec::new(),
+        };
         let bar = progress::bar(seeds.end - seeds.start, level.id());
         let batches = seeds.clone().step_by(BATCH_SEEDS as usize).flat_map(|first| {
             let batch = first..first.saturating_add(BATCH_SEEDS).min(seeds.end);
@@ -53,6 +61,7 @@ impl LevelReport {
             bar.inc(1);
             engine_advice::give_if_slow(session.variant(), &bar);
             report.totals.add(&run);
+            report.situations.merge(run.situations);
             for remark in run.remarks {
                 if report.remarks.iter().all(|known| known.property_id() != remark.property_id()) {
                     report.remarks.push(remark);
@@ -69,10 +78,19 @@ impl LevelReport {
     }
 
     /// Shrinks the failing run, if there is one.
-    fn shrink(&mut self) {
-        if let Some((violation, shrunk)) = &mut self.failure {
-            *shrunk = violation.shrink();
+    fn shrink(&mut self, session: &Session) {
+        let Some((violation, shrunk)) = &mut self.failure else { return };
+        let (mut shrinking, bar) =
+            (Shrinking::new(violation, session.settings()), progress::bar(100, "shrinking"));
+        while shrinking.advance() {
+            bar.set_message(format!(
+                "shrinking, {} actions left (--no-shrink skips this)",
+                shrinking.best().run.actions.len()
+            ));
+            bar.set_position(shrinking.percent());
         }
+        bar.finish_and_clear();
+        shrunk.clone_from(shrinking.best());
     }
 
     /// Returns whether every run was decided without a violation, and some operation succeeded.
@@ -101,6 +119,7 @@ impl LevelReport {
                 "steps": report.steps_json(),
                 "seed": shrunk.run.seed,
                 "actions": shrunk.run.actions.len(),
+                "minimal": shrunk.is_minimal,
                 "link": format!("#{}", link::encode_link(&shrunk.run)),
             })
         });
@@ -218,9 +237,12 @@ pub(crate) fn check(
         if !args.json {
             writeln!(out, "{}", report.verdict(session))?;
             out.flush()?;
+        } else if report.failure.is_some() && !args.no_shrink {
+            // The JSON is one object, which has to wait for the shrunk run.
+            eprintln!("faultscope: {}", report.verdict(session));
         }
         if !args.no_shrink {
-            report.shrink();
+            report.shrink(session);
         }
         if !args.json {
             report.write_failure(session, args.selection.node.as_deref(), out)?;
@@ -232,15 +254,26 @@ pub(crate) fn check(
     // A level beyond the challenge counts only if it was asked for.
     let counts = |level: &&FaultLevel| plan.is_required(**level) || args.level.contains(level);
     let has_passed = levels.iter().filter(counts).all(|level| passed.contains(level));
-    let coverage = has_passed.then(|| plan.describe_coverage(&passed, Lang::En));
+    let (mut runs, mut situations) = (0, Situations::default());
+    for report in reports.iter().filter(|it| it.has_passed()) {
+        runs += report.totals.runs;
+        situations.merge(report.situations);
+    }
+    let coverage = has_passed.then(|| plan.describe_coverage(&passed, runs, situations, Lang::En));
+    let longer = has_passed.then(|| plan.seeds_after(&seeds));
     if args.json {
         let levels: Vec<Value> = reports.iter().map(|report| report.to_json(session)).collect();
-        let seeds = [seeds.start, seeds.end];
-        writeln!(
-            out,
-            "{}",
-            json!({"lab": lab, "variant": variant, "seeds": seeds, "passed": has_passed, "levels": levels, "coverage": coverage})
-        )?;
+        let json = json!({
+            "lab": lab,
+            "variant": variant,
+            "seeds": [seeds.start, seeds.end],
+            "passed": has_passed,
+            "levels": levels,
+            "coverage": coverage,
+            "never_arose": has_passed.then(|| situations.missing().into_iter().map(|(id, _)| id).collect::<Value>()),
+            "next_seeds": longer.map(|seeds| [seeds.start, seeds.end]),
+        });
+        writeln!(out, "{json}")?;
     } else {
         write_remarks(&reports, out)?;
         writeln!(out, "{lab}:{variant}: passed {} of {} levels", passed.len(), reports.len())?;
@@ -248,6 +281,9 @@ pub(crate) fn check(
         let verdict = plan.describe_pass(Lang::En).filter(|_| is_solved);
         for sentence in verdict.iter().chain(coverage.iter().flatten()) {
             writeln!(out, "{sentence}")?;
+        }
+        if let Some(Range { start, end }) = longer {
+            writeln!(out, "To search for longer, use --seeds {start}..{end}.")?;
         }
         if is_solved && session.variant().coding_task().is_some_and(|task| task.efficiency.is_some()) {
             writeln!(out, "Add --efficiency to compare messages per operation and latency with the goals.")?;

@@ -56,6 +56,8 @@ pub(crate) enum Msg {
     LeaveBinary,
     /// Stops the running check, or else starts the search for a bug.
     ToggleSearch,
+    /// Continues a search that has passed, with more seeds.
+    SearchLonger,
     /// Starts measuring the program's efficiency.
     Measure,
     /// The latest check has made progress, or has ended.
@@ -174,7 +176,12 @@ impl Component for CodePanel {
                 ));
             }
             Msg::ToggleSearch => match contents.check().filter(|check| check.is_running()) {
-                Some(check) => check.stop(),
+                Some(check) => {
+                    check.stop();
+                    if check.failure().is_some() {
+                        ctx.link().send_message(Msg::Checked);
+                    }
+                }
                 None => {
                     let plan = CheckPlan::new(handle.read().variant(), handle.read().settings());
                     self.start_check(ctx, contents, &|run| {
@@ -182,6 +189,11 @@ impl Component for CodePanel {
                     });
                 }
             },
+            Msg::SearchLonger => {
+                if let Some(longer) = contents.check().and_then(|check| check.longer()) {
+                    Check::start((contents.draft.0, contents.text), longer, ctx.props().lang);
+                }
+            }
             Msg::Measure => {
                 self.start_check(ctx, contents, &|run| Progress::Efficiency(EfficiencyCheck::new(run)));
             }
@@ -215,9 +227,10 @@ impl Component for CodePanel {
             None => html! { <failure_steps::RunFailure ..ctx.props().clone() /> },
         };
         let clear = on_intent.reform(|_: MouseEvent| Intent::StartOver);
+        let on_longer = ctx.link().callback(|_: MouseEvent| Msg::SearchLonger);
         let mut report = html! {
             <>
-                <div class="code-report">{ check.map(|check| check.view(lang)).unwrap_or_default() }{ failure }</div>
+                <div class="code-report">{ check.map(|check| check.view(lang, on_longer)).unwrap_or_default() }{ failure }</div>
                 { action_list(&session, ctx.props()) }
             </>
         };

@@ -1,6 +1,8 @@
 //! *Find a bug*: checks a program at each fault level in a worker, until a run violates a property.
 
-use faultscope_framework::analysis::program::CheckPlan;
+use std::ops::Range;
+
+use faultscope_framework::analysis::program::{CheckPlan, Situations};
 use faultscope_lab::code_setting;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::operation_cost::OperationCost;
@@ -18,10 +20,16 @@ pub struct BugSearch {
     /// The failing run of an earlier search, if the session still had its settings when this one began.
     earlier_failure: Option<RunSpec>,
     plan: CheckPlan,
+    /// The seeds of each level. Never empty.
+    seeds: Range<u64>,
     /// The number of runs that have passed, over all levels.
     passed_runs: u64,
-    /// Whether the run after those has violated a property.
-    has_violation: bool,
+    /// The same for the searches that this one [extends](Self::longer).
+    earlier_runs: u64,
+    /// The situations of all those runs.
+    situations: Situations,
+    /// The shortest known failure of the run after those.
+    failure: Option<Failure>,
     /// The cost of the runs without faults.
     cost: OperationCost,
     /// The id of each violated rule that goes beyond the challenge, and the description of its first violation.
@@ -31,9 +39,11 @@ pub struct BugSearch {
 
 enum State {
     Running,
+    /// The failure is being shrunk, with this progress in percent.
+    Shrinking(u64),
     Stopped,
-    Passed,
-    Failed(Box<Failure>),
+    /// Every run has passed, or the failure is shrunk.
+    Finished,
     Undecided,
     /// The worker failed, for this reason.
     Error(String),
@@ -59,8 +69,11 @@ impl BugSearch {
             run,
             earlier_failure: None,
             plan,
+            seeds: 0..plan.seeds,
             passed_runs: 0,
-            has_violation: false,
+            earlier_runs: 0,
+            situations: Situations::default(),
+            failure: None,
             cost: OperationCost::default(),
             remarks: Vec::new(),
             state: State::Running,
@@ -86,46 +99,69 @@ impl BugSearch {
         }
     }
 
-    /// Returns whether a violation has been found, and is being shrunk.
-    pub const fn is_shrinking(&self) -> bool {
-        self.has_violation && matches!(self.state, State::Running)
+    /// Returns a search with more and other seeds, if this one has ended and the program has passed the challenge.
+    pub fn longer(&self) -> Option<Self> {
+        self.has_ended_with_pass().then(|| Self {
+            earlier_failure: self.failure().map(|it| &it.run).or(self.earlier_failure.as_ref()).cloned(),
+            seeds: self.plan.seeds_after(&self.seeds),
+            earlier_runs: self.earlier_runs + self.passed_runs,
+            situations: self.situations,
+            remarks: self.remarks.clone(),
+            ..Self::new(self.run.clone(), self.plan)
+        })
     }
 
-    /// Returns the failure, once it is shrunk.
+    fn has_ended_with_pass(&self) -> bool {
+        !matches!(self.state, State::Running | State::Shrinking(_)) && self.has_passed_challenge()
+    }
+
+    /// Returns the progress in percent, while a failure is being shrunk.
+    pub const fn shrinking_percent(&self) -> Option<u64> {
+        if let State::Shrinking(percent) = self.state { Some(percent) } else { None }
+    }
+
+    /// Returns the failure, once shrinking has ended or was stopped.
     pub fn failure(&self) -> Option<&Failure> {
-        if let State::Failed(failure) = &self.state { Some(failure) } else { None }
+        self.failure.as_ref().filter(|_| self.shrinking_percent().is_none())
     }
 
-    /// Ends the search without a result.
+    /// Ends the search. It keeps any failure that it has found.
     pub fn stop(&mut self) {
         self.state = State::Stopped;
     }
 
+    const fn seed_count(&self) -> u64 {
+        self.seeds.end - self.seeds.start
+    }
+
     const fn passed_levels(&self) -> usize {
-        (self.passed_runs / self.plan.seeds) as usize
+        (self.passed_runs / self.seed_count()) as usize
     }
 
     /// Returns the next request, unless the search has ended.
     pub fn next_request(&self, lang: Lang) -> Option<Request> {
         let level = *self.plan.levels.get(self.passed_levels())? as usize;
-        let (run, seed) = (self.run.clone(), self.passed_runs % self.plan.seeds);
-        matches!(self.state, State::Running).then_some(Request::CheckProgram {
-            run,
-            level,
-            seed,
-            shrinks: self.has_violation,
-            lang,
-        })
+        let seed = self.seeds.start + self.passed_runs % self.seed_count();
+        match self.state {
+            State::Running => Some(Request::CheckProgram { run: self.run.clone(), level, seed, lang }),
+            State::Shrinking(_) => Some(Request::ShrinkFailure { lang }),
+            _ => None,
+        }
     }
 
     /// Records the response to the latest request.
     pub fn record(&mut self, response: Result<Value, String>) {
-        self.state = match response {
-            Err(reason) => State::Error(reason),
-            Ok(response) if self.has_violation => Failure::from_json(&response["failure"])
-                .map_or(State::Undecided, |failure| State::Failed(Box::new(failure))),
-            Ok(response) => self.record_run(&response),
-        };
+        self.state = response.map_or_else(State::Error, |response| {
+            if !response["failure"].is_null() {
+                let Some(failure) = Failure::from_json(&response["failure"]) else { return State::Undecided };
+                self.failure = Some(failure);
+            }
+            match response["percent"].as_u64() {
+                None => self.record_run(&response),
+                Some(100) => State::Finished,
+                Some(percent) => State::Shrinking(percent),
+            }
+        });
     }
 
     fn record_run(&mut self, response: &Value) -> State {
@@ -136,9 +172,8 @@ impl BugSearch {
                 self.remarks.push((id.to_owned(), text.to_owned()));
             }
         }
-        if response["violated"] == true {
-            self.has_violation = true;
-            return State::Running;
+        if self.failure.is_some() {
+            return State::Shrinking(0);
         }
         if self.passed_levels() == 0 {
             let [operations, successes, messages, total_latency_us, max_latency_us] =
@@ -154,8 +189,10 @@ impl BugSearch {
         if response["undecided"] == true || self.cost.successes == 0 {
             return State::Undecided;
         }
+        let [relevant, seen] = [0, 1].map(|index| response["situations"][index].as_u64().unwrap_or_default());
+        self.situations.merge(Situations { relevant, seen });
         self.passed_runs += 1;
-        if self.passed_levels() == self.plan.levels.len() { State::Passed } else { State::Running }
+        if self.passed_levels() == self.plan.levels.len() { State::Finished } else { State::Running }
     }
 
     /// Returns each level's title and status, in the order in which they are checked.
@@ -163,8 +200,8 @@ impl BugSearch {
         self.plan.levels.into_iter().enumerate().map(move |(index, level)| {
             let status = match self.passed_levels().checked_sub(index) {
                 None => LevelStatus::NotStarted,
-                Some(0) if self.has_violation => LevelStatus::Failed,
-                Some(0) => LevelStatus::Started(self.passed_runs % self.plan.seeds, self.plan.seeds),
+                Some(0) if self.failure.is_some() => LevelStatus::Failed,
+                Some(0) => LevelStatus::Started(self.passed_runs % self.seed_count(), self.seed_count()),
                 Some(_) => LevelStatus::Passed,
             };
             (self.plan.title(level, lang), status)
@@ -181,25 +218,30 @@ impl BugSearch {
         self.plan.describe_pass(lang).filter(|_| self.has_passed_challenge())
     }
 
-    /// Describes the result, or the shrinking that precedes it. Until then, the text is empty.
+    /// Describes a failure as soon as it is found, or why the search has ended early. Otherwise the text is empty.
     pub fn describe(&self, lang: Lang) -> String {
-        match &self.state {
-            State::Running if self.has_violation => strings::CODE_SHRINKING.get(lang).to_owned(),
-            State::Running => String::new(),
-            State::Stopped => strings::CODE_CHECK_STOPPED.get(lang).to_owned(),
-            State::Passed => {
-                let passed = strings::CODE_PASSED.fill(lang, &[("count", &self.passed_runs.to_string())]);
-                let [tried, not_tried] = self.plan.describe_coverage(&self.plan.levels, lang);
-                format!("{passed} {tried} {not_tried}")
-            }
-            State::Failed(failure) => {
-                let text =
-                    self.describe_pass(lang).map_or(strings::CODE_FOUND, |_| strings::CODE_FOUND_BEYOND);
+        match (&self.state, &self.failure) {
+            (State::Error(reason), _) => reason.clone(),
+            (state, Some(failure)) => {
+                let text = match state {
+                    State::Shrinking(_) => strings::CODE_SHRINKING,
+                    _ if self.has_passed_challenge() => strings::CODE_FOUND_BEYOND,
+                    _ => strings::CODE_FOUND,
+                };
                 text.fill(lang, &[("message", failure.message.trim_end_matches(['.', '。']))])
             }
-            State::Undecided => strings::CODE_UNDECIDED.get(lang).to_owned(),
-            State::Error(reason) => reason.clone(),
+            (State::Stopped, None) => strings::CODE_CHECK_STOPPED.get(lang).to_owned(),
+            (State::Undecided, None) => strings::CODE_UNDECIDED.get(lang).to_owned(),
+            (_, None) => String::new(),
         }
+    }
+
+    /// Describes what the passing runs have and have not shown, whenever a [longer](Self::longer) search is possible.
+    pub fn describe_coverage(&self, lang: Lang) -> Option<String> {
+        let passed = self.plan.levels.get(..self.passed_levels()).filter(|_| self.has_ended_with_pass())?;
+        let runs = self.earlier_runs + self.passed_runs;
+        let [reached, not_tried] = self.plan.describe_coverage(passed, runs, self.situations, lang);
+        Some(format!("{reached} {not_tried}"))
     }
 
     /// Describes each violated rule that goes beyond the challenge.

@@ -90,9 +90,8 @@ pub fn handle_request(request: Request) -> Result<String, String> {
         Request::OpenExperiment(options) => experiment::open(&options),
         Request::RunExperiment { trials } => experiment::run(trials),
         Request::ExperimentResult { width_px, lang } => experiment::result(lang, width_px),
-        Request::CheckProgram { run, level, seed, shrinks, lang } => {
-            program::check(&run, level, seed, shrinks, lang)
-        }
+        Request::CheckProgram { run, level, seed, lang } => program::check(&run, level, seed, lang),
+        Request::ShrinkFailure { lang } => program::shrink(lang),
         Request::OpenMeasurement { run } => program::open_measurement(&run),
         Request::RunMeasurement { steps, lang } => program::run_measurement(steps, lang),
         Request::OpenAnalysis { run, property, until_us } => why::open(&run, &property, until_us),

@@ -44,12 +44,17 @@ pub enum Request {
         lang: Lang,
     },
     /// Checks a run's user program with one seed, at the fault level with index `level`. Returns JSON with the
-    /// cost, whether a property is violated and, if `shrinks` is set, the shrunk run and a description.
+    /// cost, the situations and any failure, which is not yet shrunk.
     CheckProgram {
         run: String,
         level: usize,
         seed: u64,
-        shrinks: bool,
+        #[serde(with = "LangCode")]
+        lang: Lang,
+    },
+    /// Shrinks that failure further. Returns JSON with the progress in percent, which is 100 only at the end, and the
+    /// failure if it has changed.
+    ShrinkFailure {
         #[serde(with = "LangCode")]
         lang: Lang,
     },

@@ -11,7 +11,7 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_lab::operation_cost::OperationCost;
 use faultscope_lab::schema::{Settings, with_presets};
 use faultscope_lab::{Lab, Variant, liveness_timeout_us};
-use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, Step, StepKind};
+use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, Step, StepKind, World};
 
 use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::{self, AssumptionViolation, is_excused};
@@ -296,6 +296,9 @@ impl Trial {
     }
 }
 
+/// A function that is called with the world after a step, and that step.
+type StepObserver = Box<dyn FnMut(&World, &Step)>;
+
 /// A trial in progress.
 pub(super) struct RunningTrial {
     variant: &'static dyn Variant,
@@ -306,6 +309,8 @@ pub(super) struct RunningTrial {
     /// The number of replies by outcome, as in [`TrialResult::replies`].
     replies: [u64; 3],
     pub(super) cost: OperationCost,
+    /// An observer of every step, whoever plays it.
+    pub(super) on_step: Option<StepObserver>,
 }
 
 impl RunningTrial {
@@ -319,6 +324,7 @@ impl RunningTrial {
             max_steps: MAX_TRIAL_STEPS,
             replies: [0; 3],
             cost: OperationCost::default(),
+            on_step: None,
         }
     }
 
@@ -342,8 +348,11 @@ impl RunningTrial {
     /// Like [`RunningTrial::play`], but calls `observer` with each step.
     pub(super) fn observe(&mut self, until_us: u64, max_steps: u64, observer: &mut dyn FnMut(&Step)) -> bool {
         let max_steps = max_steps.min(self.max_steps - self.run.len());
-        let played = self.run.play_with_observer(until_us, max_steps, |_, step| {
+        let played = self.run.play_with_observer(until_us, max_steps, |state, step| {
             observer(step);
+            if let Some(on_step) = &mut self.on_step {
+                on_step(&state.world, step);
+            }
             self.cost.record(step);
             if let (StepKind::Reply, Some(outcome)) =
                 (step.kind, step.body.as_ref().and_then(Payload::outcome))

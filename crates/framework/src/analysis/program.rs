@@ -5,21 +5,29 @@ mod efficiency;
 mod failure_report;
 mod plan;
 mod remark;
+mod shrinking;
+mod situations;
 mod variation;
+
+use std::cell::RefCell;
+use std::rc::Rc;
 
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::operation_cost::OperationCost;
 use faultscope_lab::{Lab, liveness_timeout_us};
 use faultscope_sim::FaultKind;
 
-use self::adversary::Excerpt;
+use self::adversary::{Excerpt, Rounds};
 pub use self::efficiency::{EfficiencyReport, Measurement};
 pub use self::failure_report::FailureReport;
 pub use self::plan::CheckPlan;
 pub use self::remark::Remark;
+pub use self::shrinking::Shrinking;
+use self::situations::SituationObserver;
+pub use self::situations::Situations;
 pub use self::variation::trials;
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
-use crate::analysis::shrink::{MAX_REPLAYS, ShrunkRun};
+use crate::analysis::shrink::{Shrinker, ShrunkRun};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::strings;
 
@@ -31,10 +39,6 @@ pub const DEFAULT_DURATION_US: u64 = 6_000_000;
 const RECOVERY_US: u64 = 1_000_000;
 /// The number of steps after which a run ends if it has violated an invariant.
 const CHECK_INTERVAL_STEPS: u64 = 64;
-/// The virtual time for all replays that shrink a run of rounds, in microseconds. Few succeed if it is long.
-const REPLAY_BUDGET_US: u64 = 400_000_000;
-/// The number of such replays that is allowed however long they are.
-const MIN_REPLAYS: u64 = 32;
 
 /// A set of fault kinds. Each level includes those before it, except in a finite test under Maelstrom's conventions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,8 +81,14 @@ impl FaultLevel {
     fn check_excerpt(self, trial: Trial, excerpt: Option<&Excerpt>) -> LevelRun {
         let trial = Trial { faults: FaultPlan::None, ..trial };
         let mut execution = RunningTrial::new(&trial);
-        let round_count =
-            if self == Self::None { 0 } else { adversary::attack(self, &trial, excerpt, &mut execution) };
+        let observer = Rc::new(RefCell::new(SituationObserver::new(&trial)));
+        let shared = Rc::clone(&observer);
+        execution.on_step = Some(Box::new(move |world, step| shared.borrow_mut().record(world, step)));
+        let rounds = if self == Self::None {
+            Rounds::default()
+        } else {
+            adversary::attack(self, &trial, excerpt, &mut execution)
+        };
         let origin = (self, trial.clone());
         let actions = execution.run.actions().to_vec();
         let last_fault = actions.iter().rfind(|scheduled| !scheduled.action.is_benign());
@@ -114,16 +124,21 @@ impl FaultLevel {
         let is_undecided =
             result.hit_step_limit || result.properties.iter().any(|it| it.verdict.is_undecided());
         LevelRun {
+            steps: result.steps,
+            situations: observer.borrow().situations(self, is_finite),
             cost: result.cost,
             is_undecided,
             remarks: Remark::all(trial.lab, &result.run, &result.properties),
-            violation: violation.map(|property| Violation { trial, result, property, origin, round_count }),
+            violation: violation.map(|property| Violation { trial, result, property, origin, rounds }),
         }
     }
 }
 
 /// The result of one run at one level.
 pub struct LevelRun {
+    steps: u64,
+    /// The situations that the run has reached and missed.
+    pub situations: Situations,
     /// The messages and latencies of the run.
     pub cost: OperationCost,
     /// Whether a property could be neither confirmed nor refuted. Such a run has not passed.
@@ -141,8 +156,7 @@ pub struct Violation {
     property: PropertyResult,
     /// The level, and the trial before it got its faults.
     origin: (FaultLevel, Trial),
-    /// The number of rounds that the adversary has played, or 0 if it cannot repeat them.
-    round_count: u64,
+    rounds: Rounds,
 }
 
 impl Violation {
@@ -156,25 +170,15 @@ impl Violation {
         ShrunkRun::unshrunk(&self.result, &self.property)
     }
 
-    /// Removes the faults that the violation does not need.
+    /// Removes the faults that the violation does not need, but no servers.
     pub fn shrink(&self) -> ShrunkRun {
-        if self.round_count == 0 {
-            return self.trial.shrink(&self.result, &self.property);
-        }
-        let (level, trial) = &self.origin;
-        let shorter = Excerpt::all(self.round_count)
-            .filter_map(|excerpt| level.check_excerpt(trial.clone(), Some(&excerpt)).violation)
-            .find(|other| {
-                other.property.id == self.property.id && other.action_count() < self.action_count()
-            });
-        let Self { trial, result, property, .. } = shorter.as_ref().unwrap_or(self);
-        let duration_us = property.verdict.step_and_time().map_or(trial.until_us, |(_, at_us)| at_us);
-        let max_replays = (REPLAY_BUDGET_US / duration_us.max(1)).clamp(MIN_REPLAYS, MAX_REPLAYS.into());
-        trial.shrink_within(result, property, max_replays as u32)
+        let mut shrinking = Shrinking::new(self, &self.trial.settings);
+        while shrinking.advance() {}
+        shrinking.best().clone()
     }
 
-    fn action_count(&self) -> usize {
-        self.result.counterexample(&self.property).actions.len()
+    fn shrinker(&self) -> Shrinker {
+        Shrinker::new(&self.trial, &self.result, &self.property)
     }
 }
 

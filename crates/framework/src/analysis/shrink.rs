@@ -1,15 +1,17 @@
 //! Counterexample shrinking by delta debugging over actions (Zeller and Hildebrandt 2002).
 //!
-//! Faults are first removed together with their repairs, then single actions, until the run is 1-minimal. The
-//! remaining actions are simplified: earlier repairs, rounder times and no pending writes surviving a crash.
+//! Faults are first removed together with their repairs, by kind and in ever smaller chunks, and then single actions,
+//! until the run is 1-minimal. Each pass goes backwards, because a late action disturbs few others. Unlike [`ddmin`], it
+//! continues after a success rather than starting again, and tests no chunk alone. The remaining actions are simplified:
+//! earlier repairs, rounder times and no pending writes surviving a crash.
 //!
 //! A replay resumes the best run where the candidate first differs from it. It ends as soon as the property is
 //! violated, or has survived the known violation by a second.
 
+use std::mem::discriminant;
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_lab::SLOW_STEP_COST;
 use faultscope_lab::config_builder::build_config;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::request_liveness::StallReason;
@@ -22,8 +24,8 @@ use crate::analysis::verdict::{PropertyResult, PropertyVerdict, explain_verdict}
 /// The maximum number of replays spent on one counterexample.
 pub const MAX_REPLAYS: u32 = 500;
 
-/// The number of replays of a run with slow steps after which actions are only removed, and no longer simplified.
-const MAX_SLOW_REPLAYS: u32 = 16;
+/// The work after which actions are only removed, and no longer simplified, in steps times their cost.
+const MAX_SIMPLIFYING_WORK: u64 = 1_500_000;
 
 /// The time by which a candidate may delay the known violation, in microseconds.
 const MAX_DELAY_US: u64 = 1_000_000;
@@ -76,17 +78,8 @@ pub enum TestOutcome {
 
 /// Minimises `items`, which must initially fail, while `attempt` returns [`TestOutcome::Fails`]. Returns the
 /// remaining items and whether they were shown to be 1-minimal.
-pub fn ddmin<T: Clone>(items: Vec<T>, attempt: impl FnMut(&[T]) -> TestOutcome) -> (Vec<T>, bool) {
-    ddmin_from(items, 2, attempt)
-}
-
-/// Runs [`ddmin`] with an initial granularity of `parts`. Start with single items if little reduction is
-/// expected.
-fn ddmin_from<T: Clone>(
-    mut items: Vec<T>,
-    mut parts: usize,
-    mut attempt: impl FnMut(&[T]) -> TestOutcome,
-) -> (Vec<T>, bool) {
+pub fn ddmin<T: Clone>(mut items: Vec<T>, mut attempt: impl FnMut(&[T]) -> TestOutcome) -> (Vec<T>, bool) {
+    let mut parts = 2;
     while !items.is_empty() {
         parts = parts.min(items.len());
         match reduce_once(&items, parts, &mut attempt) {
@@ -130,117 +123,186 @@ fn reduce_once<T: Clone>(
 impl Trial {
     /// Shrinks a violation found by this trial, using at most [`MAX_REPLAYS`] replays.
     pub fn shrink(&self, trial_result: &TrialResult, result: &PropertyResult) -> ShrunkRun {
-        self.shrink_within(trial_result, result, MAX_REPLAYS)
-    }
-
-    pub(super) fn shrink_within(
-        &self,
-        trial_result: &TrialResult,
-        result: &PropertyResult,
-        max_replays: u32,
-    ) -> ShrunkRun {
-        let run = trial_result.counterexample(result);
-        let mut config = build_config(self.variant, &self.settings, self.seed, false);
-        config.properties.retain(|property| property.id == result.id);
-        let mut shrinker = Shrinker {
-            trial: self,
-            best: run,
-            best_replay: Run::new(Arc::new(config), Vec::new()),
-            onset_us: result.verdict.step_and_time().map_or(u64::MAX, |(_, at_us)| at_us),
-            result: result.clone(),
-            passed: Vec::new(),
-            replays: 0,
-            max_replays,
-        };
-        let is_minimal = shrinker.minimize();
-        let Shrinker { best: run, result: PropertyResult { verdict, stall_reason, .. }, replays, .. } =
-            shrinker;
-        ShrunkRun { run, verdict, stall_reason, replays, is_minimal }
+        let mut shrinker = Shrinker::new(self, trial_result, result);
+        while shrinker.advance() {}
+        shrinker.best
     }
 }
 
-struct Shrinker<'a> {
-    trial: &'a Trial,
-    best: RunSpec,
+/// What a [`Shrinker`] tries next.
+#[derive(Clone, Copy)]
+enum Stage {
+    /// Finding when progress stops, and removing the faults that begin later.
+    Onset,
+    /// Removing all faults of one kind, or all commands.
+    Kinds,
+    /// Removing the `size` faults before the index `end`, with their repairs.
+    Chunk {
+        size: usize,
+        end: usize,
+    },
+    /// Removing the action before the index `end`.
+    Single {
+        end: usize,
+    },
+    /// Removing the two actions before the index `end`. A repair and the next fault leave the earlier fault in place.
+    Adjacent {
+        end: usize,
+    },
+    /// Simplifying the action at an index.
+    Simplify {
+        index: usize,
+    },
+    Done,
+}
+
+/// A counterexample that is being shrunk, a few replays at a time.
+pub(super) struct Shrinker {
+    trial: Trial,
+    mode: PropertyKind,
+    /// The shortest run so far.
+    pub(super) best: ShrunkRun,
     /// The replay of `best`, with only the monitor of the violated property.
     best_replay: Run,
     /// The time in microseconds at which `best` violates a safety property or last satisfies a liveness property.
     onset_us: u64,
-    result: PropertyResult,
-    /// The candidates without a violation, which delta debugging proposes repeatedly.
+    /// The candidates without a violation, which later passes propose again.
     passed: Vec<Vec<ScheduledAction>>,
-    replays: u32,
-    max_replays: u32,
+    stage: Stage,
+    /// Whether `best` has changed since the latest pass over single actions began.
+    is_changed: bool,
+    /// The number of steps that have been simulated.
+    pub(super) steps: u64,
 }
 
-impl Shrinker<'_> {
-    fn minimize(&mut self) -> bool {
-        if self.result.mode == PropertyKind::Eventually {
-            self.remove_faults_after_onset();
+impl Shrinker {
+    pub(super) fn new(trial: &Trial, trial_result: &TrialResult, result: &PropertyResult) -> Self {
+        let mut config = build_config(trial.variant, &trial.settings, trial.seed, false);
+        config.properties.retain(|property| property.id == result.id);
+        Self {
+            trial: trial.clone(),
+            mode: result.mode,
+            best: ShrunkRun::unshrunk(trial_result, result),
+            best_replay: Run::new(Arc::new(config), Vec::new()),
+            onset_us: result.verdict.step_and_time().map_or(u64::MAX, |(_, at_us)| at_us),
+            passed: Vec::new(),
+            stage: if result.mode == PropertyKind::Eventually { Stage::Onset } else { Stage::Kinds },
+            is_changed: false,
+            steps: 0,
         }
-        ddmin(pair_with_repairs(&self.best.actions), |groups| self.attempt(&flatten(groups)));
-        let mut is_minimal = self.remove_actions(2);
-        while is_minimal && self.simplify_actions() {
-            is_minimal = self.remove_actions(self.best.actions.len());
-        }
-        is_minimal
     }
 
-    /// Finds when progress stops, and tries to remove the faults that begin later.
-    fn remove_faults_after_onset(&mut self) {
-        let actions = self.best.actions.clone();
-        self.attempt(&actions);
+    /// Tries the next candidates. Returns `false` if none is left, or no replay.
+    pub(super) fn advance(&mut self) -> bool {
+        let mut actions = self.best.run.actions.clone();
         let mut groups = pair_with_repairs(&actions);
-        groups.retain(|group| group[0].time.at_us <= self.onset_us);
-        let earlier = flatten(&groups);
-        if earlier.len() < actions.len() {
-            self.attempt(&earlier);
+        let halve =
+            |size: usize, count: usize| Stage::Chunk { size: size.min(count).div_ceil(2), end: count };
+        let stage = self.stage;
+        self.stage = match stage {
+            Stage::Onset => {
+                self.replay(&actions);
+                groups.retain(|group| group[0].time.at_us <= self.onset_us);
+                self.attempt(&flatten(&groups));
+                Stage::Kinds
+            }
+            Stage::Kinds if self.remove_kind(&groups) => Stage::Kinds,
+            Stage::Kinds => halve(groups.len(), groups.len()),
+            Stage::Chunk { size: 0 | 1, end: 0 } => {
+                self.is_changed = false;
+                Stage::Single { end: actions.len() }
+            }
+            Stage::Chunk { size, end: 0 } => halve(size, groups.len()),
+            Stage::Chunk { size, end } => {
+                let end = remove_before(&mut groups, end, size);
+                self.attempt(&flatten(&groups));
+                Stage::Chunk { size, end }
+            }
+            Stage::Single { end: 0 } if self.is_changed => halve(1, groups.len()),
+            Stage::Single { end: 0 } => {
+                self.best.is_minimal = true;
+                Stage::Adjacent { end: actions.len() }
+            }
+            Stage::Single { end } => {
+                let end = remove_before(&mut actions, end, 1);
+                self.attempt(&actions);
+                Stage::Single { end }
+            }
+            Stage::Adjacent { end: 0 | 1 } => Stage::Simplify { index: 0 },
+            Stage::Adjacent { end } => {
+                let start = remove_before(&mut actions, end, 2);
+                self.attempt(&actions);
+                Stage::Adjacent { end: start + 1 }
+            }
+            Stage::Simplify { index } if index < actions.len() && self.may_simplify() => {
+                for candidate in simplifications(&actions, index) {
+                    if self.attempt(&candidate) {
+                        break;
+                    }
+                }
+                Stage::Simplify { index: index + 1 }
+            }
+            Stage::Simplify { .. } if self.is_changed => halve(1, groups.len()),
+            Stage::Simplify { .. } | Stage::Done => Stage::Done,
+        };
+        if self.best.replays == MAX_REPLAYS {
+            self.stage = Stage::Done;
         }
+        !matches!(self.stage, Stage::Done)
     }
 
-    fn remove_actions(&mut self, parts: usize) -> bool {
-        ddmin_from(self.best.actions.clone(), parts.max(2), |actions| self.attempt(actions)).1
+    /// Removes the groups of one kind, if the violation persists without any kind. Returns whether it did.
+    fn remove_kind(&mut self, groups: &[Vec<ScheduledAction>]) -> bool {
+        groups.iter().any(|example| {
+            let mut others = groups.to_vec();
+            others.retain(|group| discriminant(&group[0].action) != discriminant(&example[0].action));
+            self.attempt(&flatten(&others))
+        })
     }
 
-    /// Returns whether replays remain beyond those reserved for the final minimality check.
-    fn has_spare_replays(&self) -> bool {
-        let reserve = 3 * self.best.actions.len() as u32;
-        let is_slow = self.trial.variant.step_cost(&self.trial.settings) >= SLOW_STEP_COST;
-        self.replays + reserve < if is_slow { MAX_SLOW_REPLAYS } else { self.max_replays }
+    /// Returns whether little work has been done, and replays remain beyond those for the final minimality check.
+    fn may_simplify(&self) -> bool {
+        let reserve = 3 * self.best.run.actions.len() as u32;
+        let work = self.steps * u64::from(self.trial.variant.step_cost(&self.trial.settings));
+        self.best.replays + reserve < MAX_REPLAYS && work < MAX_SIMPLIFYING_WORK
     }
 
-    /// Tests `actions`, and keeps them as the best run if the violation persists.
-    fn attempt(&mut self, actions: &[ScheduledAction]) -> TestOutcome {
-        if self.passed.iter().any(|passed| passed == actions) {
-            return TestOutcome::Passes;
-        }
-        if self.replays == self.max_replays {
-            return TestOutcome::OutOfBudget;
-        }
-        self.replays += 1;
+    /// Replays `actions` if they are new and a replay remains. Returns whether they have become the best run.
+    fn attempt(&mut self, actions: &[ScheduledAction]) -> bool {
+        let is_known = actions == self.best.run.actions || self.passed.iter().any(|passed| passed == actions);
+        !is_known && self.best.replays < MAX_REPLAYS && self.replay(actions)
+    }
+
+    /// Keeps `actions` as the best run if the violation persists, and returns whether it does.
+    fn replay(&mut self, actions: &[ScheduledAction]) -> bool {
         let mut run = match self.trial.variant.info().traits.restores_by_replay {
             true => Run::new(Arc::clone(self.best_replay.config()), actions.to_vec()),
             false => self.best_replay.with_actions(actions.to_vec()),
         };
-        let Some((result, held_us)) = self.find_violation(&mut run) else {
+        let (shared_steps, found) = (run.len(), self.find_violation(&mut run));
+        self.best.replays += 1;
+        self.steps += run.len() - shared_steps;
+        let Some((result, held_us)) = found else {
             self.passed.push(actions.to_vec());
-            return TestOutcome::Passes;
+            return false;
         };
         let violation = result.verdict.step_and_time();
         let (steps, end_us) = violation.unwrap_or((run.len(), u64::MAX));
-        self.best.actions =
+        let best = &mut self.best;
+        best.run.actions =
             actions.iter().filter(|scheduled| scheduled.time.at_us <= end_us).cloned().collect();
-        self.best.cursor = Some(steps);
+        best.run.cursor = Some(steps);
+        (best.verdict, best.stall_reason, best.is_minimal) = (result.verdict, result.stall_reason, false);
         self.onset_us = violation.map_or(held_us, |(_, at_us)| at_us);
-        (self.result, self.best_replay) = (result, run);
-        TestOutcome::Fails
+        (self.best_replay, self.is_changed) = (run, true);
+        true
     }
 
     /// Plays `run`. If the violation occurs, returns it and the time at which the property last held, in
     /// microseconds.
     fn find_violation(&self, run: &mut Run) -> Option<(PropertyResult, u64)> {
-        let (trial, latest_us) = (self.trial, self.onset_us.saturating_add(MAX_DELAY_US));
-        let is_liveness = self.result.mode == PropertyKind::Eventually;
+        let (trial, latest_us) = (&self.trial, self.onset_us.saturating_add(MAX_DELAY_US));
+        let is_liveness = self.mode == PropertyKind::Eventually;
         let until_us = if is_liveness { trial.until_us } else { trial.until_us.min(latest_us) };
         loop {
             let is_over = run.play_until(until_us, CHUNK_STEPS) == 0 || run.len() >= MAX_TRIAL_STEPS;
@@ -257,25 +319,14 @@ impl Shrinker<'_> {
             }
         }
     }
+}
 
-    /// Tries to simplify each action in turn. Returns whether any changed.
-    fn simplify_actions(&mut self) -> bool {
-        let mut is_changed = false;
-        let mut index = 0;
-        while index < self.best.actions.len() {
-            for candidate in simplifications(&self.best.actions, index) {
-                if !self.has_spare_replays() {
-                    return is_changed;
-                }
-                if self.attempt(&candidate) == TestOutcome::Fails {
-                    is_changed = true;
-                    break;
-                }
-            }
-            index += 1;
-        }
-        is_changed
-    }
+/// Removes up to `count` items before the index `end`, or else the last ones. Returns the index of the first.
+fn remove_before<T>(items: &mut Vec<T>, end: usize, count: usize) -> usize {
+    let end = end.min(items.len());
+    let start = end.saturating_sub(count);
+    items.drain(start..end);
+    start
 }
 
 /// Returns copies of `actions` with the one at `index` simplified, simplest first. The action order is
@@ -361,7 +412,10 @@ fn pair_with_repairs(actions: &[ScheduledAction]) -> Vec<Vec<ScheduledAction>> {
     let mut groups: Vec<Vec<ScheduledAction>> = Vec::new();
     for scheduled in actions {
         let key = fault_key(&scheduled.action);
-        let is_same = |group: &&mut Vec<ScheduledAction>| key.is_some() && fault_key(&group[0].action) == key;
+        let is_same = |group: &&mut Vec<ScheduledAction>| match (&group[0].action, &scheduled.action) {
+            (Action::Hold(held), Action::Deliver(message)) => held == message,
+            (first, _) => key.is_some() && fault_key(first) == key,
+        };
         match groups.iter_mut().rev().find(is_same).filter(|group| group.len() == 1) {
             Some(group) => group.push(scheduled.clone()),
             None => groups.push(vec![scheduled.clone()]),
@@ -425,11 +479,12 @@ mod tests {
 
     #[test]
     fn faults_are_paired_with_their_repairs() {
-        let text = "raft:basic;r1;s1;@10crash.n1;@20cut.n1;@30pause.n1;@40restart.n1;@50heal;@60heal";
+        let text = "raft:basic;r1;s1;@10crash.n1;@20cut.n1;@30pause.n1;@40restart.n1;@50heal;@60heal;\
+                    @70hold.n1-n2.1;@80hold.n1-n2.2;@90deliver.n1-n2.1";
         let run: RunSpec = text.parse().expect("the run spec should parse");
         let groups = pair_with_repairs(&run.actions);
         let sizes: Vec<usize> = groups.iter().map(Vec::len).collect();
-        assert_eq!(sizes, [2, 2, 1, 1]);
+        assert_eq!(sizes, [2, 2, 1, 1, 2, 1]);
         assert_eq!(flatten(&groups), run.actions);
     }
 }

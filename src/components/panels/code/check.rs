@@ -100,6 +100,12 @@ impl Check {
         matches!(&*self.progress.borrow(), Progress::Bugs(search) if search.has_passed_challenge())
     }
 
+    /// Returns the search that extends this one, if the program has passed.
+    pub(super) fn longer(&self) -> Option<Progress> {
+        let Progress::Bugs(search) = &*self.progress.borrow() else { return None };
+        Some(Progress::Bugs(Box::new(search.longer()?)))
+    }
+
     fn next_request(&self, lang: Lang) -> Option<Request> {
         match &*self.progress.borrow() {
             Progress::Bugs(search) => search.next_request(lang),
@@ -120,9 +126,9 @@ impl Check {
         self.worker.borrow_mut().take_if(|_| self.next_request(lang).is_none());
     }
 
-    pub(super) fn view(&self, lang: Lang) -> Html {
+    pub(super) fn view(&self, lang: Lang, on_longer: Callback<MouseEvent>) -> Html {
         let content = match &*self.progress.borrow() {
-            Progress::Bugs(search) => search_view(search, lang),
+            Progress::Bugs(search) => search_view(search, lang, on_longer),
             Progress::Efficiency(check) => {
                 let label = strings::CODE_MEASURE.get(lang);
                 html! {
@@ -138,7 +144,7 @@ impl Check {
 }
 
 /// Renders each level's status, and the result.
-fn search_view(search: &BugSearch, lang: Lang) -> Html {
+fn search_view(search: &BugSearch, lang: Lang, on_longer: Callback<MouseEvent>) -> Html {
     let level = |(title, status): (String, LevelStatus)| {
         let (class, mark, status) = match status {
             LevelStatus::Passed => ("pass", icon(Icon::Check), strings::CODE_LEVEL_PASSED.get(lang)),
@@ -154,8 +160,11 @@ fn search_view(search: &BugSearch, lang: Lang) -> Html {
             <div role="status">
                 <p class="challenge-passed">{ search.describe_pass(lang) }</p>
                 <p class={classes!(search.failure().map(|_| "found"))}>{ search.describe(lang) }</p>
+                if let Some(coverage) = search.describe_coverage(lang) {
+                    <p>{ coverage }{ " " }<button type="button" class="text-btn code-longer" onclick={on_longer}>{ strings::CODE_SEARCH_LONGER.get(lang) }</button></p>
+                }
             </div>
-            if search.is_shrinking() { <progress aria-label={search.describe(lang)} /> }
+            if let Some(percent) = search.shrinking_percent() { <progress max="100" value={percent.to_string()} aria-label={search.describe(lang)} /> }
             { for search.remarks().map(|remark| html! { <p class="muted">{ remark }</p> }) }
             <p class="muted">{ search.describe_cost(lang) }</p>
         </>

@@ -4,36 +4,55 @@ use std::cell::RefCell;
 
 use faultscope_catalogue as catalogue;
 use faultscope_framework::analysis::program::{
-    DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, trials,
+    DEFAULT_DURATION_US, FaultLevel, Measurement, Shrinking, trials,
 };
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::operation_cost::OperationCost;
 use serde_json::{Value, json};
 
+/// The progress of shrinking in one request, in percent. Describing each shorter run takes further replays.
+const SHRINK_PERCENT: u64 = 10;
+
 thread_local! {
+    static SHRINKING: RefCell<Option<Shrinking>> = const { RefCell::new(None) };
     static MEASUREMENT: RefCell<Option<Measurement>> = const { RefCell::new(None) };
 }
 
-pub(super) fn check(run: &str, level: usize, seed: u64, shrinks: bool, lang: Lang) -> Result<Value, String> {
+pub(super) fn check(run: &str, level: usize, seed: u64, lang: Lang) -> Result<Value, String> {
     let session = catalogue::open_at_start(run).map_err(|error| error.message(lang))?;
     let level = FaultLevel::ALL.get(level).ok_or("unknown fault level")?;
     let run = level.check(trials(&session, DEFAULT_DURATION_US)(*level, seed));
-    let failure = run.violation.as_ref().filter(|_| shrinks).map(|violation| {
-        let shrunk = violation.shrink();
-        let report = FailureReport::new(session.lab(), violation.property_id(), &shrunk, lang);
-        let (run, steps) = (shrunk.run.to_string(), report.steps_json());
-        json!({"run": run, "property": violation.property_id(), "message": report.message, "steps": steps})
-    });
+    let shrinking = run.violation.as_ref().map(|violation| Shrinking::new(violation, session.settings()));
+    let failure = shrinking.as_ref().map(|shrinking| failure_json(shrinking, lang));
+    SHRINKING.set(shrinking);
     let OperationCost { operations, successes, messages, total_latency_us, max_latency_us } = run.cost;
     let cost = [operations, successes, messages, total_latency_us, max_latency_us];
     let remarks: Value = run.remarks.iter().map(|it| json!([it.property_id(), it.describe(lang)])).collect();
     Ok(json!({
         "cost": cost,
         "undecided": run.is_undecided,
-        "violated": run.violation.is_some(),
+        "situations": [run.situations.relevant, run.situations.seen],
         "failure": failure,
         "remarks": remarks,
     }))
+}
+
+pub(super) fn shrink(lang: Lang) -> Result<Value, String> {
+    let mut shrinking = SHRINKING.take().ok_or("no failure is being shrunk")?;
+    let (before, goal) = (shrinking.best().run.clone(), shrinking.percent() + SHRINK_PERCENT);
+    let mut is_over = false;
+    while !is_over && shrinking.percent() < goal {
+        is_over = !shrinking.advance();
+    }
+    let failure = (shrinking.best().run != before).then(|| failure_json(&shrinking, lang));
+    let percent = if is_over { 100 } else { shrinking.percent() };
+    SHRINKING.set((!is_over).then_some(shrinking));
+    Ok(json!({"percent": percent, "failure": failure}))
+}
+
+fn failure_json(shrinking: &Shrinking, lang: Lang) -> Value {
+    let (run, report) = (shrinking.best().run.to_string(), shrinking.report(lang));
+    json!({"run": run, "property": shrinking.property_id, "message": report.message, "steps": report.steps_json()})
 }
 
 pub(super) fn open_measurement(run: &str) -> Result<Value, String> {

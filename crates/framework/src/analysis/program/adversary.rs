@@ -25,7 +25,7 @@ use faultscope_lab::liveness_timeout_us;
 use faultscope_lab::random_stream::RandomStream;
 use faultscope_sim::{Action, Latency, LinkSelector, MessageId, Nemesis, ScheduledAction};
 
-pub(super) use self::excerpt::Excerpt;
+pub(super) use self::excerpt::{Excerpt, ExcerptSearch, Rounds};
 use self::interference::Interference;
 use self::requests::Item;
 use self::traffic::{Event, Traffic};
@@ -42,6 +42,8 @@ struct Adversary<'a> {
     trial: &'a Trial,
     execution: &'a mut RunningTrial,
     servers: Vec<NodeId>,
+    /// See [`Excerpt::omitted_servers`].
+    omitted_servers: u64,
     /// The servers on the larger side of the latest partition, or all of them.
     quorum: Vec<NodeId>,
     draws: RandomStream,
@@ -63,14 +65,14 @@ struct Adversary<'a> {
 /// Injects the faults of `level` into a trial that has not started, and schedules all their repairs. The trial may
 /// have been simulated beyond the last of them. Consecutive seeds cycle through the strategies.
 ///
-/// Returns the number of rounds, that is terms or races, from which an [`Excerpt`] can be taken.
+/// Returns the rounds, that is terms or races, from which an [`Excerpt`] can be taken.
 pub(super) fn attack(
     level: FaultLevel,
     trial: &Trial,
     excerpt: Option<&Excerpt>,
     execution: &mut RunningTrial,
-) -> u64 {
-    let Some(task) = trial.variant.coding_task() else { return 0 };
+) -> Rounds {
+    let Some(task) = trial.variant.coding_task() else { return Rounds::default() };
     let servers = execution.run.config().servers.to_vec();
     let mut adversary = Adversary {
         level,
@@ -79,6 +81,7 @@ pub(super) fn attack(
         execution,
         quorum: servers.clone(),
         servers,
+        omitted_servers: excerpt.map_or(0, Excerpt::omitted_servers),
         draws: RandomStream::new(trial.seed, "adversary"),
         traffic: Traffic::new(&task.search),
         interference: Interference::default(),
@@ -92,16 +95,14 @@ pub(super) fn attack(
     if CheckPlan::new(trial.variant, &trial.settings).is_finite {
         adversary.await_service();
         adversary.play_maelstrom_faults();
-        return 0;
+        return Rounds::default();
     }
-    if excerpt.is_none() {
-        adversary.request_until(&|adversary| adversary.traffic.is_serving());
-    }
+    adversary.warm_up(excerpt);
     if task.search.needs_simultaneous_requests {
         adversary.simultaneous_requests();
     }
     let window_us = trial.until_us - trial.until_us / 4;
-    let mut round_count = 0;
+    let (start_us, mut round_count) = (adversary.now_us, 0);
     match (trial.seed % 8, level) {
         (0, FaultLevel::Loss) => adversary.lasting_loss(),
         (0, _) => adversary.outage(trial.seed / 8),
@@ -115,14 +116,14 @@ pub(super) fn attack(
         adversary.request_until(&|adversary| !trial.is_pending(adversary.execution, &[]));
         adversary.audit();
     }
-    if adversary.can_replay_rounds() { round_count } else { 0 }
+    Rounds { end: round_count, start_us }
 }
 
 impl Adversary<'_> {
     /// Plays terms or races for about `window_us`, or those of an excerpt, and repairs their faults. Returns the number
     /// of the round after the last.
     fn explore(&mut self, window_us: u64, excerpt: Option<&Excerpt>) -> u64 {
-        if self.task.search.is_election || excerpt.is_some() {
+        if self.task.search.is_election {
             self.wait_for(ELECTION_TIMEOUT_US.end, &mut |adversary, _| {
                 adversary.traffic.has_leader().is_some()
             });
@@ -235,6 +236,10 @@ impl Adversary<'_> {
     fn shuffle(&mut self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
         for last in 1..nodes.len() {
             nodes.swap(last, self.draws.in_range(0..last as u64 + 1) as usize);
+        }
+        // An excerpt's later choices must be those of the larger cluster.
+        for _ in 0..self.omitted_servers {
+            self.draws.in_range(0..1);
         }
         nodes
     }

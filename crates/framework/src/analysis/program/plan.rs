@@ -1,15 +1,20 @@
 //! Which fault levels a check runs, and which of them a program must pass.
 
+use std::ops::Range;
+
 use faultscope_lab::Variant;
 use faultscope_lab::coding_task::{MaelstromTest, maelstrom_test};
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::schema::Settings;
 
+use super::situations::Situations;
 use super::{DEFAULT_SEEDS, FaultLevel};
 use crate::strings;
 
 /// The default number of seeds per level under Maelstrom's conventions, because compiled programs are slower.
 const MAELSTROM_SEEDS: u64 = 8;
+/// The factor by which each longer search has more seeds than the one before it.
+const LONGER_FACTOR: u64 = 4;
 
 /// The default extent of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,22 +84,39 @@ impl CheckPlan {
         (!self.is_required(FaultLevel::Crashes)).then(|| strings::CHALLENGE_PASSED.get(lang).to_owned())
     }
 
-    /// Describes what a pass of these levels has and has not shown, in two sentences.
-    pub fn describe_coverage(&self, passed: &[FaultLevel], lang: Lang) -> [String; 2] {
+    /// Returns the seeds for a longer search, which follow those that have passed.
+    pub fn seeds_after(&self, passed: &Range<u64>) -> Range<u64> {
+        let count = (passed.end - passed.start).saturating_mul(LONGER_FACTOR).max(self.seeds);
+        passed.end..passed.end.saturating_add(count)
+    }
+
+    /// Describes what so many passing runs at these levels have and have not shown, in two sentences.
+    pub fn describe_coverage(
+        &self,
+        passed: &[FaultLevel],
+        runs: u64,
+        situations: Situations,
+        lang: Lang,
+    ) -> [String; 2] {
+        let separator = if lang == Lang::En { "; " } else { "；" };
         // In a finite test, each level has only its own kind of fault.
         let is_included = |level: FaultLevel| match self.is_finite {
             true => level == FaultLevel::None || passed.contains(&level),
             false => passed.iter().any(|harder| level <= *harder),
         };
-        let list = |was_tried: bool, last: Option<LocalizedText>| {
-            let levels = self.levels.into_iter().filter(|level| is_included(*level) == was_tried);
-            let phrases = levels.map(|level| self.tried(level)).chain(last).map(|text| text.get(lang));
-            phrases.collect::<Vec<_>>().join(if lang == Lang::En { "; " } else { "；" })
+        let untried =
+            self.levels.into_iter().filter(|level| !is_included(*level)).map(|level| self.tried(level));
+        let untried: Vec<&str> = untried.chain([strings::NEVER_TRIED]).map(|text| text.get(lang)).collect();
+        let (result, named) = match (situations.missing(), situations.reached()) {
+            (missing, _) if !missing.is_empty() => (strings::NEVER_AROSE, missing),
+            (_, reached) if !reached.is_empty() => (strings::ALL_AROSE, reached),
+            (none, _) => (strings::RUNS_PASSED, none),
         };
+        let named: Vec<&str> = named.iter().map(|(_, text)| text.get(lang)).collect();
         let rest = if self.is_finite { strings::NOT_SHOWN } else { strings::NOT_TRIED };
         [
-            strings::TRIED.fill(lang, &[("faults", &list(true, None))]),
-            rest.fill(lang, &[("faults", &list(false, Some(strings::NEVER_TRIED)))]),
+            result.fill(lang, &[("count", &runs.to_string()), ("situations", &named.join(separator))]),
+            rest.fill(lang, &[("faults", &untried.join(separator))]),
         ]
     }
 

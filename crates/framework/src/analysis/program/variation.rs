@@ -1,7 +1,7 @@
 //! The settings and the duration of each run of a check.
 
 use faultscope_lab::coding_task::Workload;
-use faultscope_lab::schema::{Preset, Settings, with_presets};
+use faultscope_lab::schema::{Preset, SettingValue, Settings, with_presets};
 
 use super::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
 use crate::analysis::check::{FaultPlan, Trial};
@@ -53,6 +53,19 @@ pub fn trials(session: &Session, until_us: u64) -> impl Fn(FaultLevel, u64) -> T
         let until_us = (until_us / 100).saturating_mul(percent);
         Trial { lab, variant, settings, seed, faults: FaultPlan::None, until_us }
     }
+}
+
+/// Returns a trial with the cluster size of `settings`, and the number of servers that it has lost, unless it would gain some.
+pub(super) fn with_size_of(trial: &Trial, settings: &Settings) -> Option<(Trial, u64)> {
+    let key = trial.variant.coding_task()?.search.sizes.first()?.key;
+    let (SettingValue::Number(varied), SettingValue::Number(given)) =
+        (trial.settings.get(key)?, settings.get(key)?)
+    else {
+        return None;
+    };
+    let mut smaller = trial.clone();
+    smaller.settings.set(key, SettingValue::Number(given));
+    Some((smaller, varied.checked_sub(given)?))
 }
 
 fn select<T: Copy>(choices: &[T], seed: u64) -> Option<T> {

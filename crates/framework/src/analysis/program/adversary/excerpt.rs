@@ -1,4 +1,4 @@
-//! Shortens a failure by playing only its last rounds.
+//! Shortens a failure by playing only some of its rounds.
 //!
 //! Removing an early action from a run changes every later election, so that the later actions miss their moments, and
 //! delta debugging achieves little. The adversary reacts to those changes. As in Hypothesis (MacIver and Donaldson,
@@ -13,52 +13,122 @@ use super::Adversary;
 /// The numbers of rounds that are tried.
 const LENGTHS: [u64; 6] = [1, 2, 3, 4, 6, 9];
 /// The times by which the first round is postponed, in microseconds. Each gives it other timeouts and latencies.
-const DELAYS_US: [u64; 8] = [0, 40_000, 130_000, 190_000, 270_000, 340_000, 420_000, 560_000];
+const DELAYS_US: [u64; 12] =
+    [0, 130_000, 270_000, 40_000, 190_000, 340_000, 90_000, 420_000, 230_000, 560_000, 490_000, 650_000];
 
-/// Some consecutive rounds of a run whose servers report their roles.
+/// The rounds that a run has played.
+#[derive(Clone, Copy, Default)]
+pub(in crate::analysis::program) struct Rounds {
+    /// The number of the round after the last.
+    pub(super) end: u64,
+    /// The time at which the first began, in microseconds.
+    pub(super) start_us: u64,
+}
+
+/// Some consecutive rounds of a run.
 pub(in crate::analysis::program) struct Excerpt {
     rounds: Range<u64>,
+    /// How they begin. Without it, the excerpt repeats the original run exactly until its rounds end.
+    opening: Option<Opening>,
+}
+
+/// The start of an excerpt, in place of the requests and rounds that preceded it.
+#[derive(Clone, Copy)]
+struct Opening {
+    /// The longest wait for a leader, in microseconds.
+    max_wait_us: u64,
     delay_us: u64,
     has_interference: bool,
+    /// The number of the original run's servers that are left out.
+    omitted_servers: u64,
 }
 
 impl Excerpt {
-    /// Returns excerpts that end with the last of `round_count` rounds, simplest first.
-    pub(in crate::analysis::program) fn all(round_count: u64) -> impl Iterator<Item = Self> {
-        LENGTHS.into_iter().filter(move |&length| length <= round_count).flat_map(move |length| {
-            [false, true].into_iter().flat_map(move |has_interference| {
-                DELAYS_US.map(|delay_us| Self {
-                    rounds: round_count - length..round_count,
-                    delay_us,
-                    has_interference,
-                })
-            })
-        })
+    /// Returns the number of the original run's servers that the excerpt's trial must lack.
+    pub(in crate::analysis::program) fn omitted_servers(&self) -> u64 {
+        self.opening.map_or(0, |opening| opening.omitted_servers)
+    }
+}
+
+/// A search for the simplest excerpt that still fails.
+///
+/// Damage may show only in a run's final reads, so bisection first finds the last round that is needed.
+pub(in crate::analysis::program) struct ExcerptSearch {
+    /// The shortest prefix that is known to fail.
+    failing: Rounds,
+    /// The length of the longest prefix that is taken to pass.
+    passing_end: u64,
+    /// The untried lengths and openings, with the next one last.
+    untried: Vec<(u64, Opening)>,
+}
+
+impl ExcerptSearch {
+    /// Starts a search, which also tries a cluster without `spare_servers` of the servers.
+    pub(in crate::analysis::program) fn new(failing: Rounds, spare_servers: u64) -> Self {
+        // Without requests, it takes more heartbeats to recognise the leader.
+        let max_wait_us = 2 * failing.start_us;
+        let mut untried = Vec::new();
+        // The search may end at any time, so every length is tried before the next delay.
+        for delay_us in DELAYS_US {
+            for omitted_servers in (spare_servers > 0).then_some(spare_servers).into_iter().chain([0]) {
+                for has_interference in [false, true] {
+                    let opening = Opening { max_wait_us, delay_us, has_interference, omitted_servers };
+                    untried.extend(LENGTHS.map(|length| (length, opening)));
+                }
+            }
+        }
+        untried.reverse();
+        Self { failing, passing_end: 0, untried }
+    }
+
+    /// Tests the next excerpt with `fails`. Returns `false` if there is none.
+    pub(in crate::analysis::program) fn advance(&mut self, fails: impl FnOnce(&Excerpt) -> bool) -> bool {
+        let end = self.failing.end;
+        if self.passing_end + 1 < end {
+            let middle = self.passing_end.midpoint(end);
+            match fails(&Excerpt { rounds: 0..middle, opening: None }) {
+                true => self.failing.end = middle,
+                false => self.passing_end = middle,
+            }
+            return true;
+        }
+        self.untried.retain(|(length, _)| *length <= end);
+        let Some((length, opening)) = self.untried.pop() else { return false };
+        if fails(&Excerpt { rounds: end - length..end, opening: Some(opening) }) {
+            let complexity =
+                |length: u64, it: Opening| (it.omitted_servers == 0, length, it.has_interference);
+            self.untried.retain(|&(other, it)| complexity(other, it) < complexity(length, opening));
+        }
+        true
     }
 }
 
 impl Adversary<'_> {
+    /// Waits until requests succeed. An excerpt with its own opening sends none, and only waits for any leader.
+    pub(super) fn warm_up(&mut self, excerpt: Option<&Excerpt>) {
+        match excerpt.and_then(|excerpt| excerpt.opening) {
+            None => self.request_until(&|adversary| adversary.traffic.is_serving()),
+            Some(Opening { max_wait_us, .. }) => {
+                self.wait_for(max_wait_us, &mut |adversary, _| adversary.traffic.has_leader() == Some(true));
+            }
+        }
+    }
+
     /// Prepares for the rounds of an excerpt, and returns their numbers.
     pub(super) fn begin_excerpt(&mut self, excerpt: &Excerpt) -> Range<u64> {
-        if !excerpt.has_interference {
-            self.end_interference();
+        if let Some(opening) = excerpt.opening {
+            if !opening.has_interference {
+                self.end_interference();
+            }
+            self.wait(self.round_trip_us + opening.delay_us);
         }
-        self.wait(self.round_trip_us + excerpt.delay_us);
         excerpt.rounds.clone()
     }
 
-    /// Returns whether a round can be played without those before it. The adversary must then recognise the same moments
-    /// of an election again.
-    pub(super) const fn can_replay_rounds(&self) -> bool {
-        self.traffic.has_exact_role_changes()
-    }
-
-    /// Makes a round's choices independent of the rounds before it, if it can be replayed.
+    /// Makes a round's choices independent of the rounds before it.
     pub(super) fn begin_round(&mut self, round: u64) {
-        if self.can_replay_rounds() {
-            let seed = faultscope_sim::hash_parts(&[self.trial.seed, round], &[]);
-            self.draws = RandomStream::new(seed, "round");
-            self.interference.draws = Some(RandomStream::new(seed, "interference"));
-        }
+        let seed = faultscope_sim::hash_parts(&[self.trial.seed, round], &[]);
+        self.draws = RandomStream::new(seed, "round");
+        self.interference.draws = Some(RandomStream::new(seed, "interference"));
     }
 }
