@@ -225,11 +225,10 @@ fn cli_ms_per_seed(name: &str, level: FaultLevel, is_cached: bool) -> f64 {
 fn page_ms_per_seed(name: &str, run: &str, level: FaultLevel) -> f64 {
     let mut page = open_with(name, "broadcast");
     let durations_ms = (0..BENCHMARK_SEEDS).map(|seed| {
-        let check =
-            json!({"run": run, "level": level as usize, "seed": seed, "shrinks": false, "lang": "en"});
+        let check = json!({"run": run, "level": level as usize, "seed": seed, "lang": "en"});
         let (response, ms) = timed_request(&mut page, &json!({"check_program": check}));
         let result: Value = serde_json::from_str(&response).expect(&response);
-        assert!(result["violated"] == false && result["cost"][1].as_u64() >= Some(50), "{response}");
+        assert!(result["failure"].is_null() && result["cost"][1].as_u64() >= Some(50), "{response}");
         ms
     });
     let total_ms: f64 = durations_ms.sum();

@@ -70,6 +70,8 @@ fn bug_is_found_and_the_solution_passes() {
     page.wait_for("document.querySelectorAll('.bug-search .pass').length === 4");
     assert!(text_content(&mut page, ".bug-search").contains("messages per operation"));
     assert!(text_content(&mut page, ".bug-search").contains("Not tried: duplicated messages"));
+    page.click(".code-longer");
+    page.wait_for("document.querySelector('.bug-search .current')?.textContent.includes('/160') || document.querySelector('.bug-search').textContent.includes('800 runs')");
     page.finish();
 }
 

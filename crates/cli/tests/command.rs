@@ -322,6 +322,24 @@ fn check_finds_reproducible_counterexample() {
 }
 
 #[test]
+fn check_of_a_program_announces_a_failure_and_says_how_to_extend_a_pass() {
+    let failing = ["check", "playground:raft", "--level", "partitions", "--seeds", "1..3", "--json"];
+    let [shrunk, found] = [&[][..], &["--no-shrink"]].map(|option| invoke(&[&failing[..], option].concat()));
+    assert!(utf8(&shrunk.stderr).contains("partitions: FAILED with seed"), "{shrunk:?}");
+    let actions = |output: &Output| {
+        json_lines(&utf8(&output.stdout))[0]["levels"][0]["failure"]["actions"].as_u64().expect("a count")
+    };
+    assert!(actions(&shrunk) < actions(&found) && found.status.code() == Some(1));
+
+    let passing =
+        ["check", "playground:echo;code=solution;servers=3", "--level", "crashes", "--seeds", "0..1"];
+    let text = utf8(&invoke(&passing).stdout);
+    assert!(text.contains("never arose: all servers down") && text.contains("--seeds 1..41"), "{text}");
+    let json = &json_lines(&utf8(&invoke(&[&passing[..], &["--json"]].concat()).stdout))[0];
+    assert!(json["never_arose"][0] == "all-down" && json["next_seeds"][1] == 41, "{json}");
+}
+
+#[test]
 fn run_reaches_a_cursor_beyond_its_default_end() {
     let steps = |link: &str| {
         let summary: Value = serde_json::from_str(&stdout_of(&["run", link, "--json"])).expect("JSON");

@@ -184,8 +184,10 @@ fn worker_refuses_a_missing_or_different_file() {
 fn search_reports_shrinking_and_then_the_failure() {
     let mut search = search_of(run_of(Behavior::Panic));
     search.record(answer(search.next_request(Lang::En)));
-    assert!(search.is_shrinking() && search.failure().is_none());
-    search.record(answer(search.next_request(Lang::En)));
+    assert!(search.describe(Lang::En).contains("nil map") && search.failure().is_none());
+    while search.shrinking_percent().is_some() {
+        search.record(answer(search.next_request(Lang::En)));
+    }
     assert!(search.describe(Lang::En).contains("nil map"));
     assert!(search.next_request(Lang::En).is_none() && search.describe_pass(Lang::En).is_none());
     assert_eq!(search.levels(Lang::En).next().unwrap().1, LevelStatus::Failed);

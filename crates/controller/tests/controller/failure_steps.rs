@@ -17,13 +17,8 @@ use crate::prelude::*;
 /// Returns the first failure without faults, as the page receives it.
 fn find_bug(challenge: &str) -> (Failure, Session) {
     let failure = (0..DEFAULT_SEEDS).find_map(|seed| {
-        let request = Request::CheckProgram {
-            run: format!("playground:{challenge}"),
-            level: 0,
-            seed,
-            shrinks: true,
-            lang: Lang::En,
-        };
+        let request =
+            Request::CheckProgram { run: format!("playground:{challenge}"), level: 0, seed, lang: Lang::En };
         let response: Value = serde_json::from_str(&handle_request(request).unwrap()).unwrap();
         Failure::from_json(&response["failure"])
     });
@@ -138,14 +133,78 @@ fn settings_that_a_search_chose_do_not_limit_the_next_ones() {
     };
     let checks = |search: &BugSearch, settings: &str| matches!(search.next_request(Lang::En), Some(Request::CheckProgram { run: checked, .. }) if checked == run(settings));
     let mut first = BugSearch::new(run("clients=2"), plan);
-    first.record(Ok(json!({"violated": true})));
     let failure =
         json!({"run": run("servers=5;clients=2"), "message": "", "steps": [], "property": "progress"});
     first.record(Ok(json!({ "failure": failure })));
+    first.stop();
     let second = follow(&first, "code=solution;servers=5;clients=2");
     assert!(checks(&second, "clients=2;code=solution"));
     assert!(checks(&follow(&second, "servers=5;clients=2"), "clients=2"));
     assert!(checks(&follow(&first, "servers=7;clients=2"), "servers=7;clients=2"));
+}
+
+fn search_of(run: &str) -> BugSearch {
+    let session = faultscope_catalogue::open_at_start(run).unwrap();
+    BugSearch::new(
+        run.to_owned(),
+        CheckPlan { seeds: 2, ..CheckPlan::new(session.variant(), session.settings()) },
+    )
+}
+
+/// Answers a search's next request, and returns whether there was one.
+fn advance(search: &mut BugSearch) -> bool {
+    let Some(request) = search.next_request(Lang::En) else { return false };
+    search.record(handle_request(request).map(|text| serde_json::from_str(&text).unwrap()));
+    true
+}
+
+#[test]
+#[ignore = "slow"]
+fn failure_is_reported_before_it_is_shrunk_and_survives_stopping() {
+    let actions = [true, false].map(|stops| {
+        let mut search = search_of("playground:raft;r1;s1;clients=1;think_us=500000-500000");
+        while search.shrinking_percent().is_none() {
+            assert!(advance(&mut search));
+        }
+        assert!(search.describe(Lang::En).starts_with("A run has failed: "));
+        if stops {
+            search.stop();
+        }
+        let mut percents = vec![0];
+        while advance(&mut search) {
+            percents.extend(search.shrinking_percent());
+        }
+        assert!(percents.is_sorted() && stops == (percents.len() == 1), "{percents:?}");
+        assert!(search.describe(Lang::En).starts_with("Bug found") && search.longer().is_none());
+        let run = &search.failure().unwrap().run;
+        let session = faultscope_catalogue::open_spec(run).unwrap();
+        assert!(session.properties().iter().any(faultscope_sim::Property::is_violated), "{run}");
+        run.actions.len()
+    });
+    assert!(actions[1] < actions[0], "{actions:?}");
+}
+
+#[test]
+fn longer_search_uses_new_seeds_and_adds_to_the_coverage() {
+    let pass = |search: &mut BugSearch, seen: u64| {
+        let mut seeds = Vec::new();
+        while let Some(Request::CheckProgram { seed, .. }) = search.next_request(Lang::En) {
+            assert!(search.longer().is_none());
+            seeds.push(seed);
+            search.record(Ok(json!({"cost": [1, 1], "situations": [0b11, seen]})));
+        }
+        (seeds, search.describe_coverage(Lang::En).unwrap())
+    };
+    let mut search = search_of("playground:broadcast");
+    let (seeds, text) = pass(&mut search, 0b10);
+    assert_eq!(seeds, [0, 1].repeat(4));
+    assert!(
+        text.starts_with("8 runs") && text.contains("never arose: a lost message between servers."),
+        "{text}"
+    );
+    let (seeds, text) = pass(&mut search.longer().unwrap(), 0b01);
+    assert_eq!(seeds, [2, 3, 4, 5, 6, 7, 8, 9].repeat(4));
+    assert!(text.starts_with("40 runs passed, and included"), "{text}");
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod names;
 mod pacing;
 mod raft;
 mod raft_diagram;
+mod results;
 mod search;
 mod service_replies;
 mod services;

@@ -2,7 +2,7 @@
 
 use faultscope_conformance::open_link;
 use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
-use faultscope_framework::analysis::program::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
+use faultscope_framework::analysis::program::{CheckPlan, DEFAULT_SEEDS, FaultLevel, Situations};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
 use faultscope_testing::by_tier;
@@ -203,9 +203,13 @@ fn applied_values_must_agree_but_for_the_order_of_fields() {
 #[test]
 fn pass_names_the_harder_levels_as_not_tried() {
     let session = open_link(&LAB, "playground:echo").unwrap();
-    let [tried, not_tried] =
-        CheckPlan::new(session.variant(), session.settings()).describe_coverage(&[Loss], Lang::En);
-    assert!(tried.contains("late") && !tried.contains("partitions"), "{tried}");
+    let [passed, not_tried] = CheckPlan::new(session.variant(), session.settings()).describe_coverage(
+        &[Loss],
+        40,
+        Situations::default(),
+        Lang::En,
+    );
+    assert!(passed == "40 runs passed." && !not_tried.contains("late"), "{passed} {not_tried}");
     assert!(not_tried.contains("partitions") && not_tried.contains("clock skew"), "{not_tried}");
 }
 
