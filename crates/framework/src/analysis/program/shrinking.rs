@@ -17,7 +17,10 @@ use crate::analysis::shrink::{Shrinker, ShrunkRun};
 /// The budgets for excerpts and for removing actions. A JavaScript program takes about a second for 20,000 steps.
 const EXCERPT_STEPS_PER_ACTION: u64 = 2_000;
 const REMOVAL_STEPS_PER_ACTION: u64 = 5_000;
-/// The limit on either budget.
+/// The budget for excerpts in a challenge without keys. A round there uses the data of earlier ones, so that an excerpt
+/// fails either at once or hardly ever.
+const KEYLESS_EXCERPT_STEPS_PER_ACTION: u64 = 400;
+/// The limit on any budget.
 const MAX_STEPS: u64 = 150_000;
 /// The number of steps as which a slow one counts.
 const SLOW_STEP_WEIGHT: u64 = 2;
@@ -89,8 +92,10 @@ impl Shrinking {
             let budget = (per_action * best.run.actions.len() as u64).clamp(1, MAX_STEPS);
             (100 * weight * steps / budget).min(100)
         };
+        let has_keys = trial.variant.coding_task().is_some_and(|task| task.search.has_keys);
         match self.excerpts {
-            Some(_) => used(self.excerpt_steps, EXCERPT_STEPS_PER_ACTION),
+            Some(_) if has_keys => used(self.excerpt_steps, EXCERPT_STEPS_PER_ACTION),
+            Some(_) => used(self.excerpt_steps, KEYLESS_EXCERPT_STEPS_PER_ACTION),
             None => used(self.shrinker.steps, REMOVAL_STEPS_PER_ACTION)
                 .min(100 * u64::from(best.replays) / MIN_REPLAYS),
         }
