@@ -259,6 +259,10 @@ fn add_forget_rejection(
 fn replace_imports(module: &mut Module, globals: Globals) -> Result<()> {
     let (memory, free) = (module.get_memory_id()?, module.exports.get_func("qjs_free_value")?);
     let (record, forget) = (add_record_rejection(module, globals)?, add_forget_rejection(module, globals)?);
+    let drop_rejection = add_function(module, (&[], &[]), |body, _| {
+        body.global_get(globals.rejections).load(memory, LOAD, PROMISE).call(forget);
+    });
+    module.exports.add("drop_rejection", drop_rejection);
     let functions = module.imports.iter().filter_map(|import| match import.kind {
         ImportKind::Function(id) => Some((id, import.name.clone())),
         _ => None,

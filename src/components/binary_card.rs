@@ -1,8 +1,8 @@
-//! The card that loads a compiled program, from the user's file or from storage, and then opens its run.
+//! The card that loads a program, from the user's file or from storage, and then opens its run.
 
 use faultscope_catalogue::{self as catalogue, CODING_LAB, binary};
 use faultscope_controller::intent::ErasedValue;
-use faultscope_controller::program::binary::{first_run, replace_program, run_for_file};
+use faultscope_controller::program::binary::{encode_binary, first_run, replace_program, run_for_file};
 use faultscope_controller::view::import::missing_binary;
 use faultscope_lab::i18n::LocalizedString;
 use js_sys::Uint8Array;
@@ -18,6 +18,9 @@ use crate::prelude::*;
 /// A file that is ready to run.
 pub(crate) struct Loaded {
     lab: &'static Lab,
+    /// The value of the code setting.
+    code: String,
+    /// The digest of a binary, or an empty string for JavaScript.
     digest: String,
 }
 
@@ -98,8 +101,8 @@ impl Component for BinaryCard {
                 }
                 Some(_) => None,
             },
-            (Status::Loaded(Loaded { lab, digest }), None) => {
-                run_for_file(lab, run.as_ref().map(|run| run.0.spec()).as_deref(), &self.name, digest)
+            (Status::Loaded(Loaded { lab, code, .. }), None) => {
+                run_for_file(lab, run.as_ref().map(|run| run.0.spec()).as_deref(), &self.name, code)
             }
             _ => None,
         };
@@ -121,14 +124,14 @@ impl Component for BinaryCard {
         let actions = match (&self.status, &request.link) {
             (Status::Loading, _) => html! { <progress aria-label={title.get(lang)} /> },
             (Status::Missing | Status::Failed(_), _) => picker,
-            (Status::Loaded(Loaded { lab, digest }), Some(link)) => {
-                let other = replace_program(lab, link, digest)
+            (Status::Loaded(Loaded { lab, code, .. }), Some(link)) => {
+                let other = replace_program(lab, link, code)
                     .map(|run| open(strings::BINARY_RUN_OTHER.get(lang), run));
                 html! { <>{ picker }{ other }</> }
             }
-            (Status::Loaded(Loaded { lab, digest }), None) => {
+            (Status::Loaded(Loaded { lab, code, .. }), None) => {
                 let challenges = lab.variants.iter().map(|variant| variant.info());
-                challenges.map(|info| open(info.title.get(lang), first_run(lab, info.id, digest))).collect()
+                challenges.map(|info| open(info.title.get(lang), first_run(lab, info.id, code))).collect()
             }
         };
         html! {
@@ -164,7 +167,7 @@ impl BinaryCard {
         ctx.link().send_future(async move {
             let file = if file.is_some() { file } else { binary_store::find(&expected).await };
             let Some(file) = file else { return (number, Status::Missing) };
-            (number, load(&file).await.map_or_else(Status::Failed, Status::Loaded))
+            (number, load(&file, expected.is_empty()).await.map_or_else(Status::Failed, Status::Loaded))
         });
     }
 
@@ -192,17 +195,23 @@ fn users_file(props: &BinaryProps) -> Option<File> {
     props.request.file.as_ref()?.0.downcast_ref::<File>().cloned()
 }
 
-/// Compiles and keeps a file, and loads the lab that runs it.
-async fn load(file: &File) -> Result<Loaded, LocalizedString> {
+/// Compiles and keeps a binary, or reads JavaScript, and loads the lab that runs it.
+async fn load(file: &File, allows_script: bool) -> Result<Loaded, LocalizedString> {
     let error = |text: LocalizedText| LocalizedString::from_fn(&|lang| text.get(lang).to_owned());
     let unreadable = |_| error(strings::BINARY_UNREADABLE);
     // One byte more than the limit is enough for the loader to refuse the file.
     let start = file.slice_with_i32_and_i32(0, binary::MAX_BYTES as i32 + 1).map_err(unreadable)?;
     let buffer = JsFuture::from(start.array_buffer()).await.map_err(unreadable)?;
-    let digest = binary::load(Uint8Array::new(&buffer).to_vec(), None).await;
-    let digest = digest.map_err(|error| LocalizedString::from_fn(&|lang| error.message(lang)))?;
-    binary_store::keep(&digest, &file.name(), &buffer).await;
+    let bytes = Uint8Array::new(&buffer).to_vec();
+    let refused = |error: binary::BinaryError| LocalizedString::from_fn(&|lang| error.message(lang));
+    let (code, digest) = if allows_script && binary::is_script(&file.name()) {
+        (binary::encode_script(&String::from_utf8_lossy(&bytes)).map_err(refused)?, String::new())
+    } else {
+        let digest = binary::load(bytes, None).await.map_err(refused)?;
+        binary_store::keep(&digest, &file.name(), &buffer).await;
+        (encode_binary(&digest), digest)
+    };
     // Opening the run loads its challenge.
     let lab = catalogue::load_lab(&format!("{}:", CODING_LAB.id)).await.ok().flatten();
-    Ok(Loaded { lab: lab.ok_or_else(|| error(LoadFailure::last().message()))?, digest })
+    Ok(Loaded { lab: lab.ok_or_else(|| error(LoadFailure::last().message()))?, code, digest })
 }

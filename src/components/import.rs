@@ -1,4 +1,4 @@
-//! Reads the run, history or compiled program in a file or pasted text.
+//! Reads the run, history or program in a file or pasted text.
 
 use faultscope_catalogue as catalogue;
 use faultscope_controller::intent::{ErasedValue, HistoryInput};
@@ -73,7 +73,7 @@ pub(crate) fn import_error(error: ImportError) -> SharedRunError {
     Rc::new(InvalidRun { text: String::new(), error })
 }
 
-/// Returns the intent that opens the run, history or compiled program in a file or pasted text. A lesson file
+/// Returns the intent that opens the run, history or program in a file or pasted text. A lesson file
 /// becomes a link that carries it.
 ///
 /// # Errors
@@ -86,7 +86,7 @@ pub(crate) async fn read(source: ImportSource) -> Result<Intent, ImportError> {
     let start = file.slice_with_i32_and_i32(0, MAX_SPEC_BYTES as i32).map_err(|_| ImportError::NotText)?;
     let buffer = JsFuture::from(start.array_buffer()).await.map_err(|_| ImportError::NotText)?;
     let bytes = Uint8Array::new(&buffer).to_vec();
-    if is_binary(&file.name(), &bytes) {
+    if is_binary(&file.name(), &bytes) || catalogue::binary::is_script(&file.name()) {
         return Ok(Intent::OpenBinary(ErasedValue(Rc::new(file))));
     }
     let lesson = std::str::from_utf8(&bytes).ok().filter(|text| lesson::is_lesson(text));

@@ -2,6 +2,7 @@
 
 use faultscope_lab::code_setting;
 
+use super::binaries::{drop_file, wait_for_text};
 use super::lab_page::final_hash;
 use super::onboarding::FIRST_VISIT_JS;
 use super::single_file::open_single_file;
@@ -14,6 +15,7 @@ checks![
     Once(draft_survives_reloads_and_links),
     Once(errors_and_limits_are_shown_with_their_line, MainPath),
     Once(programs_have_native_fingerprints),
+    Once(nodejs_program_runs_as_it_does_natively),
     Once(other_labs_load_neither_interpreter_nor_editor),
     Once(single_file_finds_a_bug),
     Once(history_is_drawn_beside_a_failure),
@@ -165,6 +167,25 @@ fn programs_have_native_fingerprints() {
         let request = json!({"fingerprint": {"run": run, "steps": steps}});
         assert_eq!(page.eval(&format!("faultscope_request({request})")), expected, "{run}");
     }
+    page.finish();
+}
+
+fn nodejs_program_runs_as_it_does_natively() {
+    let source = include_str!("../../labs/playground/tests/lab/nodejs/broadcast.cjs");
+    let mut page = open("broadcast");
+    type_program(&mut page, "require('./node');");
+    assert!(find_bug(&mut page).contains("npx esbuild"));
+    wait_for_text(&mut page, ".bug-search", "beyond the challenge");
+
+    drop_file(&mut page, "main.js", source.as_bytes());
+    wait_for_program(&mut page, source);
+    let run = spec_with("broadcast", source) + ";@300000crash.n1;@600000restart.n1";
+    let mut session = faultscope_catalogue::open_at_start(&run).unwrap();
+    session.play_ahead(u64::MAX, 300);
+    assert!(!session.properties().iter().any(faultscope_sim::Property::is_violated));
+    let expected = format!("300 {:016x}", session.run().state_after(300).world.fingerprint());
+    let request = json!({"fingerprint": {"run": run, "steps": 300}});
+    assert_eq!(page.eval(&format!("faultscope_request({request})")), expected);
     page.finish();
 }
 

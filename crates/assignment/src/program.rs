@@ -4,6 +4,7 @@ use faultscope_framework::analysis::program::{
     DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun, trials,
 };
 use faultscope_framework::run::session::Session;
+use faultscope_lab::coding_task::maelstrom_test;
 use faultscope_lab::operation_cost::OperationCost;
 use faultscope_lab::{Lab, Variant, code_setting};
 use faultscope_practice::text::Localize;
@@ -72,6 +73,10 @@ pub(crate) fn job(lab: &'static Lab, variant: &dyn Variant, hardest: FaultLevel,
         let reason = text!(strings::PROGRAM_TOO_LARGE, max = code_setting::MAX_SOURCE_BYTES);
         return finished(Mark::zero(Status::Wrong, reason));
     };
+    // Maelstrom's conventions demand less than the task does.
+    if maelstrom_test(variant, session.settings()).is_some() {
+        return finished(Mark::zero(Status::Wrong, text!(strings::PROGRAM_FOR_NODEJS)));
+    }
     let trial = trials(&session, DEFAULT_DURATION_US);
     let (mut level, mut totals) = (FaultLevel::None, LevelTotals::default());
     Box::new(move || {

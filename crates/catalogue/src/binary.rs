@@ -10,6 +10,7 @@ use faultscope_lab::code_setting;
 use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, excerpt};
 use faultscope_sandbox::binary::{self, MAX_MEMORY_BYTES, ModuleError};
 pub use faultscope_sandbox::binary::{MAX_MODULE_BYTES as MAX_BYTES, is_loaded};
+pub use lab_playground::is_maelstrom_program;
 
 use super::ChunkLoadError;
 
@@ -63,6 +64,23 @@ impl From<ModuleError> for BinaryError {
         );
         Self::new(text, &[("detail", &detail), ("go", go), ("rust", rust)])
     }
+}
+
+/// Returns whether a file's name is that of JavaScript, or of TypeScript, whose run says how to compile it.
+pub fn is_script(file_name: &str) -> bool {
+    [".js", ".mjs", ".cjs", ".ts", ".mts", ".cts"].iter().any(|extension| file_name.ends_with(extension))
+}
+
+/// Returns the value of the code setting for a file of JavaScript, which travels in the link instead of being loaded.
+///
+/// # Errors
+/// Returns [`BinaryError`] if the program is too large for that.
+pub fn encode_script(source: &str) -> Result<String, BinaryError> {
+    // Match the web app's editor, whose text has neither a byte order mark nor carriage returns.
+    let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    code_setting::encode(&source).ok_or_else(|| {
+        BinaryError::new(strings::SCRIPT_TOO_LARGE, &[("max", &code_setting::MAX_SOURCE_BYTES.to_string())])
+    })
 }
 
 type Loading = Pin<Box<dyn Future<Output = Result<String, BinaryError>>>>;

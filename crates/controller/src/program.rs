@@ -5,10 +5,12 @@ pub mod bug_search;
 pub mod efficiency;
 pub mod failure;
 
+use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::code_setting;
 use faultscope_lab::coding_task::HandlerCall;
 use faultscope_lab::i18n::Lang;
+use faultscope_lab::open_error::OpenError;
 use faultscope_sim::{RunSpec, StepKind};
 
 use crate::reopen::remove_stale_actions;
@@ -18,8 +20,25 @@ use crate::reopen::remove_stale_actions;
 pub(crate) fn spec_with_program(session: &Session, code: String) -> (RunSpec, Vec<String>) {
     let mut spec = session.spec_without_cursor();
     code_setting::set(&mut spec, code);
-    let omitted = remove_stale_actions(session, &mut spec);
+    let omitted = match open_without_actions(session, &spec) {
+        // A program for Node.js has a different cluster and workload from one with handlers.
+        Ok(new) if new.renumbers_servers() != session.renumbers_servers() => {
+            std::mem::take(&mut spec.actions).iter().map(|it| it.action.to_string()).collect()
+        }
+        _ => remove_stale_actions(session, &mut spec),
+    };
     (spec, omitted)
+}
+
+fn open_without_actions(displayed: &Session, spec: &RunSpec) -> Result<Session, OpenError> {
+    Session::at_start(displayed.lab(), &RunSpec { actions: Vec::new(), ..spec.clone() })
+}
+
+/// Returns the plan for checking `spec`, whose program may select other conventions than the displayed one. If it does
+/// not open, the check's first run reports why.
+pub fn check_plan(displayed: &Session, spec: &RunSpec) -> CheckPlan {
+    let opened = open_without_actions(displayed, spec);
+    CheckPlan::new(displayed.variant(), opened.as_ref().unwrap_or(displayed).settings())
 }
 
 /// Returns the number and the call of the latest step up to the cursor in which a server ran the program, so that

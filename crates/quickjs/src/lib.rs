@@ -20,6 +20,7 @@
 //! | `get_pages()` | Returns the size of the memory in use, in pages of 64 KiB. |
 //! | `rewind(pages)` | Empties the stack and sets the memory in use. The caller then restores its contents. |
 //! | `get_rejection()` | Returns the reason of the latest promise rejection that is still unhandled, or else 0. |
+//! | `drop_rejection()` | Forgets that rejection, and frees its reason. |
 
 /// The WebAssembly module.
 pub const MODULE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/quickjs.wasm"));

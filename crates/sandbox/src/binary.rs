@@ -5,7 +5,6 @@
 
 mod diagnosis;
 mod node;
-mod streams;
 #[cfg(test)]
 mod tests;
 
@@ -19,9 +18,6 @@ use crate::entry::LiveNode;
 use crate::limits::SERVICE_IDS;
 use crate::program::Program;
 pub use crate::stop::Stop;
-
-/// The name of a binary's only timer, which expires at the earliest deadline of its runtime.
-pub const WAKE_TIMER: &str = "\"wake\"";
 
 /// The total size of the files that stay loaded, which is about eight Go programs.
 const MAX_LOADED_BYTES: usize = 32 << 20;
@@ -73,11 +69,14 @@ pub fn is_loaded(digest: &str) -> bool {
 }
 
 impl Program {
-    /// Returns whether the program contains the name of one of the [`SERVICE_IDS`]: JavaScript as a string literal, and
-    /// a loaded binary anywhere.
+    /// Returns whether the program contains the name of one of the [`SERVICE_IDS`]: one with handlers as a string
+    /// literal, and any other anywhere. A binary must be loaded.
     pub fn names_service(&self, name: &str) -> bool {
-        if !self.is_binary() {
+        if !self.uses_stdio() {
             return ['\'', '"'].iter().any(|quote| self.text.contains(&format!("{quote}{name}{quote}")));
+        }
+        if !self.is_binary() {
+            return self.text.contains(name);
         }
         let registry = REGISTRY.lock().unwrap_or_else(PoisonError::into_inner);
         registry.0.iter().any(|loaded| loaded.digest == *self.text && loaded.services.contains(&name))

@@ -9,7 +9,7 @@ use crate::stop::Stop;
 pub enum Effect {
     /// Sends a message.
     Send {
-        /// The sender that a binary's message names, unless that is the node itself.
+        /// The sender that a line of standard output names, unless that is the node itself.
         src: Option<String>,
         /// The recipient's id, such as `n2` or `c1`.
         dest: String,
@@ -175,9 +175,31 @@ pub enum FailureKind {
     /// The request of this type got this reply, which does not report success.
     #[error("ProtocolError: {0} failed with {1}")]
     SetupRefused(&'static str, String),
-    /// A cause that only a binary has.
+    /// A cause that only a program with standard streams has.
     #[error("{0}")]
     Binary(Stop),
+    /// An exception with this text, whose cause is known.
+    #[error("{0}")]
+    Unsupported(String, Unsupported),
+}
+
+/// Something in a JavaScript program that the sandbox cannot run.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Unsupported {
+    /// What looks like TypeScript.
+    TypeScript {
+        /// Whether the program is for the node API, so that its bundle must keep its exports.
+        exports_handlers: bool,
+    },
+    /// Another file or a package.
+    Import {
+        /// Its specifier.
+        name: String,
+        /// As for [`Unsupported::TypeScript`].
+        exports_handlers: bool,
+    },
+    /// The built-in module or function with this name.
+    BuiltIn(String),
 }
 
 impl From<FailureKind> for Failure {

@@ -8,7 +8,7 @@ mod web;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use native::Instance;
 #[cfg(target_family = "wasm")]
-pub(crate) use web::Instance;
+pub(crate) use web::{Instance, custom_section};
 
 /// The error returned when the interpreter cannot be downloaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -45,6 +45,7 @@ macro_rules! exports {
 
 exports! {
     Call = "qjs_call",
+    DropRejection = "drop_rejection",
     EnableInterrupts = "qjs_set_interrupt_handler",
     Eval = "qjs_eval",
     Free = "wasm_free",

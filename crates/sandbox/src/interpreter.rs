@@ -1,14 +1,17 @@
 //! One node's live JavaScript interpreter, driven through the C API of QuickJS.
 
+mod nodejs;
+
 use std::sync::OnceLock;
 
+use self::nodejs::NodeJsApi;
 use crate::effect::{Failure, FailureKind};
 use crate::instance::{Export, Instance, Trap};
 use crate::limits::MAX_LOG_LENGTH;
+use crate::runtime::Runtime;
 
 /// The file name under which a program is compiled, as it appears in stack traces.
 const FILE_NAME: &str = "node.js";
-const RUNTIME_SOURCE: &str = include_str!("runtime.js");
 const MAX_HEAP_BYTES: i32 = 16 << 20;
 /// The stack limit. It is small enough for QuickJS to report an overflow before a browser's own stack runs out.
 const MAX_STACK_BYTES: i32 = 160 << 10;
@@ -27,7 +30,7 @@ const PROMISE_REJECTED: i32 = 2;
 /// The address of a JavaScript value.
 type Handle = i32;
 
-/// The functions that `runtime.js` returns.
+/// The functions that a [`Runtime`] returns. That for Node.js lacks `inspect`.
 #[derive(Clone, Copy)]
 struct RuntimeApi {
     configure: Handle,
@@ -40,14 +43,16 @@ struct RuntimeApi {
     arguments: i32,
 }
 
-/// The memory of an interpreter that has evaluated `runtime.js`. Copying it is much faster than doing that again.
+/// The memory of an interpreter that has evaluated a runtime. Copying it is much faster than doing that again.
 struct MemorySnapshot {
     pages: i32,
     bytes: Vec<u8>,
     api: RuntimeApi,
+    nodejs: Option<NodeJsApi>,
 }
 
-static IMAGE: OnceLock<MemorySnapshot> = OnceLock::new();
+/// The snapshot of each [`Runtime`].
+static IMAGES: [OnceLock<MemorySnapshot>; 2] = [const { OnceLock::new() }; 2];
 
 /// The reason why a call into JavaScript did not return a value.
 enum Abort {
@@ -63,7 +68,7 @@ impl From<Trap> for Abort {
 
 /// The result of running a handler.
 pub(crate) struct Execution {
-    /// One effect per line. After a failure, those that preceded it, as far as they can be recovered.
+    /// The result of `flush`. After a failure, it has what preceded that, as far as it can be recovered.
     pub(crate) output: String,
     /// The fuel left, which is negative if it ran out.
     pub(crate) fuel: i32,
@@ -77,25 +82,28 @@ pub(crate) struct Interpreter {
 }
 
 impl Interpreter {
-    pub(crate) fn new() -> Result<Self, Trap> {
+    pub(crate) fn new(runtime: Runtime) -> Result<Self, Trap> {
         let mut instance = Instance::new()?;
-        let image = match IMAGE.get() {
+        let image = match IMAGES[runtime as usize].get() {
             Some(image) => image,
             None => {
-                let image = create_image(&mut instance).map_err(|_| Trap)?;
-                IMAGE.get_or_init(|| image)
+                let image = create_image(&mut instance, runtime).map_err(|_| Trap)?;
+                IMAGES[runtime as usize].get_or_init(|| image)
             }
         };
         Ok(Self { instance, image })
     }
 
-    /// Discards all state, evaluates `source` and calls its `init`. `config` is the JSON that `configure` expects.
+    /// Discards all state, and starts the program `source`. `config` is the JSON that `configure` expects.
     pub(crate) fn boot(&mut self, source: &str, config: &str, fuel: i32) -> Execution {
-        let MemorySnapshot { pages, bytes, api } = self.image;
+        let MemorySnapshot { pages, bytes, api, nodejs } = self.image;
         self.execute(fuel, |instance| {
             instance.call(Export::Rewind, &[*pages])?;
             instance.write(STACK_TOP, bytes)?;
             call_with_text(instance, api, api.configure, config)?;
+            if let Some(nodejs) = nodejs {
+                return nodejs.start(instance, api, source);
+            }
             let promise = eval(instance, source, FILE_NAME, EVAL_MODULE)?;
             run_jobs(instance)?;
             let namespace = instance.call(Export::PromiseResult, &[promise])?;
@@ -107,7 +115,7 @@ impl Interpreter {
         })
     }
 
-    /// Passes an event to the program. `event` is the JSON that `dispatch` expects.
+    /// Passes an event to the program. `event` is the text that `dispatch` expects.
     pub(crate) fn dispatch(&mut self, event: &str, fuel: i32) -> Execution {
         let api = &self.image.api;
         self.execute(fuel, |instance| call_with_text(instance, api, api.dispatch, event))
@@ -125,7 +133,10 @@ impl Interpreter {
         let (instance, api) = (&mut self.instance, &self.image.api);
         let result = instance.call(Export::SetFuel, &[fuel]).map_err(Abort::from).and_then(|_| {
             run(instance)?;
-            run_jobs(instance)?;
+            match self.image.nodejs {
+                Some(nodejs) => nodejs.run_event_loop(instance, api)?,
+                None => run_jobs(instance)?,
+            }
             match instance.call(Export::GetRejection, &[])? {
                 0 => call_for_text(instance, api, api.flush, api.flush),
                 reason => Err(Abort::Exception(reason)),
@@ -153,19 +164,20 @@ impl Interpreter {
     }
 }
 
-fn create_image(instance: &mut Instance) -> Result<MemorySnapshot, Abort> {
+fn create_image(instance: &mut Instance, runtime: Runtime) -> Result<MemorySnapshot, Abort> {
+    #[cfg(not(target_family = "wasm"))]
+    let source = runtime.source();
+    #[cfg(target_family = "wasm")]
+    let source = &crate::instance::custom_section(runtime.section_name())?;
     instance.call(Export::InitializeLibc, &[])?;
     instance.call(Export::InitializeRuntime, &[])?;
     instance.call(Export::SetMemoryLimit, &[MAX_HEAP_BYTES])?;
     instance.call(Export::SetStackLimit, &[MAX_STACK_BYTES])?;
     instance.call(Export::EnableInterrupts, &[1])?;
     instance.call(Export::TrackRejections, &[1])?;
-    let runtime = eval(instance, RUNTIME_SOURCE, "runtime", EVAL_SCRIPT)?;
+    let exports = eval(instance, source, "runtime", EVAL_SCRIPT)?;
     let arguments = instance.call(Export::Malloc, &[4])?;
-    let mut function = |name| {
-        let name = allocate(instance, name)?;
-        instance.call(Export::GetProperty, &[runtime, name])
-    };
+    let mut function = |name| property(instance, exports, name);
     let api = RuntimeApi {
         configure: function("configure")?,
         start: function("start")?,
@@ -175,9 +187,15 @@ fn create_image(instance: &mut Instance) -> Result<MemorySnapshot, Abort> {
         inspect: function("inspect")?,
         arguments,
     };
+    let nodejs = (runtime == Runtime::NodeJs).then(|| NodeJsApi::new(instance, &api, exports)).transpose()?;
     let pages = instance.call(Export::GetPages, &[])?;
     let bytes = instance.read(STACK_TOP, pages as u32 * PAGE_BYTES - STACK_TOP)?;
-    Ok(MemorySnapshot { pages, bytes, api })
+    Ok(MemorySnapshot { pages, bytes, api, nodejs })
+}
+
+fn property(instance: &mut Instance, object: Handle, name: &str) -> Result<Handle, Trap> {
+    let name = allocate(instance, name)?;
+    instance.call(Export::GetProperty, &[object, name])
 }
 
 /// Copies `text` to the module's heap as a C string.

@@ -6,7 +6,8 @@
 //! only a cache. If none has the required state, the inputs are replayed in a fresh one. All of a program's state,
 //! including module variables, closures and pending promises, therefore survives time travel.
 //!
-//! `runtime.js` implements the API that a program sees, and `docs/reference/playground.md` documents it.
+//! `runtime.js` implements the API that a program sees, and `docs/reference/playground.md` documents it. A Maelstrom
+//! program for Node.js sees the folder `nodejs` instead, which `docs/reference/maelstrom.md` documents.
 //!
 //! The page runs the interpreter's module on the browser's engine. The CLI runs it on Wasmtime or, without that
 //! feature, on Wasmi. The module meters itself, so all three give the same results, even when a program exceeds its CPU
@@ -29,23 +30,30 @@
 
 pub mod binary;
 mod clock;
+mod diagnosis;
 mod effect;
 mod entry;
 mod instance;
 mod interpreter;
 mod limits;
+mod nodejs;
 mod pool;
 mod process;
 mod program;
+mod runtime;
 mod script;
 mod stop;
+mod streams;
 #[cfg(test)]
 mod tests;
+mod wake_timer;
 
-pub use binary::WAKE_TIMER;
 pub use clock::ClockReading;
-pub use effect::{Effect, Failure, FailureKind, Role, Status};
+pub use effect::{Effect, Failure, FailureKind, Role, Status, Unsupported};
 pub use instance::{LoadError, load};
 pub use limits::SERVICE_IDS;
 pub use process::{BootParams, Event, Process};
 pub use program::Program;
+#[cfg(not(target_family = "wasm"))]
+pub use runtime::web_module;
+pub use wake_timer::WAKE_TIMER;

@@ -86,7 +86,8 @@ pub(crate) fn parse_effects(
     Ok(())
 }
 
-const MALFORMED: &str = "the node API produced an invalid effect; do not replace built-in functions";
+pub(crate) const MALFORMED: &str =
+    "the node API produced an invalid effect; do not replace built-in functions";
 
 fn check(effect: &Effect, node_ids: &[String]) -> Result<(), FailureKind> {
     let check_name =

@@ -9,7 +9,8 @@
 use std::sync::Arc;
 
 use crate::entry::{Entry, LiveNode, Start};
-use crate::{binary, script};
+use crate::runtime::Runtime;
+use crate::{binary, nodejs, script};
 
 /// The lowest limit on live nodes, which lets a small cluster keep those of several branches.
 const MIN_CAPACITY: usize = 20;
@@ -83,9 +84,10 @@ impl Pool {
             true => unused.or(Some(0)),
             false => unused.filter(|_| count >= cluster_size + SPARE_NODES),
         };
-        let instantiate = || match start.program.is_binary() {
-            true => binary::instantiate(&start.program.text),
-            false => script::instantiate(),
+        let instantiate = || match start.program.runtime {
+            None => binary::instantiate(&start.program.text),
+            Some(Runtime::Handlers) => script::instantiate(),
+            Some(Runtime::NodeJs) => nodejs::instantiate(),
         };
         let node = victim.and_then(|position| self.recycle(position, start)).or_else(instantiate);
         // If the browser has no memory left, replaying is slow but still correct.
@@ -96,7 +98,7 @@ impl Pool {
     fn recycle(&mut self, position: usize, start: &Start) -> Option<Box<dyn LiveNode>> {
         let (entry, node) = self.live.remove(position);
         let (old, new) = (&entry.start.program, &start.program);
-        let fits = if old.is_binary() { old == new } else { !new.is_binary() };
+        let fits = if old.is_binary() { old == new } else { old.runtime == new.runtime };
         if old.is_binary() {
             self.retire(entry);
         }

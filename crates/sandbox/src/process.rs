@@ -64,7 +64,7 @@ thread_local! {
 }
 
 impl Program {
-    /// Starts a process when the node's clock reads `clock`. JavaScript is evaluated and its `init` is called. A binary runs
+    /// Starts a process when the node's clock reads `clock`. A program with handlers has its `init` called. Any other runs
     /// until it first waits, and is sent nothing.
     pub fn boot(&self, clock: impl Into<ClockReading>, boot: &BootParams<'_>) -> Process {
         let clock = clock.into();
@@ -122,9 +122,9 @@ impl Process {
     }
 
     /// Returns `node.state` as JSON, with sets as arrays and maps as objects. After a failure, this is the state
-    /// before the last input. Returns `None` for a binary, or if the state is absent or too large to show.
+    /// before the last input. Returns `None` without the node API, or if the state is absent or too large to show.
     pub fn state_json(&self) -> Option<Arc<str>> {
-        if self.0.start.program.is_binary() {
+        if self.0.start.program.uses_stdio() {
             return None;
         }
         let entry = if self.0.failure.is_some() { self.0.parent.as_ref()? } else { &self.0 };

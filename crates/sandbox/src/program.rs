@@ -1,6 +1,8 @@
-//! The two kinds of program, and the work that each may do.
+//! The kinds of program, and the work that each may do.
 
 use std::sync::Arc;
+
+use crate::runtime::Runtime;
 
 /// A token bucket of fuel.
 pub(crate) struct Bucket {
@@ -33,7 +35,7 @@ pub(crate) struct FuelBudget {
     pub(crate) per_effect: i64,
 }
 
-/// About the fuel that either kind of program needs to handle a small message.
+/// About the fuel that any kind of program needs to handle a small message.
 pub(crate) const SMALL_INPUT_FUEL: i64 = 20_000;
 
 /// One unit is about one bytecode instruction.
@@ -55,32 +57,51 @@ const BINARY_FUEL: FuelBudget = FuelBudget {
     per_input: 2_000,
     per_effect: 1_000,
 };
+/// A program for Node.js may handle and log as many messages as a binary.
+const NODEJS_FUEL: FuelBudget =
+    FuelBudget { max_per_input: SCRIPT_FUEL.max_per_input, work: SCRIPT_FUEL.work, ..BINARY_FUEL };
 
-/// What a node runs: a JavaScript module that exports its handlers, or a binary.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+/// What a node runs: a JavaScript module that exports its handlers, a Maelstrom program for Node.js, or a binary.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Program {
     /// The source, or a binary's digest.
     pub(crate) text: Arc<str>,
-    is_binary: bool,
+    /// `None` for a binary.
+    pub(crate) runtime: Option<Runtime>,
+}
+
+impl Default for Program {
+    fn default() -> Self {
+        Self::new("")
+    }
 }
 
 impl Program {
     /// Wraps JavaScript source text. A syntax error is reported by [`Program::boot`].
     pub fn new(source: &str) -> Self {
-        Self { text: source.into(), is_binary: false }
+        Self { text: source.into(), runtime: Some(Runtime::of(source)) }
     }
 
     /// Refers to a [binary](crate::binary) by its digest. Its processes fail unless it is loaded.
     pub fn binary(digest: &str) -> Self {
-        Self { text: digest.into(), is_binary: true }
+        Self { text: digest.into(), runtime: None }
     }
 
     /// Returns whether this is a compiled WASI program.
     pub const fn is_binary(&self) -> bool {
-        self.is_binary
+        self.runtime.is_none()
+    }
+
+    /// Returns whether the program speaks Maelstrom's protocol on its standard streams, instead of exporting handlers.
+    pub const fn uses_stdio(&self) -> bool {
+        !matches!(self.runtime, Some(Runtime::Handlers))
     }
 
     pub(crate) const fn budget(&self) -> &'static FuelBudget {
-        if self.is_binary { &BINARY_FUEL } else { &SCRIPT_FUEL }
+        match self.runtime {
+            None => &BINARY_FUEL,
+            Some(Runtime::Handlers) => &SCRIPT_FUEL,
+            Some(Runtime::NodeJs) => &NODEJS_FUEL,
+        }
     }
 }

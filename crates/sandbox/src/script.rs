@@ -1,10 +1,12 @@
-//! A live node that runs JavaScript.
+//! A live node that runs JavaScript for the playground's own API.
 
 use serde_json::json;
 
+use crate::diagnosis::diagnose;
 use crate::entry::{Entry, Input, LiveNode, Outcome};
 use crate::interpreter::{Execution, Interpreter};
 use crate::limits::{self, Timers};
+use crate::runtime::Runtime;
 
 /// The fuel limit for serialising a node's state for display.
 const INSPECTION_FUEL: i32 = 5_000_000;
@@ -15,9 +17,12 @@ struct ScriptNode {
     timers: Timers,
 }
 
-/// Creates a node that can boot any JavaScript program, unless the engine refuses.
+/// Creates a node that can boot any program with handlers, unless the engine refuses.
 pub(crate) fn instantiate() -> Option<Box<dyn LiveNode>> {
-    Some(Box::new(ScriptNode { interpreter: Interpreter::new().ok()?, timers: Timers::default() }))
+    Some(Box::new(ScriptNode {
+        interpreter: Interpreter::new(Runtime::Handlers).ok()?,
+        timers: Timers::default(),
+    }))
 }
 
 impl LiveNode for ScriptNode {
@@ -43,6 +48,8 @@ impl LiveNode for ScriptNode {
             Input::Boot { .. } => self.interpreter.boot(&start.program.text, &input, fuel),
             _ => self.interpreter.dispatch(&input, fuel),
         };
+        let is_boot = matches!(entry.input, Input::Boot { .. });
+        failure = failure.map(|failure| diagnose(failure, &start.program.text, Runtime::Handlers, is_boot));
         let mut effects = Vec::new();
         if let Err(kind) = limits::parse_effects(&output, &start.node_ids, &mut self.timers, &mut effects) {
             failure.get_or_insert(kind.into());

@@ -1,4 +1,4 @@
-//! The ways in which a binary can fail.
+//! The ways in which a binary can fail. A program for Node.js shares those that concern its output and its exit.
 
 /// Why a binary stopped. The text is part of a run's fingerprint, so it does not depend on the engine.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, thiserror::Error)]

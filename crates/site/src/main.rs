@@ -96,7 +96,7 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
         write(page.path, page.render(&body, &metadata)?.as_bytes())?;
     }
     write(paths::SEARCH_INDEX_FILE, faultscope_glossary::search_index()?.as_str().as_bytes())?;
-    write(paths::INTERPRETER_FILE, faultscope_quickjs::MODULE)?;
+    write(paths::INTERPRETER_FILE, &faultscope_sandbox::web_module())?;
     write(paths::BUILDER_FILE, faultscope_catalogue::raft_builder_source().as_bytes())?;
 
     let draw = |lab: &SiteLab| {

@@ -5,7 +5,7 @@
 //! except for leader election, which Maelstrom does not have. In the Raft challenge, servers also report their roles and
 //! entries, and `tool` adapts a Go library to it.
 //!
-//! The program travels in the link as a setting. A compiled program, or the setting `conventions`, selects the task's
+//! The program travels in the link as a setting. A Maelstrom program, or the setting `conventions`, selects the task's
 //! `MaelstromTest`, which has other defaults, weaker properties and a finite workload. A `WorkloadGate` holds back its
 //! final reads until the world is quiet. They are therefore not actions, and shrinking keeps them.
 //!
@@ -34,6 +34,7 @@ use self::assumptions::ASSUMPTIONS;
 use self::model::code::{self, ChallengeCode, code_source};
 use self::model::{ChallengeModel, handler_call, parse};
 use self::properties::gossip_glomers;
+pub use self::properties::program_kind::is_maelstrom_program;
 use self::protocol::{Challenge, PlaygroundNode};
 use self::strings::{command, property, setting, variant};
 #[cfg(not(target_family = "wasm"))]

@@ -78,12 +78,12 @@ pub(super) fn handler_call(
         Call::Topology => r#"{"body":{"type":"topology",…}}"#.to_owned(),
         Call::Setup(body) => message(SETUP_CLIENT, body),
         Call::OnMessage(from, body) => message(&params.name_of(*from), body),
-        Call::OnTimer(_) if params.program.is_binary() => String::new(),
+        Call::OnTimer(_) if params.program.uses_stdio() => String::new(),
         Call::OnTimer(name) => name.to_string(),
     };
     Some(HandlerCall {
         node,
-        handler: server.call.handler(params.program.is_binary()),
+        handler: server.call.handler(params.program.uses_stdio()),
         argument,
         log: server.log.iter().map(ToString::to_string).collect(),
         error: server.failure().map(|failure| (properties::failure::describe(failure, lang), failure.line)),

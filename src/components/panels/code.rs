@@ -8,8 +8,8 @@ mod failure_steps;
 mod task;
 
 use faultscope_controller::program::bug_search::BugSearch;
+use faultscope_controller::program::check_plan;
 use faultscope_controller::program::efficiency::EfficiencyCheck;
-use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_lab::code_setting;
 use faultscope_lab::coding_task::{CodingTask, HandlerCall};
 use faultscope_lab::i18n::describe_action_with_node;
@@ -183,9 +183,11 @@ impl Component for CodePanel {
                     }
                 }
                 None => {
-                    let plan = CheckPlan::new(handle.read().variant(), handle.read().settings());
                     self.start_check(ctx, contents, &|run| {
-                        Progress::Bugs(Box::new(BugSearch::new(run, plan)))
+                        Progress::Bugs(Box::new(BugSearch::new(
+                            run.to_string(),
+                            check_plan(&handle.read(), run),
+                        )))
                     });
                 }
             },
@@ -195,7 +197,9 @@ impl Component for CodePanel {
                 }
             }
             Msg::Measure => {
-                self.start_check(ctx, contents, &|run| Progress::Efficiency(EfficiencyCheck::new(run)));
+                self.start_check(ctx, contents, &|run| {
+                    Progress::Efficiency(EfficiencyCheck::new(run.to_string()))
+                });
             }
             Msg::MoveReport(host) => self.report_host = host,
             Msg::Checked => {
@@ -316,14 +320,14 @@ impl CodePanel {
         &mut self,
         ctx: &Context<Self>,
         contents: EditorContents,
-        new: &dyn Fn(String) -> Progress,
+        new: &dyn Fn(&RunSpec) -> Progress,
     ) {
         let mut spec =
             RunSpec { actions: Vec::new(), manual: false, ..ctx.props().handle.read().spec_without_cursor() };
         if let Some(code) = self.code_of(&contents) {
             code_setting::set(&mut spec, code);
             self.reveals_report = true;
-            Check::start((contents.draft.0, contents.text), new(spec.to_string()), ctx.props().lang);
+            Check::start((contents.draft.0, contents.text), new(&spec), ctx.props().lang);
         }
     }
 }

@@ -159,3 +159,15 @@ fn programs_are_checked_and_copies_are_reported() {
     );
     assert!(book.rows[1].card.submitted_run(0).unwrap().0.cursor.is_some(), "it should open at the failure");
 }
+
+#[test]
+fn program_for_nodejs_cannot_choose_weaker_rules() {
+    let list = tasks("challenge.playground.echo.none");
+    let source = "process.stdin.on('data', (line) => {
+        const { src, dest, body: { type, msg_id, echo } } = JSON.parse(line);
+        console.log(JSON.stringify({ src: dest, dest: src, body: { type: type + '_ok', in_reply_to: msg_id, echo } }));
+    });";
+    let mut card = start(&list, "Ada");
+    assert!(card.submit(0, Answer::Program(source.to_owned())));
+    assert_eq!(totals(&grade(&list, &[card.work().to_file()])), ["Ada 0"]);
+}

@@ -14,17 +14,14 @@ const OTHER_EXTENSIONS: [&str; 9] = ["wasm", "go", "rs", "py", "rb", "java", "cl
 fn is_javascript(path: &Path, bytes: &[u8]) -> bool {
     match path.extension().unwrap_or_default().to_ascii_lowercase().to_str() {
         _ if bytes.starts_with(b"\0asm") => false,
-        Some("js" | "mjs") => true,
+        Some(extension) if binary::is_script(&format!(".{extension}")) => true,
         Some(extension) if OTHER_EXTENSIONS.contains(&extension) => false,
         _ => !bytes.contains(&0),
     }
 }
 
-fn encode_source(source: &str) -> Result<String, String> {
-    // Match the web app's editor, whose text has neither a byte order mark nor carriage returns.
-    let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n");
-    code_setting::encode(&source)
-        .ok_or_else(|| format!("the program exceeds {} bytes", code_setting::MAX_SOURCE_BYTES))
+fn encode_source(source: &str, lang: Lang) -> Result<String, String> {
+    binary::encode_script(source).map_err(|error| error.message(lang))
 }
 
 /// Makes the file of `--node` the program of a run. If the run names a binary, the file must be that one.
@@ -48,7 +45,7 @@ pub(crate) fn set_node(spec: &mut RunSpec, file: &str) -> Result<(), CliError> {
             .map_err(|error| file_error(format!("{error} {advice}")));
     }
     let value = match is_javascript(Path::new(file), &bytes) {
-        true => encode_source(&decode_utf8(file, bytes)?),
+        true => encode_source(&decode_utf8(file, bytes)?, Lang::En),
         false => load_binary(bytes, Lang::En),
     };
     code_setting::set(spec, value.map_err(file_error)?);
@@ -78,7 +75,7 @@ pub(crate) fn read_submission(path: &Path, lang: Lang) -> Result<Submitted, Stri
     let text = String::from_utf8(bytes).map_err(|error| error.to_string())?;
     let Some(linked) = import::spec_from_text(&text).ok().and_then(|text| link::decode_link(&text).ok())
     else {
-        return encode_source(&text).map(Submitted::Program);
+        return encode_source(&text, lang).map(Submitted::Program);
     };
     // Only the program is taken from a link, so that its settings cannot make the task easier. A digest is refused even
     // if its binary is loaded, because that would be another student's.
@@ -86,7 +83,7 @@ pub(crate) fn read_submission(path: &Path, lang: Lang) -> Result<Submitted, Stri
         code_setting::binary_of(&linked).map_or(strings::PROGRAM_NOT_OWN, |_| strings::PROGRAM_ONLY_NAMED);
     let value = linked.settings.into_iter().find(|(key, _)| key == code_setting::KEY);
     match value.and_then(|(_, value)| code_setting::decode(&value)) {
-        Some(source) => encode_source(&source).map(Submitted::Program),
+        Some(source) => encode_source(&source, lang).map(Submitted::Program),
         None => Ok(Submitted::Refused(reason.get(lang).to_owned())),
     }
 }

@@ -4,8 +4,9 @@ use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
 use faultscope_catalogue::{self as catalogue, binary};
-use faultscope_controller::program::binary::{first_run, format_size, run_for_file};
+use faultscope_controller::program::binary::{encode_binary, first_run, format_size, run_for_file};
 use faultscope_controller::program::bug_search::{BugSearch, LevelStatus};
+use faultscope_controller::program::check_plan;
 use faultscope_controller::program::efficiency::EfficiencyCheck;
 use faultscope_controller::view::import::{is_binary, validate_spec};
 use faultscope_controller::view::violations;
@@ -23,7 +24,7 @@ fn lab() -> &'static Lab {
 }
 
 fn run_of(behavior: Behavior) -> String {
-    first_run(lab(), "echo", &binary::load_blocking(modules::go(behavior), None).unwrap())
+    first_run(lab(), "echo", &encode_binary(&binary::load_blocking(modules::go(behavior), None).unwrap()))
 }
 
 fn search_of(run: String) -> BugSearch {
@@ -50,7 +51,7 @@ fn executables_are_told_from_other_files() {
 fn file_keeps_the_displayed_faults_or_names_its_challenge() {
     let digest = "a".repeat(64);
     let earlier = format!("playground:broadcast;r1;s7;code=wasm+{};@900crash.n2;t50", "b".repeat(64));
-    let run = |displayed, name| run_for_file(lab(), displayed, name, &digest);
+    let run = |displayed, name| run_for_file(lab(), displayed, name, &encode_binary(&digest));
     assert_eq!(
         run(Some("playground:broadcast;r1;s7;code=solution;@900crash.n2;t50"), "echo.wasm"),
         Some(format!("playground:broadcast;r1;s7;code=wasm+{digest}"))
@@ -59,8 +60,26 @@ fn file_keeps_the_displayed_faults_or_names_its_challenge() {
         run(Some(&earlier), "echo.wasm"),
         Some(format!("playground:broadcast;r1;s7;code=wasm+{digest};@900crash.n2"))
     );
-    assert_eq!(run(Some("raft:basic"), "Unique_IDs.wasm"), Some(first_run(lab(), "unique-ids", &digest)));
+    assert_eq!(
+        run(Some("raft:basic"), "Unique_IDs.wasm"),
+        Some(first_run(lab(), "unique-ids", &encode_binary(&digest)))
+    );
     assert_eq!((run(None, "solution.wasm"), run(None, "echo-broadcast.wasm")), (None, None));
+}
+
+#[test]
+fn nodejs_program_brings_its_own_cluster_and_plan() {
+    let code = binary::encode_script("\u{feff}process.stdin.resume();\r\n").unwrap();
+    let (displayed, own) = ("playground:echo;r1;s1;@900crash.n3", first_run(lab(), "echo", &code));
+    assert!(check_plan(&catalogue::open_at_start(displayed).unwrap(), &own.parse().unwrap()).is_finite);
+    assert_eq!(run_for_file(lab(), Some(displayed), "a.js", &code).as_ref(), Some(&own));
+    let with_fault = format!("{own};@900crash.n1");
+    assert_eq!(run_for_file(lab(), Some(&with_fault), "a.js", &code), Some(with_fault));
+
+    let mut page = Page::open(displayed);
+    page.send(Intent::RunProgram(code));
+    page.wait_until(Page::is_playing);
+    assert!(page.session().renumbers_servers() && page.session().run().actions().is_empty());
 }
 
 #[test]
@@ -168,7 +187,7 @@ fn step_chosen_while_a_run_loads_keeps_the_later_steps() {
 
 #[test]
 fn worker_refuses_a_missing_or_different_file() {
-    let run = first_run(lab(), "echo", &"b".repeat(64));
+    let run = first_run(lab(), "echo", &encode_binary(&"b".repeat(64)));
     assert_eq!(validate_spec(run.clone()), Ok(run.clone()), "the page should go on to ask for the file");
     for (file, expected) in [(None, "no binary"), (Some(modules::go(Behavior::Echo)), "bbbb")] {
         let request = json!({"fingerprint": {"run": run, "steps": 9}}).to_string();

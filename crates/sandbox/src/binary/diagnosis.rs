@@ -1,7 +1,7 @@
 //! Finds out from standard error why a Go or Rust program ended.
 
 use super::Stop;
-use super::streams::{QUOTE_CHARS, shorten};
+use crate::streams::{QUOTE_CHARS, shorten};
 
 /// Parts of the errors that Go and Rust return for a file, a user's directory or a socket under WASI, in lower case.
 const IO_ERRORS: [&str; 8] = [

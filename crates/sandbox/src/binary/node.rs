@@ -2,23 +2,22 @@
 
 use faultscope_wasi::{Instance, Module, State};
 
-use super::streams::Streams;
-use super::{Stop, WAKE_TIMER, diagnosis};
-use crate::effect::{Effect, FailureKind};
+use super::{Stop, diagnosis};
+use crate::effect::FailureKind;
 use crate::entry::{Entry, Input, LiveNode, Outcome};
-use crate::limits::MAX_DELAY_US;
+use crate::streams::Streams;
+use crate::wake_timer::WakeTimer;
 
 struct BinaryNode {
     instance: Instance,
     streams: Streams,
-    /// The deadline for which the timer is set.
-    wake_at_us: Option<u64>,
+    timer: WakeTimer,
 }
 
 pub(super) fn instantiate(module: &Module) -> Option<Box<dyn LiveNode>> {
     // The boot sets the seed.
     let instance = Instance::new(module, 0).ok()?;
-    Some(Box::new(BinaryNode { instance, streams: Streams::default(), wake_at_us: None }))
+    Some(Box::new(BinaryNode { instance, streams: Streams::default(), timer: WakeTimer::default() }))
 }
 
 impl LiveNode for BinaryNode {
@@ -44,10 +43,10 @@ impl BinaryNode {
         match &entry.input {
             Input::Boot { .. } => {
                 self.instance.restart(entry.start.seed.into()).map_err(|_| Stop::Unavailable)?;
-                (self.streams, self.wake_at_us) = (Streams::default(), None);
+                self.streams = Streams::default();
             }
             Input::Message { src, body } => stdin = self.streams.input_line(src, &entry.start.id, body),
-            Input::Timer(_) => self.wake_at_us = None,
+            Input::Timer(_) => {}
         }
         self.instance.shift_wall_clock(entry.clock.wall_us.saturating_sub_unsigned(entry.at_us));
         let output = self.instance.run(entry.at_us, stdin.as_bytes(), entry.fuel_before as u32);
@@ -76,15 +75,7 @@ impl BinaryNode {
             &entry.start.node_ids,
             &mut outcome.effects,
         )?;
-        if std::mem::replace(&mut self.wake_at_us, wake_at_us) != wake_at_us {
-            // A program that is woken early only waits again.
-            outcome.effects.push(match wake_at_us {
-                Some(at_us) => {
-                    Effect::SetTimer(WAKE_TIMER.into(), at_us.saturating_sub(entry.at_us).min(MAX_DELAY_US))
-                }
-                None => Effect::ClearTimer(WAKE_TIMER.into()),
-            });
-        }
+        outcome.effects.extend(self.timer.update(entry, wake_at_us));
         Ok(())
     }
 }

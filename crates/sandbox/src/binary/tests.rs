@@ -8,8 +8,9 @@ use std::task::{Context, Poll, Waker};
 use faultscope_testing::modules::{self, Behavior};
 
 use super::diagnosis::diagnose;
-use super::streams::Streams;
-use super::{Loaded, Registry, Stop, WAKE_TIMER};
+use super::{Loaded, Registry, Stop};
+use crate::streams::Streams;
+use crate::wake_timer::WAKE_TIMER;
 use crate::{BootParams, Effect, Event, FailureKind, Process, Program};
 
 thread_local! {

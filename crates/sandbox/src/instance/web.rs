@@ -23,6 +23,13 @@ pub(super) async fn load() -> Result<(), LoadError> {
     Ok(())
 }
 
+/// Returns the text in a custom section of the module.
+pub(crate) fn custom_section(name: &str) -> Result<String, Trap> {
+    let module = MODULE.with_borrow(Clone::clone).ok_or(Trap)?;
+    let section = WebAssembly::Module::custom_sections(&module, name).get(0);
+    String::from_utf8(Uint8Array::new(&section).to_vec()).ok().filter(|text| !text.is_empty()).ok_or(Trap)
+}
+
 /// An instance with its own memory.
 pub(crate) struct Instance {
     memory: WebAssembly::Memory,

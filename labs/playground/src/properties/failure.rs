@@ -2,7 +2,7 @@
 
 use faultscope_lab::prelude::*;
 use faultscope_sandbox::binary::{MAX_MEMORY_BYTES, Stop};
-use faultscope_sandbox::{Failure, FailureKind};
+use faultscope_sandbox::{Failure, FailureKind, Unsupported};
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/properties/failure.rs"));
@@ -12,6 +12,7 @@ mod strings {
 pub(crate) fn describe(failure: &Failure, lang: Lang) -> String {
     match &failure.kind {
         FailureKind::Binary(stop) => describe_stop(stop, lang),
+        FailureKind::Unsupported(error, cause) => describe_unsupported(error, cause, lang),
         FailureKind::TooManyEvents => strings::TOO_MANY_EVENTS.get(lang).to_owned(),
         FailureKind::TooMuchWork => strings::TOO_MUCH_WORK.get(lang).to_owned(),
         FailureKind::TooMuchRetained => strings::TOO_MUCH_RETAINED.get(lang).to_owned(),
@@ -25,6 +26,22 @@ pub(crate) fn describe(failure: &Failure, lang: Lang) -> String {
             fill!(strings::SETUP_REFUSED, lang, request, reply)
         }
         kind => kind.to_string(),
+    }
+}
+
+fn describe_unsupported(error: &str, cause: &Unsupported, lang: Lang) -> String {
+    let bundle = |extension: &str, exports_handlers: bool| {
+        let option = if exports_handlers { "--format=esm" } else { "--platform=node" };
+        format!("npx esbuild main.{extension} --bundle {option} --outfile=solution.js")
+    };
+    match cause {
+        Unsupported::TypeScript { exports_handlers } => {
+            fill!(strings::TYPESCRIPT, lang, error, command = bundle("ts", *exports_handlers))
+        }
+        Unsupported::Import { name, exports_handlers } => {
+            fill!(strings::NOT_BUNDLED, lang, name, command = bundle("js", *exports_handlers))
+        }
+        Unsupported::BuiltIn(name) => fill!(strings::NOT_BUILT_IN, lang, name),
     }
 }
 

@@ -3,6 +3,7 @@
 use faultscope_lab::coding_task::{EfficiencyGoal, EfficiencyTest, MaelstromTest};
 use faultscope_lab::prelude::*;
 
+use super::program_kind::uses_stdio;
 use super::stable_latency::stable_latencies_ms;
 use crate::protocol::Challenge;
 use crate::strings::{self, property, setting};
@@ -14,9 +15,7 @@ const BEYOND_CHALLENGE: &[PropertyId] =
 /// Returns whether a run follows Maelstrom's conventions.
 pub(crate) fn is_maelstrom(settings: &Settings) -> bool {
     // Raft does not offer the setting, because its rules are the same for every kind of program.
-    settings
-        .read_offered(setting::CONVENTIONS.into())
-        .is_some_and(|is_set| is_set || settings.binary_digest().is_some())
+    settings.read_offered(setting::CONVENTIONS.into()).is_some_and(|is_set| is_set || uses_stdio(settings))
 }
 
 /// Lists the defaults of a Gossip Glomers challenge. Maelstrom's links keep order and have no latency of their own, and

@@ -76,7 +76,7 @@ pub(crate) fn all(
         let every = FinalReadGoal { needs_every_server: true, ..FinalReadGoal::default() };
         properties.push(eventually(property::EVERY_FINAL_READ, every));
     }
-    if params.program.is_binary() {
+    if params.program.uses_stdio() {
         properties.push(property::OWN_SOURCE.always((), own_source));
     }
     properties

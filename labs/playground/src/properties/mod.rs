@@ -7,6 +7,7 @@ pub(super) mod kafka;
 pub(super) mod maelstrom;
 mod majority;
 pub(super) mod monotonic;
+pub(super) mod program_kind;
 mod raft;
 mod stable_latency;
 pub(super) mod transactions;
@@ -238,10 +239,10 @@ fn no_errors((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     };
     let Some(failure) = server.failure() else { return Observation::Held };
     let line = failure.line.map(|line| format!(" (node.js:{line})")).unwrap_or_default();
-    let is_binary = world.params().is_some_and(|it| it.program.is_binary());
+    let uses_stdio = world.params().is_some_and(|it| it.program.uses_stdio());
     // Maelstrom's libraries have a handler for each type of message.
-    let handler = server.call.message_type().filter(|_| is_binary);
-    let location = format!("{}{line}", handler.as_deref().unwrap_or(server.call.handler(is_binary)));
+    let handler = server.call.message_type().filter(|_| uses_stdio);
+    let location = format!("{}{line}", handler.as_deref().unwrap_or(server.call.handler(uses_stdio)));
     Observation::violated(evidence::NoErrors {
         node: &id,
         location: &location,

@@ -132,7 +132,7 @@ pub(super) struct Params {
     pub(super) update_window: u64,
     /// The time that a client waits for a reply, in microseconds.
     pub(super) timeout_us: u64,
-    /// Whether the clients and properties follow Maelstrom's conventions, as they always do for a compiled program.
+    /// Whether the clients and properties follow Maelstrom's conventions, as they always do for a Maelstrom program.
     pub(super) is_maelstrom: bool,
     /// The most requests per second of all clients together, or 0 for no limit.
     pub(super) rate: u64,

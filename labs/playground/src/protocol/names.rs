@@ -1,4 +1,4 @@
-//! The ids that a program sees. A binary's servers count from `n0`, as in Maelstrom, and services have names.
+//! The ids that a program sees. A Maelstrom program's servers count from `n0`, and services have names.
 
 use faultscope_core::NodeId;
 
@@ -21,7 +21,7 @@ impl Params {
     pub(crate) fn name_of(&self, id: NodeId) -> String {
         match self.service_at(id) {
             Some(service) => service.name().to_owned(),
-            None if self.program.is_binary() && !id.is_client() => format!("n{}", id.number() - 1),
+            None if self.program.uses_stdio() && !id.is_client() => format!("n{}", id.number() - 1),
             None => id.to_string(),
         }
     }

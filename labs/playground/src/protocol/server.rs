@@ -44,7 +44,7 @@ pub(crate) enum Call {
     OnTimer(Arc<str>),
     /// `onMessage` with the `topology` request. Recorded only if that call fails.
     Topology,
-    /// A compiled program's `init` or `topology` request.
+    /// A Maelstrom program's `init` or `topology` request.
     Setup(Arc<str>),
 }
 
@@ -56,9 +56,9 @@ impl Call {
         Some(format!("“{}”", abbreviate(body["type"].as_str()?, 40)))
     }
 
-    /// Returns the handler's name. A compiled program has none, so this names its kind of input.
-    pub(crate) const fn handler(&self, is_binary: bool) -> &'static str {
-        match (self, is_binary) {
+    /// Returns the handler's name. A Maelstrom program has none, so this names its kind of input.
+    pub(crate) const fn handler(&self, uses_stdio: bool) -> &'static str {
+        match (self, uses_stdio) {
             (Self::Init, false) => "init",
             (Self::Init, true) => "main",
             (Self::OnTimer(_), false) => "onTimer",
@@ -83,7 +83,7 @@ impl Server {
         let (clock, params) = (read_clock(fx), fx.params());
         let (id, node_ids) = (&params.name_of(fx.id()), &server_names(params));
         let process = params.program.boot(clock, &BootParams { id, node_ids, stored, seed, retained_bytes });
-        let setup = params.program.is_binary().then(|| Setup {
+        let setup = params.program.uses_stdio().then(|| Setup {
             request: SetupRequest::Init,
             needs_peers: !fx.is_restart(),
             has_sent: false,
@@ -127,7 +127,7 @@ impl Server {
             }
             (Input::Message { from, body }, _) => self.receive(from, &body, fx),
             (Input::Timer(Timer::Program(name)), _) => {
-                if !fx.params().program.is_binary() {
+                if !fx.params().program.uses_stdio() {
                     fx.note(Note::TimerRan { name: name.clone() });
                 }
                 self.run(&Event::Timer(&name), Call::OnTimer(name.clone()), fx);
@@ -233,7 +233,7 @@ impl Server {
                 fx.send(to, message);
             }
             // The JavaScript API discards a message to an unknown client.
-            None if !params.program.is_binary() && dest.starts_with('c') => {}
+            None if !params.program.uses_stdio() && dest.starts_with('c') => {}
             None => self.stop(FailureKind::UnknownDestination(abbreviate(dest, 40)), fx),
         }
     }

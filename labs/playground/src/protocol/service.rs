@@ -46,7 +46,7 @@ impl ServiceKind {
         // Services make the other challenges trivial, but Maelstrom always offers them.
         let is_allowed = is_intended || (is_maelstrom && challenge.is_gossip_glomers());
         let is_offered =
-            |kind: &Self| (is_intended && program.is_binary()) || program.names_service(kind.name());
+            |kind: &Self| (is_intended && program.uses_stdio()) || program.names_service(kind.name());
         Self::ALL.into_iter().filter(|kind| is_allowed && is_offered(kind)).collect()
     }
 }

@@ -1,4 +1,4 @@
-//! The requests that a compiled program gets before any other: `init`, and in `broadcast` then `topology`.
+//! The requests that a Maelstrom program gets before any other: `init`, and in `broadcast` then `topology`.
 
 use std::sync::Arc;
 

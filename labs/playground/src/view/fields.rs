@@ -7,9 +7,9 @@ use crate::Node;
 use crate::protocol::{Challenge, PlaygroundNode, parse_for_display};
 
 /// Returns whether a node has the JavaScript API, and so a label and a state.
-fn runs_javascript(node: Node<'_>) -> bool {
+fn has_node_api(node: Node<'_>) -> bool {
     let params = node.params().filter(|_| !node.id.is_client());
-    params.is_some_and(|params| !params.program.is_binary() && params.service_at(node.id).is_none())
+    params.is_some_and(|params| !params.program.uses_stdio() && params.service_at(node.id).is_none())
 }
 
 /// Returns a node's fields, without the program's own state, which may need a replay.
@@ -27,7 +27,7 @@ pub(super) fn cheap_state(node: Node<'_>) -> Map<String, Value> {
                 fields.insert("term".to_owned(), status.map_or(Value::Null, |it| it.term.into()));
                 fields.insert("votes".to_owned(), votes.collect());
             }
-            match runs_javascript(node) {
+            match has_node_api(node) {
                 true => fields.insert("label".to_owned(), json!(server.label)),
                 false => fields.insert("stderr".to_owned(), json!(server.log)),
             };
@@ -42,14 +42,14 @@ pub(super) fn cheap_state(node: Node<'_>) -> Map<String, Value> {
     }
     let stored = if node.machine().is_some() { node.newest_stable() } else { node.durable() };
     let stored = stored.and_then(Option::as_deref);
-    if runs_javascript(node) || stored.is_some() {
+    if has_node_api(node) || stored.is_some() {
         fields.insert("stored".to_owned(), stored.map_or(Value::Null, parse_for_display));
     }
     fields
 }
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
-    let server = node.machine().and_then(PlaygroundNode::server).filter(|_| runs_javascript(node));
+    let server = node.machine().and_then(PlaygroundNode::server).filter(|_| has_node_api(node));
     let state =
         server.map(|server| server.process.state_json().as_deref().map_or(Value::Null, parse_for_display));
     let state = state.or_else(|| {

@@ -21,6 +21,7 @@ use self::fields::{cheap_state, state};
 use self::history::{Observation, Observations};
 use super::model::ChallengeModel;
 use super::properties::leader_name;
+use super::properties::program_kind::uses_stdio;
 use super::protocol::{
     Answer, Challenge, Message, Operation, Params, PlaygroundNode, Reply, Request, abbreviate, parse_body,
 };
@@ -49,7 +50,7 @@ impl LabView for ChallengeModel<Drawing> {
         if node.id.is_client() {
             return strings::CLIENT.get(lang).to_owned();
         }
-        let params = node.params().filter(|it| it.program.is_binary() || it.service_at(node.id).is_some());
+        let params = node.params().filter(|it| it.program.uses_stdio() || it.service_at(node.id).is_some());
         params.map(|params| params.name_of(node.id)).unwrap_or_default()
     }
 
@@ -111,13 +112,13 @@ impl LabView for ChallengeModel<Drawing> {
         let can_isolate = !others.is_empty() && world.partitions().is_empty();
         let isolate = Action::Partition { from: vec![first], to: others, one_way: false };
         let client = world.clients().find(|client| client.status == Status::Up).map(|client| client.id);
-        let [request_label, isolate_label, crash_label] = match settings.binary_digest() {
-            Some(_) => [
+        let [request_label, isolate_label, crash_label] = match uses_stdio(settings) {
+            true => [
                 strings::CONTROL_REQUEST_BINARY,
                 strings::CONTROL_ISOLATE_BINARY,
                 strings::CONTROL_CRASH_BINARY,
             ],
-            None => [strings::CONTROL_REQUEST, strings::CONTROL_ISOLATE, strings::CONTROL_CRASH],
+            false => [strings::CONTROL_REQUEST, strings::CONTROL_ISOLATE, strings::CONTROL_CRASH],
         };
         vec![
             Control::command(request_label, &world, client, request),

@@ -93,7 +93,7 @@ pub(super) fn draw(world: World<'_>, history: &Observations, diagram: &mut Diagr
     };
     for (server, (mut space, anchor)) in servers.iter().zip(raft_diagram::draw(&cluster, diagram)) {
         let line = space.take_top(LINE_HEIGHT);
-        let is_shown = params.program.is_binary() && !diagram.options.masked_nodes.contains(&server.id);
+        let is_shown = params.program.uses_stdio() && !diagram.options.masked_nodes.contains(&server.id);
         if let Some(text) = history.logged.get(&server.id).filter(|_| is_shown && diagram.is_free(line)) {
             draw_log_line(&mut diagram.widgets(server.id), line, text, anchor);
         }

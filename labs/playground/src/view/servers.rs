@@ -86,9 +86,9 @@ fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>,
         ),
     };
     let is_shown = !diagram.options.masked_nodes.contains(&node.id);
-    let is_binary = node.params().is_some_and(|params| params.program.is_binary());
+    let uses_stdio = node.params().is_some_and(|params| params.program.uses_stdio());
     let observation = history.latest.get(&node.id).filter(|_| is_shown);
-    let logged = history.logged.get(&node.id).filter(|_| is_shown && is_binary && title.is_empty());
+    let logged = history.logged.get(&node.id).filter(|_| is_shown && uses_stdio && title.is_empty());
     let line_count = u8::from(!title.is_empty() || logged.is_some()) + u8::from(observation.is_some());
     let text_height = f64::from(line_count) * LINE_HEIGHT;
     let room = if is_shown { slot.label.height - text_height } else { 0.0 };

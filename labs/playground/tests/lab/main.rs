@@ -5,6 +5,7 @@ mod layout;
 mod monotonic;
 mod mutants;
 mod names;
+mod nodejs;
 mod pacing;
 mod raft;
 mod raft_diagram;

@@ -8,7 +8,8 @@ use crate::prelude::*;
 
 /// Renders the step's input, log and error. The error is omitted if the `reported` failure already quotes it.
 pub(super) fn view(session: &Session, reported: Option<&Failure>, lang: Lang) -> Html {
-    let [label, ran, stopped] = if session.settings().binary_digest().is_some() {
+    // Only a Maelstrom program counts its servers from 0.
+    let [label, ran, stopped] = if session.renumbers_servers() {
         [strings::BINARY_STEP, strings::BINARY_RAN, strings::BINARY_STOPPED]
     } else {
         [strings::CODE_HANDLER, strings::CODE_RAN, strings::CODE_STOPPED]

@@ -59,7 +59,7 @@ pub(super) fn view(session: &Session, task: &CodingTask, props: &PanelProps) -> 
         let onclick = props.on_intent.reform(|_: MouseEvent| Intent::Lesson(LessonIntent::Open(lesson.id)));
         html! { <button type="button" class="text-btn" {onclick} title={lesson.title.get(lang)}>{ strings::CODE_LESSON.get(lang) }</button> }
     });
-    let is_binary = session.settings().binary_digest().is_some();
+    let is_maelstrom_program = session.renumbers_servers();
     let api = API.iter().map(|(signature, text)| html! { <><dt><code>{ *signature }</code></dt><dd>{ with_code(text.get(lang)) }</dd></> });
     html! {
         <div class="code-task">
@@ -67,9 +67,9 @@ pub(super) fn view(session: &Session, task: &CodingTask, props: &PanelProps) -> 
                 <select key={current} class="field" {onchange} aria-label={strings::CODE_CHALLENGE.get(lang)}>{ for options }</select>
                 <>{ for lessons }</>
             </div>
-            <details open={!is_binary}>
+            <details open={!is_maelstrom_program}>
                 <summary>{ strings::CODE_TASK.get(lang) }</summary>
-                if is_binary && task.maelstrom.is_finite {
+                if is_maelstrom_program && task.maelstrom.is_finite {
                     <p>{ with_code(strings::BINARY_TASK.get(lang)) }</p>
                 } else {
                     <p>{ with_code(task.statement.get(lang)) }</p>

@@ -1,25 +1,25 @@
 //! Maelstrom's use of the standard streams: one JSON message per line, and a log on standard error.
 //!
-//! Messages to [`SIMULATOR_ID`] are an extension. They give a binary the disk and the reports of the JavaScript API.
+//! Messages to [`SIMULATOR_ID`] are an extension. They give such a program the disk and the reports of the node API.
 
 use faultscope_wasi::MAX_OUTPUT_BYTES;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
-use super::Stop;
 use crate::effect::{Effect, Status};
 use crate::limits::{MAX_LOG_LENGTH, MAX_NAME_LENGTH, is_json};
+use crate::stop::Stop;
 
 /// The number of log lines that are kept from each end of a step. Maelstrom's libraries log every message, so a long
 /// log is not an error.
 const KEPT_LOG_LINES: usize = 50;
 /// The number of characters that an error quotes from the program's output.
-pub(super) const QUOTE_CHARS: usize = 200;
+pub(crate) const QUOTE_CHARS: usize = 200;
 /// The recipient of the messages that are not sent over the network.
 const SIMULATOR_ID: &str = "faultscope";
 
 /// The state of one process's streams.
 #[derive(Default)]
-pub(super) struct Streams {
+pub(crate) struct Streams {
     received_count: u64,
     /// The output after the last line break.
     partial_line: Vec<u8>,
@@ -27,13 +27,13 @@ pub(super) struct Streams {
 
 impl Streams {
     /// Returns the line that delivers a message. Maelstrom does not document the `id`, but always sends one.
-    pub(super) fn input_line(&mut self, src: &str, dest: &str, body: &str) -> String {
+    pub(crate) fn input_line(&mut self, src: &str, dest: &str, body: &str) -> String {
         self.received_count += 1;
         format!("{{\"id\":{},\"src\":\"{src}\",\"dest\":\"{dest}\",\"body\":{body}}}\n", self.received_count)
     }
 
     /// Appends an effect for each line that `stdout` completes.
-    pub(super) fn read_messages(
+    pub(crate) fn read_messages(
         &mut self,
         stdout: &[u8],
         id: &str,
@@ -58,7 +58,7 @@ impl Streams {
     }
 
     /// Appends the lines of one step's log, even an unfinished one, and returns the number of bytes kept.
-    pub(super) fn read_log(stderr: &str, effects: &mut Vec<Effect>) -> usize {
+    pub(crate) fn read_log(stderr: &str, effects: &mut Vec<Effect>) -> usize {
         let lines = stderr.lines().filter(|line| !line.trim().is_empty());
         let omitted = KEPT_LOG_LINES..lines.clone().count().saturating_sub(KEPT_LOG_LINES);
         let mut bytes = 0;
@@ -76,7 +76,7 @@ impl Streams {
 }
 
 /// Truncates a program's text and replaces its control characters.
-pub(super) fn shorten(text: &str, max_chars: usize) -> String {
+pub(crate) fn shorten(text: &str, max_chars: usize) -> String {
     let mut chars = text.chars().map(|ch| if ch.is_control() { ' ' } else { ch });
     let mut short: String = chars.by_ref().take(max_chars).collect();
     short.extend(chars.next().map(|_| '…'));

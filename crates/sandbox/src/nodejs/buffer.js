@@ -1,0 +1,81 @@
+// Buffers and text encodings, as far as reading standard input and formatting random ids need them.
+
+() => {
+  const fromLatin1 = (text) => {
+    const bytes = new Buffer(text.length);
+    for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index);
+    return bytes;
+  };
+  const toLatin1 = (bytes) => {
+    // The arguments of a call must fit on the stack.
+    const PIECE_BYTES = 4096;
+    let text = '';
+    for (let start = 0; start < bytes.length; start += PIECE_BYTES) {
+      text += String.fromCharCode.apply(null, bytes.subarray(start, start + PIECE_BYTES));
+    }
+    return text;
+  };
+  const decodeCharacter = (latin1) => {
+    try {
+      return decodeURIComponent(escape(latin1));
+    } catch {
+      return '\ufffd';
+    }
+  };
+  const latin1 = { encode: fromLatin1, decode: toLatin1 };
+  const base64 = (options) => ({
+    encode: (text) => new Buffer(Uint8Array.fromBase64(text, options)),
+    decode: (bytes) => bytes.toBase64(options),
+  });
+  const ENCODINGS = {
+    utf8: {
+      encode: (text) => fromLatin1(unescape(encodeURIComponent(text.toWellFormed()))),
+      decode: (bytes) => toLatin1(bytes).replace(/[\x80-\xff][\x80-\xbf]*/g, decodeCharacter),
+    },
+    hex: { encode: (text) => new Buffer(Uint8Array.fromHex(text)), decode: (bytes) => bytes.toHex() },
+    base64: base64({}),
+    base64url: base64({ alphabet: 'base64url', omitPadding: true }),
+    latin1,
+    ascii: latin1,
+  };
+  const codec = (name = 'utf8') => {
+    const found = ENCODINGS[name.toLowerCase().replace('-', '')];
+    if (!found) throw new TypeError(`Unknown encoding: ${name}`);
+    return found;
+  };
+
+  class Buffer extends Uint8Array {
+    static from(value, encoding) { return typeof value === 'string' ? codec(encoding).encode(value) : new Buffer(value); }
+    static alloc(size, byte = 0) { return new Buffer(size).fill(byte); }
+    static allocUnsafe(size) { return new Buffer(size); }
+    static isBuffer(value) { return value instanceof Buffer; }
+    static byteLength(value, encoding) { return Buffer.from(value, encoding).length; }
+    static concat(pieces) {
+      const joined = new Buffer(pieces.reduce((sum, piece) => sum + piece.length, 0));
+      let offset = 0;
+      for (const piece of pieces) {
+        joined.set(piece, offset);
+        offset += piece.length;
+      }
+      return joined;
+    }
+    toString(encoding, start, end) { return codec(encoding).decode(this.subarray(start, end)); }
+    toJSON() { return { type: 'Buffer', data: [...this] }; }
+    slice(start, end) { return this.subarray(start, end); }
+    includes(value, start) { return this.indexOf(value, start) >= 0; }
+    indexOf(value, start) { return toLatin1(this).indexOf(searchText(value), start); }
+    lastIndexOf(value, start) { return toLatin1(this).lastIndexOf(searchText(value), start); }
+  }
+  const searchText = (value) => toLatin1(Buffer.from(typeof value === 'number' ? [value] : value));
+
+  class TextEncoder {
+    encode(text = '') { return new Uint8Array(Buffer.from(text)); }
+  }
+  // Standard input arrives in whole lines, so no character is split between two chunks.
+  class TextDecoder {
+    constructor(encoding = 'utf-8') { this.encoding = encoding; }
+    decode(bytes = []) { return Buffer.from(bytes).toString(this.encoding); }
+  }
+
+  Object.assign(globalThis, { Buffer, TextEncoder, TextDecoder });
+}
