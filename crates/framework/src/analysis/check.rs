@@ -342,7 +342,9 @@ impl RunningTrial {
     /// Replaces the actions that have yet to be applied.
     pub(super) fn schedule(&mut self, actions: Vec<ScheduledAction>) {
         self.run.schedule_actions(actions);
-        self.spec.actions = self.run.actions().to_vec();
+        let applied = self.run.head().actions_applied();
+        self.spec.actions.truncate(applied);
+        self.spec.actions.extend_from_slice(&self.run.actions()[applied..]);
     }
 
     /// Like [`RunningTrial::play`], but calls `observer` with each step.

@@ -228,6 +228,7 @@ fn programs_with_timers_of_seconds_pass() {
 }
 
 /// The mutations of the solutions that make them wrong: each drops a write, a check or a retry, or changes a comparison.
+/// They were chosen by hand, so they only guard against regressions. The lab's `benchmark` measures the rate.
 const MUTATIONS: &[(&str, &str, &str)] = &[
     ("unique-ids", "node.persist(node.state.epoch);", ""),
     ("unique-ids", "node.state.count += 1;", ""),
@@ -270,9 +271,9 @@ const MUTATIONS: &[(&str, &str, &str)] = &[
 ];
 
 #[test]
-fn nine_in_ten_mutants_are_caught() {
+fn known_bugs_stay_caught() {
     let mutations = &MUTATIONS[..by_tier(2, MUTATIONS.len())];
     let survivors: Vec<_> =
         mutations.iter().filter(|(id, old, new)| !is_caught(id, &mutant(id, old, new))).collect();
-    assert!(10 * survivors.len() <= mutations.len(), "{survivors:#?}");
+    assert!(survivors.is_empty(), "{survivors:#?}");
 }

@@ -30,7 +30,7 @@ const BUGS: [(&str, &str, FaultLevel, u64, &str); 11] = [
         5,
         "election-safety",
     ),
-    ("...node.stored,", "...node.stored, votedFor: null,", Crashes, 2, "election-safety"),
+    ("...node.stored,", "...node.stored, votedFor: null,", Crashes, 7, "election-safety"),
     (
         "  restore(node);\n  become",
         "  restore(node); commit(node, lastIndex(node.state));\n  become",
@@ -47,7 +47,7 @@ const BUGS: [(&str, &str, FaultLevel, u64, &str); 11] = [
         "election-safety",
     ),
     // Figure 8 of the paper.
-    ("if (entryAt(state, index)?.term === state.term) ", "", Partitions, 3, "same-entries"),
+    ("if (entryAt(state, index)?.term === state.term) ", "", Partitions, 9, "same-entries"),
     ("slice(firstNew));\n    persist(node);", "slice(firstNew));", Crashes, 4, "same-entries"),
     ("state.votedFor = src;\n  persist(node);", "state.votedFor = src;", Crashes, 1, "election-safety"),
     // A late message truncates the log.

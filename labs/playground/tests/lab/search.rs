@@ -9,10 +9,11 @@ use lab_playground::LAB;
 
 use super::conventions::find;
 use super::workloads::open;
-use super::{assert_fails, assert_passes};
+use super::{assert_fails, assert_passes, check, mutant, task};
 
 const READ_INDEX: &str = include_str!("cases/lin-kv.read-index.good.js");
 const KEPT_MATCH_INDEX: &str = include_str!("cases/lin-kv.match-not-reset.bad.js");
+const CASPAXOS: &str = include_str!("../../benchmark/programs/caspaxos.js");
 const SKIPPING_POLL: &str = include_str!("cases/kafka.poll-skips-hole.bad.js");
 
 #[track_caller]
@@ -84,7 +85,83 @@ fn bugs_that_need_several_leaders_or_late_messages_are_found() {
 #[ignore = "slow"]
 fn their_correct_versions_pass() {
     let slots = include_str!("cases/kafka.slots.good.js");
-    for (id, source) in [("lin-kv", &*raft()), ("lin-kv", READ_INDEX), ("kafka", slots)] {
+    for (id, source) in [("lin-kv", &*raft()), ("lin-kv", READ_INDEX), ("lin-kv", CASPAXOS), ("kafka", slots)]
+    {
         assert_passes(id, source, Crashes, by_tier(2, 8));
     }
+}
+
+/// Some passages with their replacements, a default seed of the level `crashes`, and the property that its run violates.
+type Bug = (&'static [(&'static str, &'static str)], u64, &'static str);
+
+#[track_caller]
+fn assert_found(id: &str, correct: &str, bugs: &[Bug]) {
+    for &(changes, seed, property) in bugs {
+        let source = changes.iter().fold(correct.to_owned(), |source, (old, new)| replace(&source, old, new));
+        let violation = check(id, &source, Crashes, seed).violation;
+        assert_eq!(violation.map(|it| it.property_id()), Some(property), "{changes:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn bugs_in_snapshots_are_found() {
+    let bugs: &[Bug] = &[
+        // The snapshot shares the live data.
+        (&[("data: { ...state.data }", "data: state.data")], 2, "linearizable"),
+        // The data of an outdated snapshot is saved beside the newer log.
+        (
+            &[
+                (
+                    "    restore(node);\n  }",
+                    "restore(node); } else node.persist({ ...node.stored, saved: snapshot });",
+                ),
+                (
+                    "if (index > 0) node.restored(index);",
+                    "if (index > 0) node.restored(node.stored.saved?.index ?? index);",
+                ),
+                ("data: { ...data }", "data: { ...(node.stored?.saved?.data ?? data) }"),
+            ],
+            3,
+            "in-order",
+        ),
+        // A server that is far behind never catches up.
+        (&[("snapshot.index > state.commitIndex", "false")], 2, "majority-serves"),
+        // An outdated snapshot replaces the log.
+        (&[("snapshot.index > state.commitIndex", "true")], 3, "same-entries"),
+        // An empty log forgets the term of its snapshot.
+        (
+            &[("- state.log.at(-1).term", "- (state.log.length > 1 ? state.log.at(-1).term : 0)")],
+            3,
+            "no-errors",
+        ),
+    ];
+    assert_found("raft", task("raft").solution, &bugs[..by_tier(2, bugs.len())]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn bugs_of_a_store_without_a_leader_are_found() {
+    let bugs: &[Bug] = &[
+        // Accepting a ballot does not promise it.
+        (&[("[ballot, ballot, value]", "[promised, ballot, value]")], 2, "linearizable"),
+        // A restarted server uses a ballot again.
+        (&[("{ counter, registers });", "{ registers });")], 2, "linearizable"),
+        // A lost round blocks its key.
+        (&[("node.setTimer(body.key, ROUND_TIMEOUT_MS);", "")], 2, "majority-serves"),
+        // A refusal relies on a value that only a minority has.
+        (&[("// Even a", "if (result.code === 22) return finish(node, key, result); //")], 2, "linearizable"),
+        // A write is repeated although it may have happened.
+        (&[("value !== latest.value", "result.type === 'cas_ok'")], 2, "linearizable"),
+    ];
+    assert_found("lin-kv", CASPAXOS, &bugs[..by_tier(3, bugs.len())]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn frequent_messages_shorten_a_run() {
+    let session = open("raft", &mutant("raft", "MS = 150", "MS = 5"), "servers=3");
+    let run = Partitions.check(trials(&session, DEFAULT_DURATION_US)(Partitions, 1));
+    assert!(run.violation.is_none() && !run.is_undecided);
+    assert!(run.cost.messages < 11_000, "{} messages", run.cost.messages);
 }

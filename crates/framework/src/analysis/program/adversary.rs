@@ -2,16 +2,20 @@
 //!
 //! The adversary waits until requests succeed, so that a program cannot sit out the faults. A few seeds then select a
 //! [`lasting`] fault, or faults at random times. The others explore: they play [`terms`] if the program has a leader and
-//! [`races`] if not, with [`interference`] throughout. The adversary knows nothing of the program but the names and
-//! routes of its messages, and any roles that it reports. The result is an ordinary list of actions.
+//! [`races`] if not, mixed with [`handovers`] and [`duels`], and with [`interference`] throughout. The adversary knows
+//! nothing of the program but the names and routes of its messages, the sizes of its writes, and any roles that it
+//! reports. The result is an ordinary list of actions.
 
+mod duels;
 mod elections;
 mod excerpt;
+mod handovers;
 mod interference;
 mod lasting;
 mod maelstrom;
 mod races;
 mod requests;
+mod rounds;
 mod terms;
 mod traffic;
 
@@ -25,9 +29,10 @@ use faultscope_lab::liveness_timeout_us;
 use faultscope_lab::random_stream::RandomStream;
 use faultscope_sim::{Action, Latency, LinkSelector, MessageId, Nemesis, ScheduledAction};
 
+use self::duels::Contender;
 pub(super) use self::excerpt::{Excerpt, ExcerptSearch, Rounds};
 use self::interference::Interference;
-use self::requests::Item;
+use self::requests::{Counter, Item};
 use self::traffic::{Event, Traffic};
 use crate::analysis::check::{RunningTrial, Trial};
 use crate::analysis::program::{CheckPlan, FaultLevel};
@@ -51,6 +56,9 @@ struct Adversary<'a> {
     interference: Interference,
     /// The data that requests have used, oldest first. Never empty.
     items: Vec<Item>,
+    counter: Counter,
+    /// The requests of the current duel, if there is one.
+    contenders: Vec<Contender>,
     /// The mean number of updates before the next item is used.
     updates_per_item: u64,
     /// Whether the run consists of [`terms`].
@@ -86,6 +94,8 @@ pub(super) fn attack(
         traffic: Traffic::new(&task.search),
         interference: Interference::default(),
         items: vec![Item::default()],
+        counter: Counter::default(),
+        contenders: Vec::new(),
         updates_per_item: 1,
         has_leader: false,
         now_us: 0,
@@ -116,7 +126,7 @@ pub(super) fn attack(
         adversary.request_until(&|adversary| !trial.is_pending(adversary.execution, &[]));
         adversary.audit();
     }
-    Rounds { end: round_count, start_us }
+    Rounds { end: round_count, start_us, takes_snapshots: adversary.traffic.takes_snapshots }
 }
 
 impl Adversary<'_> {
@@ -141,14 +151,14 @@ impl Adversary<'_> {
         self.updates_per_item = updates_per_item;
         self.begin_interference(spacing);
         let mut rounds = excerpt.map_or(0..u64::MAX, |excerpt| self.begin_excerpt(excerpt));
-        let (end_us, mut former) = (self.now_us + window_us / divisor, None);
-        while self.now_us < end_us
+        let (budget, mut former) = (self.budget(window_us, divisor), None);
+        while self.can_afford_round(&budget)
             && !self.is_over()
             && let Some(round) = rounds.next()
         {
             self.begin_round(round);
             self.traffic.age_behaviors();
-            if self.has_leader { former = Some(self.play_term(former)) } else { self.play_race() }
+            former = self.play_round(former);
         }
         self.end_interference();
         self.heal();
@@ -283,6 +293,11 @@ impl Adversary<'_> {
         self.wait(duration_us);
     }
 
+    /// Simulates until `is_done`, which may hold already, or else for `max_us`. Returns whether it holds.
+    fn wait_until(&mut self, max_us: u64, is_done: &dyn Fn(&Self) -> bool) -> bool {
+        is_done(self) || self.wait_for(max_us, &mut |adversary, _| is_done(adversary)).is_some()
+    }
+
     /// Simulates until a step that `is_awaited`, and returns it, or else for `max_us`. The function may schedule
     /// actions, but must not wait.
     fn wait_for(
@@ -295,7 +310,8 @@ impl Adversary<'_> {
             let mut event = None;
             self.execution
                 .observe(deadline_us, 1, &mut |step| event = Some(self.traffic.record(step, &config)));
-            let Some(event) = event else { break };
+            let Some(mut event) = event else { break };
+            self.traffic.record_disk(&mut event, &self.execution.run.head().world);
             self.now_us = self.now_us.max(event.at_us);
             self.interfere(&event);
             if is_awaited(self, &event) {

@@ -8,7 +8,7 @@ use crate::analysis::check::{FaultPlan, Trial};
 use crate::run::session::Session;
 
 /// Of the seeds with lasting or random faults, those below this one keep the session's settings.
-const FIRST_VARIED_SEED: u64 = 24;
+const FIRST_VARIED_SEED: u64 = 16;
 
 /// Returns a function from a level and a seed to the trial of the session's program.
 ///

@@ -1,18 +1,27 @@
 //! Sequences of elections that chance rarely provides: a tie, late votes, two leaders in turn, and a successor after
-//! reordered messages. They need to know exactly when a server stands and when it wins.
+//! reordered messages. They work best if servers report when they stand and when they win.
 
 use faultscope_core::NodeId;
 use faultscope_lab::coding_task::{ProbeKind, RoleChange};
 use faultscope_sim::Action;
 
 use super::Adversary;
+use super::terms::MAX_LAST_UPDATES;
 use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
 
 impl Adversary<'_> {
     /// Silences a leader, which can still vote later, and makes two servers stand for one term.
-    pub(super) fn disturb_election(&mut self, leader: NodeId) {
+    pub(super) fn disturb_election(&mut self, mut leader: NodeId) {
         self.heal();
+        if self.is_mixed() {
+            // A server that is behind can win no election. Its return may itself cause one.
+            self.wait(4 * self.round_trip_us);
+            let item = self.current_item();
+            self.insist(item, ProbeKind::Query);
+            self.wait(2 * self.round_trip_us);
+            leader = self.serving_member();
+        }
         self.act(Action::Partition { from: vec![leader], to: self.peers(leader), one_way: true });
         let campaign = self.wait_for(self.election_timeout_us, &mut |_, event| {
             event.role_change == Some(RoleChange::Campaign) && event.node != Some(leader)
@@ -41,6 +50,29 @@ impl Adversary<'_> {
             self.separate([&voters[..], &[second]].concat());
             self.query_successor();
         }
+    }
+
+    /// Lets a leader pass updates on to one follower only, lose them to a successor, and lead again with another
+    /// follower. What it knew about the first no longer holds. Returns that leader.
+    pub(super) fn reelect_leader(&mut self) -> NodeId {
+        let leader = self.serving_member();
+        let mut peers = self.shuffle(self.peers(leader));
+        self.separate(peers[1..].to_vec());
+        for _ in 0..MAX_LAST_UPDATES {
+            self.update(leader);
+        }
+        let Some(successor) = self.await_takeover().filter(|&it| it != leader) else { return leader };
+        self.heal();
+        self.update(successor);
+        self.wait(5 * self.round_trip_us);
+        self.provoke_campaign(leader, successor);
+        if self.await_takeover() == Some(leader) {
+            peers.pop();
+            self.separate(peers);
+            self.update(leader);
+            self.query_successor();
+        }
+        leader
     }
 
     /// Delivers the messages that carry an update only after a later one has succeeded, and the leader is gone.
@@ -97,6 +129,18 @@ impl Adversary<'_> {
             has_rival |= !is_own && event.role_change == Some(RoleChange::Takeover);
             has_retried && has_rival
         });
+        let rival = self.traffic.leader.filter(|&leader| leader != candidate);
+        if let Some(rival) = rival.filter(|_| !self.traffic.has_exact_role_changes()) {
+            self.partition(vec![candidate], vec![rival]);
+            self.update_both(candidate, rival);
+        }
+    }
+
+    /// Gives an update to each of two servers that may lead the same term. Without reports, only that shows them.
+    fn update_both(&mut self, first: NodeId, second: NodeId) {
+        self.update(first);
+        let update = self.update(second);
+        self.await_reply(update);
     }
 
     /// Holds a candidate's requests until a rival stands too. The rival's arrive only after the first has won, and
@@ -115,15 +159,26 @@ impl Adversary<'_> {
         };
         self.heal();
         self.release(&|message| message.from == winner && message.to != loser);
-        self.wait_for(self.round_trip_us, &mut exclude_loser);
+        let takeover = self.wait_for(self.round_trip_us, &mut exclude_loser);
+        let needs_commits = !self.traffic.has_exact_role_changes();
+        if let Some(takeover) = takeover.filter(|_| needs_commits) {
+            self.hold_around(winner, &takeover);
+        }
         // The voters may or may not hear from the winner first.
         let lead_us = self.draws.in_range(0..self.round_trip_us / 2);
         self.wait_for(lead_us, &mut exclude_loser);
-        if self.level == FaultLevel::Crashes && self.draws.one_in(2) {
-            self.peers(loser).into_iter().for_each(|server| self.restart(server));
+        if self.level == FaultLevel::Crashes && (needs_commits || self.draws.one_in(2)) {
+            let voters = self.peers(loser).into_iter().filter(|&server| server != winner || !needs_commits);
+            voters.for_each(|server| self.restart(server));
             self.wait_for(self.round_trip_us / 4, &mut exclude_loser);
+        }
+        if needs_commits {
+            self.partition(vec![winner], vec![loser]);
         }
         self.release(&|message| message.from == loser);
         self.wait(self.round_trip_us);
+        if needs_commits {
+            self.update_both(winner, loser);
+        }
     }
 }

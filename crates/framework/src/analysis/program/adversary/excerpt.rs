@@ -23,6 +23,8 @@ pub(in crate::analysis::program) struct Rounds {
     pub(super) end: u64,
     /// The time at which the first began, in microseconds.
     pub(super) start_us: u64,
+    /// Whether the program was seen to take snapshots, on which the kind of each round depends.
+    pub(super) takes_snapshots: bool,
 }
 
 /// Some consecutive rounds of a run.
@@ -39,6 +41,7 @@ struct Opening {
     max_wait_us: u64,
     delay_us: u64,
     has_interference: bool,
+    takes_snapshots: bool,
     /// The number of the original run's servers that are left out.
     omitted_servers: u64,
 }
@@ -67,12 +70,13 @@ impl ExcerptSearch {
     pub(in crate::analysis::program) fn new(failing: Rounds, spare_servers: u64) -> Self {
         // Without requests, it takes more heartbeats to recognise the leader.
         let max_wait_us = 2 * failing.start_us;
-        let mut untried = Vec::new();
+        let (takes_snapshots, mut untried) = (failing.takes_snapshots, Vec::new());
         // The search may end at any time, so every length is tried before the next delay.
         for delay_us in DELAYS_US {
             for omitted_servers in (spare_servers > 0).then_some(spare_servers).into_iter().chain([0]) {
                 for has_interference in [false, true] {
-                    let opening = Opening { max_wait_us, delay_us, has_interference, omitted_servers };
+                    let opening =
+                        Opening { max_wait_us, delay_us, has_interference, takes_snapshots, omitted_servers };
                     untried.extend(LENGTHS.map(|length| (length, opening)));
                 }
             }
@@ -117,6 +121,7 @@ impl Adversary<'_> {
     /// Prepares for the rounds of an excerpt, and returns their numbers.
     pub(super) fn begin_excerpt(&mut self, excerpt: &Excerpt) -> Range<u64> {
         if let Some(opening) = excerpt.opening {
+            self.traffic.takes_snapshots = opening.takes_snapshots;
             if !opening.has_interference {
                 self.end_interference();
             }

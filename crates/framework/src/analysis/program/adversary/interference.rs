@@ -38,6 +38,11 @@ pub(super) struct Interference {
     faults: Vec<Fault>,
     /// One in this many steps with a new behaviour is hit.
     spacing: u64,
+    /// Whether servers restart after [fragile](Event::fragile_repeats) steps, and after late messages.
+    has_aimed_restarts: bool,
+    /// While rare messages are sought, the recipient and name of each so far. Only the first such message may be held,
+    /// so that a repetition overtakes it.
+    pub(super) late_kinds: Option<Vec<(NodeId, &'static str)>>,
     /// The held messages, and the time since which each is held, in microseconds.
     held: Vec<(MessageId, u64)>,
     /// Its own random numbers, if those of the round must not depend on the number of steps.
@@ -54,6 +59,7 @@ impl Adversary<'_> {
         let chosen: Vec<Fault> = allowed.iter().copied().filter(|_| self.draws.one_in(2)).collect();
         self.interference.faults = if chosen.is_empty() { allowed.to_vec() } else { chosen };
         self.interference.spacing = self.draws.log_uniform(spacing);
+        self.interference.has_aimed_restarts = self.level == FaultLevel::Crashes && self.draws.one_in(3);
     }
 
     pub(super) fn end_interference(&mut self) {
@@ -64,8 +70,26 @@ impl Adversary<'_> {
     /// Reacts to a step. The resulting actions follow it.
     pub(super) fn interfere(&mut self, event: &Event) {
         let round_draws = self.interference.draws.take().map(|own| std::mem::replace(&mut self.draws, own));
-        self.react(event);
+        self.deliver_held(&|_, since_us| event.at_us >= since_us + HOLD_US);
+        self.hold_rare(event);
+        match event.node.filter(|_| !self.contenders.is_empty()) {
+            Some(node) => self.stall(node, event),
+            None => self.react(event),
+        }
         self.interference.draws = round_draws.map(|draws| std::mem::replace(&mut self.draws, draws));
+    }
+
+    fn hold_rare(&mut self, event: &Event) {
+        for &(message, name) in event.rare.iter().filter(|_| event.role_change != Some(RoleChange::Campaign))
+        {
+            let Some(kinds) = &mut self.interference.late_kinds else { return };
+            if !kinds.contains(&(message.to, name)) {
+                kinds.push((message.to, name));
+                if self.draws.in_range(0..4) < if event.is_answer { 1 } else { 3 } {
+                    self.hold(message);
+                }
+            }
+        }
     }
 
     fn react(&mut self, event: &Event) {
@@ -76,12 +100,19 @@ impl Adversary<'_> {
         if (begins_anew || event.kind == StepKind::Restart) && !self.draws.one_in(3) {
             self.release(&|message| message.to == node);
         }
-        self.deliver_held(&|_, since_us| event.at_us >= since_us + HOLD_US);
         if event.kind == StepKind::Restart && !self.has_leader && self.draws.one_in(2) {
             let kind = self.draws.choose(&ProbeKind::ALL).unwrap_or(ProbeKind::Update);
             let item = self.current_item();
             if let Some(request) = self.command(node, item, kind) {
                 self.schedule(0, request);
+            }
+        }
+        if self.interference.has_aimed_restarts {
+            if event.fragile_repeats.is_some_and(|repeats| self.draws.one_in(1 + repeats)) {
+                self.restart(node);
+            } else if event.is_late && self.draws.one_in(8) {
+                // What the message has caused should be durable by then.
+                self.restart_after(self.round_trip_us / 8, node);
             }
         }
         if event.repeats.is_some_and(|repeats| self.draws.one_in(self.interference.spacing * repeats)) {
@@ -123,6 +154,16 @@ impl Adversary<'_> {
         }
     }
 
+    /// Drops the held messages between servers.
+    pub(super) fn drop_held(&mut self) {
+        for (message, since_us) in std::mem::take(&mut self.interference.held) {
+            match self.is_between_servers(message) {
+                true => self.schedule(0, Action::Drop(message)),
+                false => self.interference.held.push((message, since_us)),
+            }
+        }
+    }
+
     pub(super) fn holds_message_to(&self, node: NodeId) -> bool {
         self.interference.held.iter().any(|(message, _)| message.to == node)
     }
@@ -143,11 +184,15 @@ impl Adversary<'_> {
 
     /// Crashes a server and soon restarts it, unless it is restarting already.
     pub(super) fn restart(&mut self, node: NodeId) {
+        self.restart_after(0, node);
+    }
+
+    fn restart_after(&mut self, delay_us: u64, node: NodeId) {
         let is_restarting = self.pending_actions().iter().any(|it| it.action == Action::Restart(node));
         if self.servers.contains(&node) && !is_restarting {
             let down_us = self.draws.in_range(RESTART_US);
-            self.schedule(0, Action::crash(node));
-            self.schedule(down_us, Action::Restart(node));
+            self.schedule(delay_us, Action::crash(node));
+            self.schedule(delay_us + down_us, Action::Restart(node));
         }
     }
 }

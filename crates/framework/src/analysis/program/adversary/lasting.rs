@@ -17,6 +17,10 @@ const OUTAGE_US: u64 = 16_000_000;
 const OUTAGE_PROBES_US: [u64; 2] = [11_000_000, 13_000_000];
 /// The time between two attempts at a request, in microseconds.
 const RETRY_US: u64 = 1_000_000;
+/// The extra time that a quorum gets if it may be far behind: this many of the longest waits for a leader, and this many
+/// microseconds for each request so far.
+const GRACE_ELECTIONS: u64 = 6;
+const GRACE_PER_REQUEST_US: u64 = 250_000;
 
 impl Adversary<'_> {
     pub(super) fn lasting_loss(&mut self) {
@@ -38,7 +42,7 @@ impl Adversary<'_> {
             self.separate(self.peers(victim));
         }
         for kind in [ProbeKind::Update, ProbeKind::Query] {
-            self.probe_until_served(&self.peers(victim), kind);
+            self.probe_until_served(&self.peers(victim), RESERVED_ITEM, kind);
         }
         for after_us in OUTAGE_PROBES_US {
             self.wait((start_us + after_us).saturating_sub(self.now_us));
@@ -72,7 +76,7 @@ impl Adversary<'_> {
         self.traffic = Traffic::new(&self.task.search);
         self.await_service();
         self.probe_all(ProbeKind::Query);
-        self.probe_until_served(&self.servers.clone(), ProbeKind::Query);
+        self.probe_until_served(&self.servers.clone(), RESERVED_ITEM, ProbeKind::Query);
     }
 
     fn probe_all(&mut self, kind: ProbeKind) {
@@ -82,17 +86,50 @@ impl Adversary<'_> {
     }
 
     /// Sends one request to `servers` in turn until it succeeds, or each has failed it after a majority should have
-    /// recovered. The workload moves on to other data, so it does not notice data that stays unavailable.
-    fn probe_until_served(&mut self, servers: &[NodeId], kind: ProbeKind) {
+    /// recovered. The workload moves on to other data, so it does not notice data that stays unavailable. Returns
+    /// whether it has succeeded.
+    fn probe_until_served(&mut self, servers: &[NodeId], item: usize, kind: ProbeKind) -> bool {
         let attempts = (OUTAGE_PROBES_US[0] / RETRY_US) as usize + servers.len();
-        for &server in servers.iter().cycle().take(attempts) {
-            let Some(op) = self.probe(server, RESERVED_ITEM, kind) else { return };
-            if self
-                .wait_for(RETRY_US, &mut |adversary, _| adversary.traffic.successes.contains(&op))
-                .is_some()
+        servers.iter().cycle().take(attempts).any(|&server| self.is_served(server, item, kind, RETRY_US))
+    }
+
+    /// Sends a request, and returns whether it succeeds within `max_us`. Without clients, none can fail.
+    fn is_served(&mut self, server: NodeId, item: usize, kind: ProbeKind, max_us: u64) -> bool {
+        let op = self.probe(server, item, kind);
+        self.wait_until(max_us, &|adversary| op.is_none_or(|op| adversary.traffic.successes.contains(&op)))
+    }
+
+    /// Adds no fault until the quorum serves a request, or has failed to for so long that the run fails. The next round
+    /// would otherwise rescue a program that is stuck.
+    pub(super) fn demand_service(&mut self, item: usize, kind: ProbeKind) {
+        self.release(&|_| true);
+        let interference = std::mem::take(&mut self.interference);
+        let (quorum, start_us) = (self.quorum.clone(), self.now_us);
+        let item = if kind == ProbeKind::Query { item } else { RESERVED_ITEM };
+        // A correct program may need many elections, and then a heartbeat for each entry that a server lacks.
+        let grace_us = GRACE_ELECTIONS * self.election_timeout_us
+            + GRACE_PER_REQUEST_US * self.traffic.successes.len() as u64;
+        for &server in quorum.iter().cycle() {
+            let waited_us = self.now_us - start_us;
+            self.postpone_deadline();
+            if self.is_over()
+                || self.is_served(server, item, kind, RETRY_US + (waited_us / 2).min(6 * RETRY_US))
             {
                 break;
             }
+            if waited_us >= grace_us {
+                if !self.probe_until_served(&quorum, item, kind) {
+                    // The last requests fail only when their client gives up.
+                    self.wait(OUTAGE_US / 2);
+                }
+                break;
+            }
         }
+        self.interference = interference;
+    }
+
+    /// Restarts the time within which a majority must serve, by a repair that changes nothing.
+    pub(super) fn postpone_deadline(&mut self) {
+        self.act(Action::Restore);
     }
 }

@@ -32,6 +32,16 @@ impl Adversary<'_> {
         }
     }
 
+    /// Lets the largest minority retry an update, and then reads through the others. A repeated answer is no new vote.
+    pub(super) fn strand_update(&mut self) {
+        let (servers, item) = (self.shuffle(self.servers.clone()), self.new_item());
+        self.separate(servers[servers.len() / 2..].to_vec());
+        let update = self.probe(servers[0], item, ProbeKind::Update);
+        self.wait_until(self.election_timeout_us, &|it| update.is_none_or(|op| !it.traffic.is_pending(op)));
+        let query = self.probe(self.quorum[0], item, ProbeKind::Query);
+        self.await_reply(query);
+    }
+
     /// Overlaps an update with another request. Their servers may have only one peer in common, which may restart
     /// after each of its answers.
     fn contend(&mut self) {

@@ -12,7 +12,7 @@ use super::Adversary;
 pub(super) const RESERVED_ITEM: usize = 0;
 /// The number of requests without success after which an item is left alone. The work of checking a history grows
 /// exponentially with the requests whose outcome is open.
-const MAX_OPEN_REQUESTS: usize = 5;
+pub(super) const MAX_OPEN_REQUESTS: usize = 5;
 
 /// A piece of the servers' data, such as a key.
 #[derive(Default)]
@@ -23,13 +23,30 @@ pub(super) struct Item {
     requests: usize,
     /// The operation ids of those that were sent at once.
     ops: Vec<u64>,
+    /// The operation id of the latest unconditional update, unless a conditional one has followed.
+    latest_write: Option<u64>,
+}
+
+/// An item that is never overwritten, so that a server which loses or repeats some of its updates stays wrong.
+///
+/// It advances by pairs of conditional updates. The first comes one version too early and has no effect, unless it is
+/// applied again after the second.
+#[derive(Default)]
+pub(super) struct Counter {
+    pub(super) item: usize,
+    /// The operation ids of its updates.
+    ops: Vec<u64>,
 }
 
 impl Adversary<'_> {
     /// Returns the action that sends a request about an item, unless there are no clients.
     pub(super) fn command(&mut self, server: NodeId, item: usize, kind: ProbeKind) -> Option<Action> {
         let node = *self.execution.run.config().clients.first()?;
-        let (version, is_alternative) = (self.items[item].version, self.draws.one_in(2));
+        let Item { version, latest_write, .. } = self.items[item];
+        // The alternative expects the version before the latest, which is futile if the latest is known to be there.
+        let is_known = item != RESERVED_ITEM && item == self.counter.item
+            || self.is_mixed() && latest_write.is_some_and(|op| self.traffic.successes.contains(&op));
+        let is_alternative = self.draws.one_in(2) && !(kind == ProbeKind::Conditional && is_known);
         self.items[item].version += u64::from(kind != ProbeKind::Query && item != RESERVED_ITEM);
         self.items[item].requests += 1;
         let probe = Probe { server, kind, item: item as u64, version, is_alternative };
@@ -41,7 +58,38 @@ impl Adversary<'_> {
         let command = self.command(server, item, kind)?;
         self.act(command);
         self.items[item].ops.extend(self.traffic.latest_request);
+        if kind != ProbeKind::Query {
+            self.items[item].latest_write = self.traffic.latest_request.filter(|_| kind == ProbeKind::Update);
+        }
         self.traffic.latest_request
+    }
+
+    /// Sends the next update of the [`Counter`]. Begins a new one if the outcome of the last is unknown.
+    pub(super) fn count(&mut self, server: NodeId) -> Option<u64> {
+        self.counter.ops.retain(|op| !self.traffic.refusals.contains(op));
+        if self.counter.ops.last().is_none_or(|op| !self.traffic.successes.contains(op)) {
+            self.counter = Counter { item: self.new_item(), ops: Vec::new() };
+            // Other requests go to the newest item.
+            self.new_item();
+        }
+        let (item, count) = (self.counter.item, self.counter.ops.len() as u64);
+        self.items[item].version = count / 2 + 2 * (count % 2);
+        let op =
+            self.probe(server, item, if count == 0 { ProbeKind::Update } else { ProbeKind::Conditional });
+        self.counter.ops.extend(op);
+        op
+    }
+
+    pub(super) fn new_item(&mut self) -> usize {
+        self.items.push(Item::default());
+        self.items.len() - 1
+    }
+
+    /// Returns an item that can take several more requests without success: often the newest, or else a new one.
+    pub(super) fn settled_item(&mut self) -> usize {
+        let newest = self.items.len() - 1;
+        let is_settled = newest != RESERVED_ITEM && self.items[newest].requests <= self.successes(newest) + 1;
+        if is_settled && !self.draws.one_in(4) { newest } else { self.new_item() }
     }
 
     /// Sends a request about the [current item](Self::current_item).
@@ -102,11 +150,13 @@ impl Adversary<'_> {
         }
     }
 
-    /// Reads every item about which a request has succeeded.
+    /// Reads every item about which a request has succeeded, or whose latest write was refused.
     pub(super) fn audit(&mut self) {
         let mut query = None;
         for item in 0..self.items.len() {
-            if self.successes(item) > 0 {
+            let is_refused =
+                self.items[item].latest_write.is_some_and(|op| self.traffic.refusals.contains(&op));
+            if is_refused || self.successes(item) > 0 {
                 let server = self
                     .traffic
                     .leader

@@ -12,7 +12,7 @@ use super::traffic::Event;
 use crate::analysis::program::FaultLevel;
 
 /// The most updates that a deposed leader gets. They make its log longer than its successor's.
-const MAX_LAST_UPDATES: u64 = 7;
+pub(super) const MAX_LAST_UPDATES: u64 = 7;
 
 impl Adversary<'_> {
     /// Plays the term of the current leader, until it has a successor. `former` is its predecessor. Returns that leader.
@@ -26,7 +26,11 @@ impl Adversary<'_> {
                 self.lead(leader, former);
             }
         }
-        if self.traffic.has_exact_role_changes() && self.draws.in_range(0..5) < 2 {
+        let is_scripted = match self.traffic.has_exact_role_changes() {
+            true => self.draws.in_range(0..5) < 2,
+            false => self.is_mixed() && self.draws.one_in(5),
+        };
+        if is_scripted {
             match self.draws.in_range(0..5) {
                 0 => self.alternate_leaders(leader),
                 1 => self.reorder_updates(leader),
@@ -113,12 +117,7 @@ impl Adversary<'_> {
         let favorite = returning.or_else(|| self.draws.choose(&quorum)).filter(|_| !self.draws.one_in(4));
         let restarts_quorum = self.level == FaultLevel::Crashes && self.draws.one_in(3);
         if let Some(favorite) = favorite.filter(|_| has_led && !restarts_quorum && self.draws.one_in(2)) {
-            // The first server to lose the leader is the first to time out. Firing its timer would be clock skew.
-            self.heal();
-            self.partition(vec![leader], vec![favorite]);
-            self.wait_for(self.election_timeout_us, &mut |_, event| {
-                event.node == Some(favorite) && event.role_change == Some(RoleChange::Campaign)
-            });
+            self.provoke_campaign(favorite, leader);
         }
         self.separate(quorum);
         if self.draws.one_in(2) {
@@ -147,8 +146,17 @@ impl Adversary<'_> {
         favorite
     }
 
+    /// Makes a server the first to lose the leader, and so the first to time out. Firing its timer would be clock skew.
+    pub(super) fn provoke_campaign(&mut self, server: NodeId, leader: NodeId) {
+        self.heal();
+        self.partition(vec![leader], vec![server]);
+        self.wait_for(self.election_timeout_us, &mut |_, event| {
+            event.node == Some(server) && event.role_change == Some(RoleChange::Campaign)
+        });
+    }
+
     /// Waits until a member of the quorum takes over. May hold the votes for the first rival of the favourite.
-    fn await_successor(&mut self, favorite: Option<NodeId>) {
+    pub(super) fn await_successor(&mut self, favorite: Option<NodeId>) {
         let (mut may_veto, mut rival) = (favorite.is_some() && self.draws.one_in(2), None);
         let takeover = self.wait_for(self.election_timeout_us, &mut |adversary, event| {
             let change =
