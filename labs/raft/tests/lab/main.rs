@@ -1,5 +1,7 @@
 //! Tests of the Raft lab under random faults and on the stored counterexamples.
 
+#[path = "../../benches/search/models/mod.rs"]
+mod benchmark_models;
 mod diagram;
 mod experiments;
 mod partial_connectivity;
@@ -38,6 +40,17 @@ fn violations_under_nemesis(variant: &str, seed: u64, until_us: u64) -> Vec<(&'s
             _ => (property.id, 0),
         })
         .collect()
+}
+
+#[test]
+fn benchmark_models_have_as_many_states_as_the_lab() {
+    use benchmark_models::{Limits, check_actors, check_lab, check_plain};
+    let shallow = Limits { timeouts: 6, depth: Some(6), messages: None };
+    for limits in [shallow, Limits { timeouts: 2, depth: None, messages: Some(6) }] {
+        let states = check_lab(limits, &["election-safety"]);
+        assert!(states > 1_000, "{states}");
+        assert_eq!([check_actors(limits, 1), check_plain(limits, 2)], [states; 2]);
+    }
 }
 
 #[test]
