@@ -30,7 +30,7 @@ const BUGS: [(&str, &str, FaultLevel, u64, &str); 11] = [
         5,
         "election-safety",
     ),
-    ("...node.stored,", "...node.stored, votedFor: null,", Crashes, 7, "election-safety"),
+    ("...node.stored,", "...node.stored, votedFor: null,", Crashes, 17, "election-safety"),
     (
         "  restore(node);\n  become",
         "  restore(node); commit(node, lastIndex(node.state));\n  become",

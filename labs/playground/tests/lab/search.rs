@@ -163,5 +163,5 @@ fn frequent_messages_shorten_a_run() {
     let session = open("raft", &mutant("raft", "MS = 150", "MS = 5"), "servers=3");
     let run = Partitions.check(trials(&session, DEFAULT_DURATION_US)(Partitions, 1));
     assert!(run.violation.is_none() && !run.is_undecided);
-    assert!(run.cost.messages < 11_000, "{} messages", run.cost.messages);
+    assert!(run.cost.messages < 10_000, "{} messages", run.cost.messages);
 }

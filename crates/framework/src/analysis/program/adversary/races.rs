@@ -42,6 +42,32 @@ impl Adversary<'_> {
         self.await_reply(query);
     }
 
+    /// Stalls all that a server has in progress during an update, and reads at two servers after another has overtaken
+    /// it, and again after it has resumed. Unlike a duel, this need not tell its messages from those of other clients.
+    pub(super) fn overtake_server(&mut self) {
+        self.heal();
+        let (server, item) = (self.any_server(), self.new_item());
+        let kind = if self.draws.one_in(3) { ProbeKind::Conditional } else { ProbeKind::Update };
+        self.probe(server, item, kind);
+        self.wait_between(0..2 * self.round_trip_us);
+        self.wait_for(self.round_trip_us, &mut |adversary, event| {
+            for &message in event.sent.iter().filter(|message| message.from == server) {
+                adversary.hold(message);
+            }
+            false
+        });
+        let rival = self.any_server();
+        let update = self.probe(rival, item, ProbeKind::Update);
+        self.await_reply(update);
+        for _ in 0..2 {
+            let readers = self.shuffle(self.servers.clone());
+            let queries: Vec<u64> =
+                readers.iter().take(2).filter_map(|&it| self.probe(it, item, ProbeKind::Query)).collect();
+            self.await_reply(queries.last().copied());
+            self.release(&|_| true);
+        }
+    }
+
     /// Overlaps an update with another request. Their servers may have only one peer in common, which may restart
     /// after each of its answers.
     fn contend(&mut self) {

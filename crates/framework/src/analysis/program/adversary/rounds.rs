@@ -61,13 +61,14 @@ impl Adversary<'_> {
         if self.has_leader {
             return Some(self.play_term(former));
         }
-        // Where replicas need only converge, a request has few rounds to stall.
-        let choices = if search.has_keys { 21 } else { 48 };
+        // Without keys of its own, a duel is often disturbed by the other clients.
+        let choices = if search.has_keys { 21 } else { 64 };
         match (self.is_mixed() && !search.only_leader_serves).then(|| self.draws.in_range(0..choices)) {
             Some(0..12) => self.play_duel(),
             Some(12..16) => self.replay_answers(),
             Some(16) if self.level >= FaultLevel::Partitions => self.strand_update(),
             Some(17) if search.has_keys => self.abandon_updates(),
+            Some(40..) => self.overtake_server(),
             _ => self.play_race(),
         }
         None
