@@ -261,6 +261,8 @@ fn search_can_be_stopped() {
     page.wait_for("document.querySelector('.found progress')");
     page.click(".sheet.search .btn-row button");
     page.wait_for("document.querySelector('.findings li')");
-    assert!(text_content(&mut page, ".found b").contains("stopped"));
+    assert_eq!(text_content(&mut page, ".found b"), "inconclusive");
+    let report = text_content(&mut page, ".sheet .found");
+    assert!(report.contains("stopped") && report.contains("bounds: crashes"), "{report}");
     page.finish();
 }

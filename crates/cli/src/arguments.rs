@@ -121,7 +121,7 @@ pub(crate) struct RunSelection {
     /// Override a setting (may be repeated).
     #[arg(long, value_name = "KEY=VALUE")]
     pub(crate) set: Vec<String>,
-    /// Program for the playground's servers: JavaScript, or a Maelstrom program compiled to WASI (.wasm).
+    /// Program for the playground's servers: JavaScript, or a Maelstrom program for Node.js or WASI (.wasm).
     #[arg(long, value_name = "FILE")]
     pub(crate) node: Option<String>,
 }
@@ -276,7 +276,7 @@ fn parse_level(text: &str) -> Result<FaultLevel, String> {
 pub(crate) struct ExploreArgs {
     #[command(flatten)]
     pub(crate) selection: RunSelection,
-    /// Step to search from (default: the start of the variant's scenario, the run spec's cursor, or just after boot).
+    /// Step to search from (default: the start of the variant's scenario, or the run spec's cursor or last action).
     #[arg(long, value_name = "STEP", value_parser = parse_u64)]
     pub(crate) at: Option<u64>,
     /// Maximum crashes per path, or 'any' (default: the variant's, or 0).
@@ -285,15 +285,15 @@ pub(crate) struct ExploreArgs {
     /// Maximum number of nodes down at once (default: 1).
     #[arg(long, alias = "down", value_name = "N", value_parser = parse_u32)]
     pub(crate) max_down: Option<u32>,
-    /// Maximum dropped messages per path, or 'any'.
-    #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
-    pub(crate) drops: TransitionBudget,
-    /// Maximum duplicated messages per path, or 'any'.
-    #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
-    pub(crate) duplicates: TransitionBudget,
-    /// Maximum node pauses per path, or 'any'.
-    #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
-    pub(crate) pauses: TransitionBudget,
+    /// Maximum dropped messages per path, or 'any' (default: 0).
+    #[arg(long, value_name = "N", value_parser = parse_budget)]
+    pub(crate) drops: Option<TransitionBudget>,
+    /// Maximum duplicated messages per path, or 'any' (default: 0).
+    #[arg(long, value_name = "N", value_parser = parse_budget)]
+    pub(crate) duplicates: Option<TransitionBudget>,
+    /// Maximum node pauses per path, or 'any' (default: 0).
+    #[arg(long, value_name = "N", value_parser = parse_budget)]
+    pub(crate) pauses: Option<TransitionBudget>,
     /// Maximum timer firings per path, or 'any' (default: the variant's, or 2).
     #[arg(long, value_name = "N", value_parser = parse_budget)]
     pub(crate) timers: Option<TransitionBudget>,

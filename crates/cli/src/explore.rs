@@ -1,7 +1,10 @@
 //! `faultscope explore`: runs a bounded breadth-first search for a shortest counterexample.
 
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, limit_text, seek_scenario_start};
+use faultscope_framework::analysis::counterexample_lessons::{objection, run_before_violation};
+use faultscope_framework::analysis::explore::{
+    Conclusion, ExploredProperty, Explorer, Gap, limit_text, seek_scenario_start,
+};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_lab::Correctness;
 use faultscope_lab::i18n::unknown_name_message;
@@ -20,8 +23,54 @@ use crate::{progress, run};
 /// The number of states generated between progress updates.
 const BATCH_SIZE: u64 = 20_000;
 
+/// The crashes, drops, timers and commands with which a naive variant without a scenario is searched, in turn.
+const TRIAL_BUDGETS: [[u32; 4]; 7] =
+    [[0, 0, 2, 1], [0, 0, 0, 2], [0, 0, 2, 2], [1, 0, 0, 2], [0, 0, 4, 3], [1, 1, 2, 2], [1, 0, 6, 1]];
+/// The number of states that each of those searches may generate.
+const TRIAL_STATES: u64 = 50_000;
+
+/// The state from which a search starts, and its bounds.
+struct Start {
+    session: Session,
+    bounds: Bounds,
+    origin: Origin,
+}
+
+/// The source of a [`Start`].
+#[derive(Clone, Copy)]
+enum Origin {
+    Arguments,
+    Scenario,
+    Counterexample,
+}
+
+/// A finished search.
+struct Report {
+    session: Session,
+    origin: Origin,
+    explorer: Explorer,
+    results: Vec<ExploredProperty>,
+    conclusion: Conclusion,
+    per_second: u64,
+}
+
 /// Runs the search and prints the results.
 pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let Start { session, bounds, origin } = choose_start(args)?;
+    let mut explorer = Explorer::new(&session, bounds);
+    let per_second = search(&mut explorer);
+    let results = explorer.results();
+    let conclusion = explorer.conclude(&results);
+    let report = Report { session, origin, explorer, results, conclusion, per_second };
+    if args.json {
+        writeln!(out, "{}", report_json(&report))?;
+    } else {
+        write_report(&report, out)?;
+    }
+    Ok(if matches!(report.conclusion, Conclusion::Passed) { CliOutcome::Passed } else { CliOutcome::Failed })
+}
+
+fn choose_start(args: &ExploreArgs) -> Result<Start, CliError> {
     let mut spec = run::resolve_spec(&args.selection)?;
     let scenario = find_scenario(args, &spec);
     if let Some(scenario) = scenario {
@@ -32,43 +81,75 @@ pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutc
     }
     let mut session = faultscope_catalogue::open_spec(&spec)?;
     run::print_warnings(&mut session);
-    if scenario.is_some() {
+    if spec.cursor.is_none() {
         seek_scenario_start(&mut session);
     }
     if let Some(step) = args.at.filter(|&step| step != session.step()) {
         return Err(CliError::Input(format!("--at {step}: the run ends at step {}", session.step())));
     }
-    let defaults = scenario.map_or_else(Bounds::default, SearchScenario::bounds);
-    let mut explorer = Explorer::new(&session, build_bounds(args, &defaults, &session)?);
-    let per_second = search(&mut explorer);
-    let results = explorer.results();
-    if args.json {
-        writeln!(out, "{}", report_json(&session, &explorer, &results, per_second))?;
-    } else {
-        if scenario.is_some() {
-            writeln!(out, "scenario: '{}' {}", start_link(&session), bound_options(explorer.bounds()))?;
-        }
-        write_report(&session, &explorer, &results, per_second, out)?;
+    let bounds =
+        build_bounds(args, &scenario.map_or_else(Bounds::default, SearchScenario::bounds), &session)?;
+    if scenario.is_some() {
+        return Ok(Start { session, bounds, origin: Origin::Scenario });
     }
-    // An inconclusive, vacuous or truncated search is not a pass.
-    let fails = |result: &ExploredProperty| {
-        result.is_violated()
-            || matches!(result.verdict, SearchVerdict::LimitExceeded | SearchVerdict::Vacuous)
+    let start = Start { session, bounds, origin: Origin::Arguments };
+    let budgets = [args.crashes, args.drops, args.duplicates, args.pauses, args.timers, args.commands];
+    let is_default =
+        names_only_variant(args, &spec) && spec.settings.is_empty() && budgets.iter().all(Option::is_none);
+    if is_default { find_refuting_start(start) } else { Ok(start) }
+}
+
+/// Looks for budgets that refute a naive variant, first from `boot` and then from shortly before the violation in its
+/// stored counterexample. Returns `boot` if there are none.
+fn find_refuting_start(boot: Start) -> Result<Start, CliError> {
+    let Some(stored) = run_before_violation(boot.session.lab(), boot.session.variant()) else {
+        return Ok(boot);
     };
-    let has_failed = results.iter().any(|result| result.is_claimed && fails(result));
-    let is_truncated = explorer
-        .limits()
-        .iter()
-        .any(|limit| matches!(limit, IncompleteReason::States | IncompleteReason::Memory));
-    Ok(if has_failed || is_truncated { CliOutcome::Failed } else { CliOutcome::Passed })
+    if let Some(bounds) = refuting_bounds(&boot.session, &boot.bounds)? {
+        return Ok(Start { bounds, ..boot });
+    }
+    let session = faultscope_catalogue::open_spec(&stored)?;
+    let bounds = refuting_bounds(&session, &boot.bounds)?;
+    Ok(bounds.map_or(boot, |bounds| Start { session, bounds, origin: Origin::Counterexample }))
+}
+
+fn refuting_bounds(session: &Session, given: &Bounds) -> Result<Option<Bounds>, CliError> {
+    for budgets in TRIAL_BUDGETS {
+        let [crashes, drops, timers, commands] = budgets.map(Some);
+        let bounds = Bounds { crashes, drops, timers, commands, ..given.clone() };
+        let mut explorer = Explorer::new(session, bounds.clone());
+        explorer.run(TRIAL_STATES);
+        for result in
+            explorer.results().iter().filter(|result| explorer.is_required(result) && result.is_refuted())
+        {
+            let Some(run) = &result.run else {
+                // The start itself is the counterexample.
+                return Ok(Some(Bounds { depth: given.depth.or(Some(1)), ..bounds }));
+            };
+            // A timer that fires early can break a correct variant too, which says nothing about the flaw.
+            let replay = faultscope_catalogue::open_spec(&run.spec)?;
+            if objection(&replay, result.id, replay.now_us()).is_none() {
+                return Ok(Some(bounds));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Returns whether the arguments give `LAB` or `LAB:VARIANT`, rather than a step of a particular run.
+fn names_only_variant(args: &ExploreArgs, spec: &RunSpec) -> bool {
+    let given = &args.selection.lab;
+    args.at.is_none() && (*given == spec.lab || *given == format!("{}:{}", spec.lab, spec.variant))
 }
 
 /// Returns the variant's scenario, unless the arguments describe a run of their own. Settings alone do so only for a
 /// correct variant: a naive one still needs the rest of its scenario to show its flaw.
 fn find_scenario(args: &ExploreArgs, spec: &RunSpec) -> Option<&'static SearchScenario> {
-    let variant = faultscope_catalogue::lab(&args.selection.lab)?.variant(&spec.variant)?;
+    let variant = faultscope_catalogue::lab(&spec.lab)?.variant(&spec.variant)?;
     let is_naive = variant.info().correctness != Correctness::Correct;
-    variant.search_scenario().filter(|_| args.at.is_none() && (is_naive || spec.settings.is_empty()))
+    variant
+        .search_scenario()
+        .filter(|_| names_only_variant(args, spec) && (is_naive || spec.settings.is_empty()))
 }
 
 /// Returns the run of `scenario`, overridden by the settings of `given`.
@@ -91,9 +172,9 @@ fn build_bounds(args: &ExploreArgs, defaults: &Bounds, session: &Session) -> Res
     Ok(Bounds {
         crashes,
         max_down: args.max_down.unwrap_or(defaults.max_down),
-        drops: budget(args.drops),
-        duplicates: budget(args.duplicates),
-        pauses: budget(args.pauses),
+        drops: args.drops.map_or(defaults.drops, budget),
+        duplicates: args.duplicates.map_or(defaults.duplicates, budget),
+        pauses: args.pauses.map_or(defaults.pauses, budget),
         timers: args.timers.map_or(defaults.timers, budget),
         commands: args.commands.map_or(defaults.commands, budget),
         depth: args.max_depth,
@@ -142,21 +223,61 @@ fn start_link(session: &Session) -> String {
     format!("#{}", RunSpec { cursor: Some(session.step()), ..session.spec_without_cursor() })
 }
 
-/// Returns the options that select the bounds for which a variant can have its own defaults.
+/// Returns the options that select these bounds.
 fn bound_options(bounds: &Bounds) -> String {
-    let [crashes, timers, commands] = [bounds.crashes, bounds.timers, bounds.commands]
-        .map(|budget| budget.map_or_else(|| "any".to_owned(), |max| max.to_string()));
+    let budget = |budget: Option<u32>| Some(budget.map_or_else(|| "any".to_owned(), |max| max.to_string()));
     let disks = if bounds.disks == DiskModel::Pending { "pending" } else { "immediate" };
-    format!("--crashes {crashes} --timers {timers} --commands {commands} --disks {disks}")
+    let options = [
+        ("crashes", budget(bounds.crashes)),
+        ("max-down", (bounds.crashes != Some(0)).then(|| bounds.max_down.to_string())),
+        ("drops", budget(bounds.drops)),
+        ("duplicates", budget(bounds.duplicates)),
+        ("pauses", budget(bounds.pauses)),
+        ("timers", budget(bounds.timers)),
+        ("commands", budget(bounds.commands)),
+        ("disks", Some(disks.to_owned())),
+        ("max-depth", bounds.depth.map(|max| max.to_string())),
+        ("max-in-flight", bounds.messages.map(|max| max.to_string())),
+    ];
+    let given = options.into_iter().filter_map(|(name, value)| Some(format!("--{name} {}", value?)));
+    given.collect::<Vec<_>>().join(" ")
 }
 
-fn write_report(
-    session: &Session,
-    explorer: &Explorer,
-    results: &[ExploredProperty],
-    per_second: u64,
-    out: &mut dyn Write,
-) -> std::io::Result<()> {
+/// Describes each reason for being inconclusive, with what to do about it.
+fn describe_gaps(report: &Report) -> Vec<String> {
+    let bounds = report.explorer.bounds();
+    let advice = |gap: &Gap| match gap {
+        Gap::MissedFlaw(flaw) => {
+            format!("see `faultscope run '{}' --until {}s`", flaw.run, flaw.at_us / 1_000_000 + 1)
+        }
+        Gap::Limit(IncompleteReason::States) => {
+            format!("lower a bound or raise --max-states above {}", bounds.states)
+        }
+        Gap::Limit(IncompleteReason::Memory) => {
+            format!("lower a bound or raise --max-memory above {}", bounds.bytes >> 20)
+        }
+        Gap::Vacuous(_) => "raise a bound or select other properties with --property".to_owned(),
+        Gap::NotChecked(_) | Gap::Undecided(_) => {
+            "use `faultscope check`, or select other properties with --property".to_owned()
+        }
+        Gap::Limit(_) | Gap::NothingToCheck => "use `faultscope check`".to_owned(),
+    };
+    let describe = |gap: &Gap| format!("{}; {}", gap.describe(&|ids| ids.join(", "), Lang::En), advice(gap));
+    report.conclusion.gaps().iter().map(describe).collect()
+}
+
+fn write_report(report: &Report, out: &mut dyn Write) -> std::io::Result<()> {
+    let Report { session, origin, explorer, results, conclusion, per_second } = report;
+    let origin = match origin {
+        Origin::Arguments => "",
+        Origin::Scenario => " (the variant's scenario)",
+        Origin::Counterexample => {
+            " (just before the known violation, since short searches from boot missed the flaw)"
+        }
+    };
+    writeln!(out, "start: '{}'{origin}", start_link(session))?;
+    writeln!(out, "bounds: {}", bound_options(explorer.bounds()))?;
+    writeln!(out, "{}", explorer.describe_omissions(Lang::En))?;
     let Progress { generated, unique, depth, .. } = explorer.progress();
     let spec = session.spec_without_cursor();
     let (variant, step) = (format!("{}:{}", spec.lab, spec.variant), session.step());
@@ -187,25 +308,22 @@ fn write_report(
             writeln!(out, "  #{}{caveat}", counterexample.spec)?;
         }
     }
-    let vacuous =
-        results.iter().filter(|result| result.is_claimed && result.verdict == SearchVerdict::Vacuous);
-    let vacuous: Vec<&str> = vacuous.map(|result| result.id).collect();
-    if !vacuous.is_empty() {
-        writeln!(
-            out,
-            "no state exercised {}; raise a bound or select other properties with --property",
-            vacuous.join(", ")
-        )?;
-    }
-    Ok(())
+    writeln!(out, "{}", conclusion.title().get(Lang::En))?;
+    describe_gaps(report).iter().try_for_each(|gap| writeln!(out, "  {gap}"))
 }
 
-fn report_json(
-    session: &Session,
-    explorer: &Explorer,
-    results: &[ExploredProperty],
-    per_second: u64,
-) -> Value {
+fn report_json(report: &Report) -> Value {
+    let Report { session, origin, explorer, results, conclusion, per_second } = report;
+    let origin = match origin {
+        Origin::Arguments => "arguments",
+        Origin::Scenario => "scenario",
+        Origin::Counterexample => "counterexample",
+    };
+    let conclusion = match conclusion {
+        Conclusion::Passed => "passed",
+        Conclusion::Violated { .. } => "failed",
+        Conclusion::Inconclusive(_) => "inconclusive",
+    };
     let Progress { generated, unique, expanded, depth, bytes, .. } = explorer.progress();
     let spec = session.spec_without_cursor();
     let limits: Vec<&str> = explorer.limits().iter().map(|limit| limit_text(*limit).get(Lang::En)).collect();
@@ -218,6 +336,10 @@ fn report_json(
         "variant": spec.variant,
         "start": start_link(session),
         "bounds": bound_options(explorer.bounds()),
+        "origin": origin,
+        "not_tried": explorer.describe_omissions(Lang::En),
+        "conclusion": conclusion,
+        "reasons": describe_gaps(report),
         "from_step": session.step(),
         "states": generated,
         "unique": unique,
@@ -240,6 +362,7 @@ fn property_json(explorer: &Explorer, result: &ExploredProperty) -> Value {
     fields.insert("mode".into(), property_kind_name(result.mode).into());
     fields.insert("claimed".into(), result.is_claimed.into());
     fields.insert("verdict".into(), verdict_name(result).into());
+    fields.insert("summary".into(), explorer.describe_verdict(result, Lang::En).into());
     if let SearchVerdict::Triggered { depth, .. } = result.verdict {
         fields.insert("depth".into(), depth.into());
     }
@@ -264,6 +387,6 @@ fn verdict_name(result: &ExploredProperty) -> &'static str {
         (SearchVerdict::Exhausted, _) => "held",
         (SearchVerdict::LimitExceeded, _) => "gave_up",
         (SearchVerdict::Incomplete | SearchVerdict::Vacuous, _) => "open",
-        (SearchVerdict::NotChecked, _) => "not judged",
+        (SearchVerdict::NotChecked | SearchVerdict::TimeDependent, _) => "not judged",
     }
 }

@@ -5,6 +5,8 @@
 mod binaries;
 #[path = "command/block_checks.rs"]
 mod block_checks;
+#[path = "command/explore.rs"]
+mod explore;
 #[path = "command/lab_details.rs"]
 mod lab_details;
 #[path = "command/pictures.rs"]
@@ -463,7 +465,10 @@ fn explore_uses_the_variants_scenario_unless_overridden() {
     assert!(is_refuted(&larger) && as_str(&larger["start"]).contains("servers=4;clients=0"), "{larger}");
     let own_run = explore(&["--at", "40", "--max-depth", "1"]);
     assert!(!as_str(&own_run["start"]).contains("clients=0"), "{own_run}");
-    assert_eq!(own_run["bounds"], "--crashes 0 --timers 2 --commands 1 --disks immediate");
+    assert_eq!(
+        own_run["bounds"],
+        "--crashes 0 --drops 0 --duplicates 0 --pauses 0 --timers 2 --commands 1 --disks immediate --max-depth 1"
+    );
 }
 
 #[test]

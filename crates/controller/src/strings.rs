@@ -59,6 +59,8 @@ pub mod shared {
     share!(
         CRASH,
         DECISION_STOP,
+        DISKS_IMMEDIATE,
+        DISKS_PENDING,
         DROP,
         EMPTY,
         EXPECTED_SEED,

@@ -108,7 +108,7 @@ struct Linearizable<P: Protocol> {
 }
 
 impl<P: Protocol> Monitor for Linearizable<P> {
-    fn observe(&mut self, _: &World, step: &Step) -> Observation {
+    fn observe(&mut self, world: &World, step: &Step) -> Observation {
         let Some(node) = step.node else { return Observation::NotApplicable };
         match (step.kind, step.op, &step.body) {
             (StepKind::Command, Some(call), Some(body)) => {
@@ -118,11 +118,11 @@ impl<P: Protocol> Monitor for Linearizable<P> {
                 Observation::NotApplicable
             }
             (StepKind::Reply, Some(call), Some(body)) => match self.outcome(body) {
-                Some(outcome) => self.keys.complete(call, step.at_us, &outcome),
+                Some(outcome) => self.keys.complete(call, &outcome),
                 None => Observation::NotApplicable,
             },
             (StepKind::Crash, ..) => {
-                self.keys.crash(node, step.at_us);
+                self.keys.crash(node, &|call| world.has_queued_reply(call));
                 Observation::NotApplicable
             }
             _ => Observation::NotApplicable,
@@ -198,8 +198,8 @@ struct PendingCall {
     node: NodeId,
     key: String,
     operation: KeyOperation,
-    /// The time at which the node crashed. No reply is expected after that instant.
-    crashed_us: Option<u64>,
+    /// Whether the node crashed before it replied.
+    has_crashed: bool,
 }
 
 /// The histories of all keys.
@@ -216,20 +216,19 @@ impl KeyHistories {
     /// Records an invocation. Call ids must be unique.
     pub fn call(&mut self, call: u64, node: NodeId, key: String, operation: KeyOperation) {
         self.history(&key).invoke(call, operation);
-        self.calls.insert(call, PendingCall { node, key, operation, crashed_us: None });
+        self.calls.insert(call, PendingCall { node, key, operation, has_crashed: false });
     }
 
-    /// Records a crash. The node's pending calls become indeterminate unless they complete at this same
-    /// instant.
-    pub fn crash(&mut self, node: NodeId, at_us: u64) {
-        for call in self.calls.values_mut().filter(|call| call.node == node) {
-            call.crashed_us.get_or_insert(at_us);
+    /// Records a crash. The node's pending calls become indeterminate, except those to which it `has_replied`.
+    pub fn crash(&mut self, node: NodeId, has_replied: &dyn Fn(u64) -> bool) {
+        for (number, call) in self.calls.iter_mut().filter(|(_, call)| call.node == node) {
+            call.has_crashed |= !has_replied(*number);
         }
     }
 
-    /// Records a completion at `at_us` and reports whether the key's history is still linearizable.
-    pub fn complete(&mut self, call: u64, at_us: u64, outcome: &CallOutcome) -> Observation {
-        self.abandon_crashed_calls(at_us);
+    /// Records a completion and reports whether the key's history is still linearizable.
+    pub fn complete(&mut self, call: u64, outcome: &CallOutcome) -> Observation {
+        self.abandon_crashed_calls();
         if self.abandoned.contains(&call) {
             // The protocol replied after a crash, but the checker already treats the call as indeterminate.
             return Observation::LimitExceeded(0);
@@ -257,14 +256,14 @@ impl KeyHistories {
     /// Serialises the state for symmetry reduction: node ids stay visible and the rest is hashed.
     fn to_json(&self) -> Value {
         let call = |call: &PendingCall| {
-            json!([call.node, stable_hash(&(&call.key, call.operation, call.crashed_us))])
+            json!([call.node, stable_hash(&(&call.key, call.operation, call.has_crashed))])
         };
         let calls: Value = self.calls.iter().map(|(op, pending)| (op.to_string(), call(pending))).collect();
         json!([calls, stable_hash(&(&self.abandoned, &self.histories))])
     }
 
-    fn abandon_crashed_calls(&mut self, at_us: u64) {
-        let has_crashed = |call: &PendingCall| call.crashed_us.is_some_and(|crashed_us| crashed_us < at_us);
+    fn abandon_crashed_calls(&mut self) {
+        let has_crashed = |call: &PendingCall| call.has_crashed;
         if !self.calls.values().any(has_crashed) {
             return;
         }
@@ -312,13 +311,10 @@ mod tests {
         let mut keys = KeyHistories::default();
         for (call, written) in [(1, 1), (2, 2)] {
             keys.call(call, client(1), "x".to_owned(), KeyOperation::Write(written));
-            assert_eq!(
-                keys.complete(call, call * 10, &CallOutcome::Completed(KeyResult::Written)),
-                Observation::Held
-            );
+            assert_eq!(keys.complete(call, &CallOutcome::Completed(KeyResult::Written)), Observation::Held);
         }
         keys.call(3, client(2), "x".to_owned(), KeyOperation::Read);
-        keys.complete(3, 40, &CallOutcome::Completed(KeyResult::Found(Some(value))))
+        keys.complete(3, &CallOutcome::Completed(KeyResult::Found(Some(value))))
     }
 
     #[test]
@@ -334,35 +330,35 @@ mod tests {
     fn crashed_clients_write_may_apply_late() {
         let mut keys = KeyHistories::default();
         keys.call(1, client(1), "x".to_owned(), KeyOperation::Write(1));
-        keys.crash(client(1), 10);
+        keys.crash(client(1), &|_| false);
         let mut read = |call, value| {
             keys.call(call, client(2), "x".to_owned(), KeyOperation::Read);
-            keys.complete(call, call * 10, &CallOutcome::Completed(KeyResult::Found(value)))
+            keys.complete(call, &CallOutcome::Completed(KeyResult::Found(value)))
         };
         assert_eq!(read(2, None), Observation::Held);
         assert_eq!(read(3, Some(1)), Observation::Held);
         assert!(matches!(read(4, None), Observation::Violated(_)));
     }
 
-    /// A reply at the instant of the crash counts. A later one makes the check inconclusive.
+    /// A reply made before the crash counts. A later one makes the check inconclusive.
     #[test]
     fn reply_after_crash_is_inconclusive() {
-        let crashed = |at_us| {
+        let crashed = |has_replied: bool| {
             let mut keys = KeyHistories::default();
             keys.call(1, client(1), "x".to_owned(), KeyOperation::Write(1));
-            keys.crash(client(1), 10);
-            keys.complete(1, at_us, &CallOutcome::Completed(KeyResult::Written))
+            keys.crash(client(1), &|_| has_replied);
+            keys.complete(1, &CallOutcome::Completed(KeyResult::Written))
         };
-        assert_eq!(crashed(10), Observation::Held);
-        assert_eq!(crashed(11), Observation::LimitExceeded(0));
+        assert_eq!(crashed(true), Observation::Held);
+        assert_eq!(crashed(false), Observation::LimitExceeded(0));
     }
 
     #[test]
     fn keys_are_checked_independently() {
         let mut keys = KeyHistories::default();
         keys.call(1, client(1), "x".to_owned(), KeyOperation::Write(1));
-        assert_eq!(keys.complete(1, 10, &CallOutcome::Completed(KeyResult::Written)), Observation::Held);
+        assert_eq!(keys.complete(1, &CallOutcome::Completed(KeyResult::Written)), Observation::Held);
         keys.call(2, client(1), "y".to_owned(), KeyOperation::Read);
-        assert_eq!(keys.complete(2, 20, &CallOutcome::Completed(KeyResult::Found(None))), Observation::Held);
+        assert_eq!(keys.complete(2, &CallOutcome::Completed(KeyResult::Found(None))), Observation::Held);
     }
 }

@@ -163,9 +163,13 @@ impl QueuedInput {
 pub(crate) struct ChoiceLog {
     /// Whether a search controls the machine's choices, in which case no randomness is used.
     pub(crate) is_recording: bool,
-    reads_clock: bool,
+    pub(crate) reads_clock: bool,
+    /// Whether the machine drew a random delay.
+    pub(crate) draws_delay: bool,
+    /// Whether a random delay is the longest in its range rather than the shortest.
+    pub(crate) draws_longest: bool,
     /// Each choice made, with its number of alternatives.
-    choices: Vec<(u32, u32)>,
+    pub(crate) choices: Vec<(u32, u32)>,
 }
 
 impl ChoiceLog {
@@ -175,11 +179,7 @@ impl ChoiceLog {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        !self.reads_clock && self.choices.is_empty()
-    }
-
-    pub(crate) fn take(&mut self) -> (Vec<(u32, u32)>, bool) {
-        (std::mem::take(&mut self.choices), std::mem::take(&mut self.reads_clock))
+        !self.reads_clock && !self.draws_delay && self.choices.is_empty()
     }
 }
 
@@ -500,7 +500,9 @@ impl Node {
             forced_choices: &mut VecDeque::new(),
             choice_log: &mut ChoiceLog::default(),
         };
-        run(&mut env)
+        let result = run(&mut env);
+        self.choice_log.reads_clock |= env.choice_log.reads_clock;
+        result
     }
 
     /// Returns the id of the last pending forced write, which new outputs must wait for.
@@ -543,7 +545,7 @@ impl NodeEnvironment<'_> {
 
 impl Environment for NodeEnvironment<'_> {
     fn now_us(&mut self) -> i64 {
-        self.choice_log.reads_clock |= self.choice_log.is_recording;
+        self.choice_log.reads_clock = true;
         self.wall_us
     }
 
@@ -553,7 +555,8 @@ impl Environment for NodeEnvironment<'_> {
 
     fn delay_us(&mut self, label: &'static str, range_us: Range<u64>) -> u64 {
         if self.choice_log.is_recording {
-            return range_us.start;
+            self.choice_log.draws_delay = true;
+            return if self.choice_log.draws_longest { range_us.end - 1 } else { range_us.start };
         }
         self.next_random(label).in_range(&range_us)
     }

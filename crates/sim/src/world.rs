@@ -357,7 +357,9 @@ impl World {
     }
 
     /// Returns the virtual time in microseconds.
+    #[inline]
     pub fn now_us(&self) -> u64 {
+        self.note_read(ReadSet::TIME);
         self.now_us
     }
 
@@ -432,6 +434,7 @@ impl World {
 
     /// Returns the recently dropped messages, oldest first.
     pub fn recently_dropped(&self) -> impl Iterator<Item = &DroppedMessage> {
+        self.note_read(ReadSet::TIME);
         self.recently_dropped.iter()
     }
 
@@ -476,6 +479,7 @@ impl World {
 
     /// Returns the virtual time of the last reply to a command in microseconds, or 0 if there was none.
     pub fn last_reply_us(&self) -> u64 {
+        self.note_read(ReadSet::TIME);
         self.last_reply_us
     }
 
@@ -484,6 +488,7 @@ impl World {
     /// A delay comes from an action, or from a latency that is an extreme outlier. While one is outstanding, this is
     /// the current time.
     pub fn last_delay_us(&self) -> u64 {
+        self.note_read(ReadSet::TIME);
         let is_late =
             |message: &InFlightMessage| message.is_delayed && message.outcome == DeliveryOutcome::Arrive;
         let writes_late = |node: &Node| node.writes.iter().any(|write| write.is_delayed);
@@ -502,6 +507,13 @@ impl World {
             self.node(pending.node).is_some_and(|node| node.incarnation == pending.incarnation)
         };
         self.pending_commands.values().filter(is_live)
+    }
+
+    /// Returns whether a node has already replied to this command, in which case the reply's step follows even if the
+    /// node crashes.
+    pub fn has_queued_reply(&self, op: u64) -> bool {
+        // A search emits every reply within its transition, so this is part of the outcome rather than a read.
+        self.replies.values().any(|(_, queued, _)| *queued == op)
     }
 
     /// Returns whether no event will occur without a further action.
@@ -549,6 +561,7 @@ impl World {
     /// Returns whether scheduling is manual: every delivery, timer and write completion requires an action,
     /// and only replies are automatic.
     pub fn is_manual(&self) -> bool {
+        self.note_read(ReadSet::TIME);
         self.manual_since_us.is_some() && self.steps >= self.config.nodes.len() as u64
     }
 

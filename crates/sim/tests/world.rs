@@ -65,6 +65,8 @@ const READS_CLOCK: u64 = 1;
 const IGNORES_HIGHER_IDS: u64 = 2;
 /// Makes the toy emit a note when it receives a count while its heartbeat is overdue.
 const NOTES_OVERDUE: u64 = 3;
+/// Makes the toy add a random delay to its count on every heartbeat.
+const COUNTS_DELAY: u64 = 4;
 
 impl Protocol for Toy {
     type Message = ToyMessage;
@@ -89,7 +91,7 @@ impl Protocol for Toy {
                 if *fx.params() == READS_CLOCK {
                     fx.now_us();
                 }
-                self.count += 1;
+                self.count += if *fx.params() == COUNTS_DELAY { fx.delay_us("step", 1..9) } else { 1 };
                 fx.persist_forced(self.count);
                 for peer in fx.node_config().peers() {
                     fx.send(peer, ToyMessage::Count { value: self.count });

@@ -234,7 +234,7 @@ fn primary_reads(monitor: &mut ReadMonitor, world: World<'_>, step: Step<'_>) ->
     };
     // Each row has one sequential client, so invocation times do not matter.
     monitor.rows.call(op, client, client.to_string(), operation);
-    match monitor.rows.complete(op, step.at_us, &CallOutcome::Completed(result)) {
+    match monitor.rows.complete(op, &CallOutcome::Completed(result)) {
         Observation::Held if operation != KeyOperation::Read => Observation::NotApplicable,
         Observation::Violated(_) => Observation::violated(evidence::PrimaryReads { client: &client }),
         observation => observation,

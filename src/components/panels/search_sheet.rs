@@ -27,8 +27,8 @@ enum Status {
     #[default]
     Ready,
     Running(Progress),
-    /// Finished, with the result for each property and a statement of completeness.
-    Done(Progress, Vec<PropertyResult>, String),
+    /// Finished, with the result for each property, the conclusion, and notes on its reasons and bounds.
+    Done(Progress, Vec<PropertyResult>, String, Vec<String>),
     /// Failed with this message.
     Failed(String),
 }
@@ -137,7 +137,7 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
             </div>
             { verdicts::assumption_warning(&props.handle.read(), "", lang) }
             <div class="found" role="status">{ render_status(&status, lang, &props.on_intent) }</div>
-            if let Status::Done(_, findings, _) = &*status
+            if let Status::Done(_, findings, ..) = &*status
                 && !findings.iter().any(|finding| finding.is_claimed && finding.is_violated) {
                 // No violation was found, so suggest what to try next.
                 <div class="btn-row">
@@ -200,10 +200,11 @@ fn render_status(status: &Status, lang: Lang, on_intent: &Callback<Intent>) -> H
             <><progress aria-label={strings::SEARCHING.get(lang)} /><p>{ format_progress(progress, lang) }</p></>
         },
         Status::Failed(reason) => html! { <p class="error-text" role="alert">{ reason }</p> },
-        Status::Done(progress, findings, summary) => html! {
+        Status::Done(progress, findings, summary, notes) => html! {
             <>
                 <p>{ format_progress(progress, lang) }</p>
                 <p><b>{ summary }</b></p>
+                { for notes.iter().map(|note| html! { <p class="muted">{ note }</p> }) }
                 <ul class="findings">{ for findings.iter().map(|finding| render_result(finding, lang, on_intent)) }</ul>
             </>
         },
@@ -279,7 +280,8 @@ async fn run_batches(
     let result = send_request(&Request::SearchResult { id, lang }).await?;
     let findings =
         result["properties"].as_array().map(|all| all.iter().map(parse_result).collect()).unwrap_or_default();
-    Ok(Status::Done(progress, findings, json_string(&result["says"])))
+    let notes = result["notes"].as_array().into_iter().flatten().map(json_string).collect();
+    Ok(Status::Done(progress, findings, json_string(&result["says"]), notes))
 }
 
 fn parse_progress(response: &Value, start_ms: f64) -> Progress {

@@ -27,6 +27,7 @@ mod random_player;
 mod ring_gestures;
 mod screen;
 mod setup;
+mod state_search;
 mod undo;
 mod user_lessons;
 mod views;

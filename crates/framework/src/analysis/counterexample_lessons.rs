@@ -71,6 +71,26 @@ pub fn run_before_violation(lab: &'static Lab, variant: &dyn Variant) -> Option<
     Some(RunSpec { cursor: Some(cursor), ..run })
 }
 
+/// The violation in a naive variant's stored counterexample.
+#[derive(Clone, Debug)]
+pub struct KnownViolation {
+    /// The id of the violated property.
+    pub property: &'static str,
+    /// Whether that is an *eventually* property.
+    pub is_liveness: bool,
+    /// The stored counterexample.
+    pub run: RunSpec,
+    /// The time by which the run has violated the property, in microseconds.
+    pub at_us: u64,
+}
+
+/// Returns the first violation in the variant's stored counterexample, or `None` if the variant is correct.
+pub fn known_violation(lab: &'static Lab, variant: &dyn Variant) -> Option<KnownViolation> {
+    let run = stored_counterexample(variant)?;
+    let Violation { strings, is_liveness, at_us, .. } = Violation::find(lab, &run, 0)?;
+    Some(KnownViolation { property: strings.id, is_liveness, run, at_us })
+}
+
 /// Returns the referee of a lesson's goal. Only the generated challenge has one.
 pub fn referee(lesson: &Lesson) -> Option<Referee> {
     (lesson.id == CHALLENGE_LESSON.id).then_some(objection)
@@ -78,7 +98,7 @@ pub fn referee(lesson: &Lesson) -> Option<Referee> {
 
 /// Explains why a run that violates property `id` at `at_us` does not show the variant's flaw: it leaves the
 /// assumptions, or it also breaks the closest correct variant that withstands the stored counterexample.
-fn objection(session: &Session, id: &str, at_us: u64) -> Option<LocalizedString> {
+pub fn objection(session: &Session, id: &str, at_us: u64) -> Option<LocalizedString> {
     let lab = session.lab();
     let stored = stored_counterexample(session.variant())?;
     let mut submitted = session.spec_without_cursor();

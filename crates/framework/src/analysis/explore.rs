@@ -3,13 +3,14 @@
 //! [`Explorer::run`] explores a batch of states and returns, so the caller can show progress or cancel. It
 //! uses no threads or clocks and works alike in the CLI, tests and a web worker.
 
-use faultscope_lab::i18n::{Lang, LocalizedText};
-use faultscope_lab::{Lab, Variant};
+use faultscope_lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_lab::{Correctness, Lab, Variant};
 use faultscope_sim::{
-    Bounds, Evidence, IncompleteReason, Progress, PropertyKind, RunSpec, Search, SearchVerdict, Symmetry,
-    SymmetryOffReason,
+    Action, Bounds, Evidence, IncompleteReason, Progress, PropertyKind, RunSpec, Search, SearchVerdict,
+    Symmetry, SymmetryOffReason,
 };
 
+use crate::analysis::counterexample_lessons::{KnownViolation, known_violation};
 use crate::run::session::{Session, exported_text};
 use crate::strings;
 
@@ -20,6 +21,41 @@ pub struct Explorer {
     /// The run spec, without actions or cursor.
     spec: RunSpec,
     search: Search,
+    /// The number of the run's actions that come after the start.
+    ignored_actions: usize,
+    is_fifo: bool,
+}
+
+/// What a search establishes about the properties that were selected, or else about the claimed safety properties.
+#[derive(Clone, Debug)]
+pub enum Conclusion {
+    /// All were checked, and hold within the bounds.
+    Passed,
+    /// One has a counterexample.
+    Violated {
+        /// Whether the variant is correct and the counterexample fires a timer by an action, which may break its
+        /// assumptions about timing.
+        may_need_timing: bool,
+    },
+    /// Neither, for these reasons.
+    Inconclusive(Vec<Gap>),
+}
+
+/// A reason why a search without a counterexample is not a pass.
+#[derive(Clone, Debug)]
+pub enum Gap {
+    /// The variant is naive, but the search did not find its violation.
+    MissedFlaw(Box<KnownViolation>),
+    /// The search omitted states that are within the bounds.
+    Limit(IncompleteReason),
+    /// These properties depend on time.
+    NotChecked(Vec<&'static str>),
+    /// No state exercised these properties.
+    Vacuous(Vec<&'static str>),
+    /// These properties exceeded their monitor's limit, or have a counterexample that does not replay.
+    Undecided(Vec<&'static str>),
+    /// The variant claims no safety property.
+    NothingToCheck,
 }
 
 /// The search result for one property.
@@ -55,6 +91,11 @@ impl ExploredProperty {
         self.mode == PropertyKind::Always && self.evidence().is_some()
     }
 
+    /// Returns whether a run violates the property: either the one found, or the one from which the search began.
+    pub fn is_refuted(&self) -> bool {
+        self.is_violated() && self.run.as_ref().is_none_or(|run| run.is_reproduced)
+    }
+
     /// Returns the evidence of a violation or witness.
     pub fn evidence(&self) -> Option<&Evidence> {
         match &self.verdict {
@@ -69,11 +110,20 @@ impl ExploredProperty {
 impl Explorer {
     /// Starts a search at the session's cursor, or after the boot steps if that is later.
     pub fn new(session: &Session, bounds: Bounds) -> Self {
+        let mut search = Search::new(session.run(), session.step(), bounds);
+        // A violation of what the variant does not claim must not leave its claims unchecked.
+        for property in session.properties() {
+            if search.bounds().properties.is_empty() && !session.variant().claims(property.id) {
+                search.continue_after(property.id);
+            }
+        }
         Self {
             lab: session.lab(),
             variant: session.variant(),
             spec: RunSpec { actions: Vec::new(), cursor: None, ..session.spec_without_cursor() },
-            search: Search::new(session.run(), session.step(), bounds),
+            ignored_actions: search.ignored_actions(session.run()),
+            is_fifo: session.world().network().fifo,
+            search,
         }
     }
 
@@ -150,6 +200,58 @@ impl Explorer {
         Some(FoundRun { spec, start: found.start, is_reproduced: found.is_reproduced })
     }
 
+    /// Returns whether the conclusion is about this property.
+    pub fn is_required(&self, result: &ExploredProperty) -> bool {
+        !self.bounds().properties.is_empty() || result.is_claimed && result.mode == PropertyKind::Always
+    }
+
+    /// Returns what `results`, which must be this search's, establish.
+    pub fn conclude(&self, results: &[ExploredProperty]) -> Conclusion {
+        let required = |matches: fn(&ExploredProperty) -> bool| {
+            let matching = results.iter().filter(|result| self.is_required(result) && matches(result));
+            Some(matching.map(|result| result.id).collect::<Vec<_>>()).filter(|ids| !ids.is_empty())
+        };
+        if let Some(refuted) = results.iter().find(|result| self.is_required(result) && result.is_refuted()) {
+            let mut actions = refuted.run.iter().flat_map(|run| &run.spec.actions);
+            let may_need_timing = self.variant.info().correctness == Correctness::Correct
+                && actions.any(|scheduled| matches!(scheduled.action, Action::Fire { .. }));
+            return Conclusion::Violated { may_need_timing };
+        }
+        let flaw = known_violation(self.lab, self.variant).filter(|flaw| {
+            self.bounds().properties.is_empty() || self.bounds().properties.contains(&flaw.property)
+        });
+        // The depth and the messages in flight are unlimited by default, so a limit on them is one of the user's bounds.
+        let limit = self.limits().iter().copied().rfind(|limit| {
+            !matches!(limit, IncompleteReason::Found | IncompleteReason::Depth | IncompleteReason::Messages)
+        });
+        let gaps = [
+            flaw.map(|flaw| Gap::MissedFlaw(Box::new(flaw))),
+            if self.progress().is_done { limit } else { Some(IncompleteReason::Stopped) }.map(Gap::Limit),
+            required(|result| {
+                matches!(result.verdict, SearchVerdict::NotChecked | SearchVerdict::TimeDependent)
+            })
+            .map(Gap::NotChecked),
+            required(|result| result.verdict == SearchVerdict::Vacuous).map(Gap::Vacuous),
+            required(|result| result.is_violated() || result.verdict == SearchVerdict::LimitExceeded)
+                .map(Gap::Undecided),
+            required(|_| true).is_none().then_some(Gap::NothingToCheck),
+        ];
+        let gaps: Vec<Gap> = gaps.into_iter().flatten().collect();
+        if gaps.is_empty() { Conclusion::Passed } else { Conclusion::Inconclusive(gaps) }
+    }
+
+    /// States what the search never tries, whatever its bounds.
+    pub fn describe_omissions(&self, lang: Lang) -> String {
+        let mut clauses = vec![fill!(strings::SEARCH_OMITS, lang, seed = self.spec.seed)];
+        if self.is_fifo {
+            clauses.push(strings::SEARCH_OMITS_REORDERING.get(lang).to_owned());
+        }
+        if self.ignored_actions > 0 {
+            clauses.push(fill!(strings::SEARCH_OMITS_ACTIONS, lang, count = self.ignored_actions));
+        }
+        clauses.join(strings::CLAUSE_SEPARATOR.get(lang))
+    }
+
     /// Describes the verdict for a property.
     pub fn describe_verdict(&self, explored: &ExploredProperty, lang: Lang) -> String {
         let depth = match &explored.verdict {
@@ -183,6 +285,42 @@ impl Explorer {
     }
 }
 
+impl Conclusion {
+    /// States the conclusion, without its gaps.
+    pub const fn title(&self) -> LocalizedText {
+        match self {
+            Self::Passed => strings::SEARCH_PASSED,
+            Self::Violated { may_need_timing: false } => strings::SEARCH_REFUTED,
+            Self::Violated { may_need_timing: true } => strings::SEARCH_REFUTED_WITH_TIMER,
+            Self::Inconclusive(_) => strings::SEARCH_NO_CONCLUSION,
+        }
+    }
+
+    /// Returns the reasons for being inconclusive.
+    pub fn gaps(&self) -> &[Gap] {
+        if let Self::Inconclusive(gaps) = self { gaps } else { &[] }
+    }
+}
+
+impl Gap {
+    /// Describes the gap. `list` names the properties with the given ids.
+    pub fn describe(&self, list: &dyn Fn(&[&'static str]) -> String, lang: Lang) -> String {
+        let (text, ids): (_, &[&'static str]) = match self {
+            Self::MissedFlaw(flaw) => {
+                let text =
+                    if flaw.is_liveness { strings::GAP_LIVENESS_FLAW } else { strings::GAP_SAFETY_FLAW };
+                (text, std::slice::from_ref(&flaw.property))
+            }
+            Self::NotChecked(ids) => (strings::GAP_NOT_CHECKED, ids),
+            Self::Vacuous(ids) => (strings::GAP_VACUOUS, ids),
+            Self::Undecided(ids) => (strings::GAP_UNDECIDED, ids),
+            Self::Limit(limit) => return limit_text(*limit).get(lang).to_owned(),
+            Self::NothingToCheck => return strings::GAP_NOTHING_TO_CHECK.get(lang).to_owned(),
+        };
+        text.fill(lang, &[("properties", &list(ids))])
+    }
+}
+
 /// Moves the cursor to where the search of a [scenario](faultscope_lab::search_scenario) starts: after its last action.
 pub fn seek_scenario_start(session: &mut Session) {
     if let Some(at_us) = session.run().actions().last().map(|scheduled| scheduled.time.at_us) {
@@ -203,6 +341,7 @@ fn verdict_text(explored: &ExploredProperty) -> LocalizedText {
         (SearchVerdict::Incomplete, _) => strings::SEARCH_NOT_VIOLATED,
         (SearchVerdict::LimitExceeded, _) => strings::SEARCH_INCONCLUSIVE,
         (SearchVerdict::NotChecked, _) => strings::SEARCH_NOT_CHECKED,
+        (SearchVerdict::TimeDependent, _) => strings::SEARCH_TIME_DEPENDENT,
     }
 }
 
@@ -231,6 +370,7 @@ pub const fn limit_text(limit: IncompleteReason) -> LocalizedText {
         IncompleteReason::States => strings::LIMIT_STATES,
         IncompleteReason::Memory => strings::LIMIT_MEMORY,
         IncompleteReason::Clock => strings::LIMIT_CLOCK,
+        IncompleteReason::Randomness => strings::LIMIT_RANDOMNESS,
         IncompleteReason::Stopped => strings::LIMIT_STOPPED,
     }
 }

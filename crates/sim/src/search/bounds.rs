@@ -97,6 +97,8 @@ pub enum IncompleteReason {
     Memory,
     /// A machine read its clock, which does not advance during a search.
     Clock,
+    /// A machine used a random delay as a value, and the search tries only one.
+    Randomness,
     /// The caller cancelled the search.
     Stopped,
 }

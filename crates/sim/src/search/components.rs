@@ -31,6 +31,8 @@ pub(super) struct Components {
     monitors: Interner<bool>,
     commands: Interner<()>,
     is_fifo: bool,
+    /// Whether messages that are due to be lost distinguish states.
+    pub(super) hashes_lost_messages: bool,
 }
 
 /// The facts about a node that determine its enabled transitions.
@@ -49,6 +51,7 @@ struct MessageSummary {
     /// The index of the receiver, if it exists.
     receiver: Option<u32>,
     is_deliverable: bool,
+    is_due_to_be_lost: bool,
 }
 
 /// A transition, and where it applies in a [`CompactState`].
@@ -119,6 +122,7 @@ impl Components {
             monitors: Interner::new(permutations.clone()),
             commands: Interner::new(permutations),
             is_fifo: world.is_fifo(),
+            hashes_lost_messages: false,
         }
     }
 
@@ -161,9 +165,10 @@ impl Components {
 
     pub(super) fn message_id(&mut self, message: &InFlightMessage, world: &World) -> u32 {
         let (key, is_deliverable) = (message.key(), message.is_deliverable());
-        let hash = stable_hash(&(key, message.waiting, is_deliverable));
+        let is_due_to_be_lost = message.is_due_to_be_lost();
+        let hash = stable_hash(&(key, message.waiting, is_deliverable, is_due_to_be_lost));
         let receiver = world.node(message.to).map(|node| world.node_index(node.id) as u32);
-        let summary = MessageSummary { key, receiver, is_deliverable };
+        let summary = MessageSummary { key, receiver, is_deliverable, is_due_to_be_lost };
         self.messages.intern(hash, hash, summary, &|permutations| message_tree(message, permutations))
     }
 
@@ -171,8 +176,7 @@ impl Components {
     pub(super) fn monitor_id(&mut self, index: usize, property: &Property) -> u32 {
         let (key, hash) = monitor_key_and_hash(index, property);
         let is_decided = property.status != MonitorStatus::Undecided;
-        self.monitors
-            .intern(key, hash, is_decided, &|permutations| monitor_tree(index, property, permutations))
+        self.monitors.intern(key, hash, is_decided, &|permutations| monitor_tree(property, permutations))
     }
 
     pub(super) fn commands_id(&mut self, world: &World) -> u32 {
@@ -205,8 +209,8 @@ impl Components {
     /// Adds a message after the others on its link.
     pub(super) fn send(&self, state: &mut CompactState, id: u32) {
         let link = |id| self.messages.summary(id).key.link();
-        let position = state.messages.partition_point(|entry| link(entry.id()) <= link(id));
-        state.messages.insert(position, MessageEntry::new(id, false));
+        let later = state.messages.iter().rev().take_while(|entry| link(entry.id()) > link(id)).count();
+        state.messages.insert(state.messages.len() - later, MessageEntry::new(id, false));
     }
 
     /// Returns the hash that identifies a state; with symmetry reduction, the minimum over all permutations.
@@ -239,6 +243,8 @@ impl Components {
             }
             if message.is_deliverable {
                 sum = sum.wrapping_add(hash);
+            } else if self.hashes_lost_messages {
+                sum = sum.wrapping_add(stable_hash(&hash));
             }
         }
         let mut hasher = StableHasher::new(sum);
@@ -260,8 +266,15 @@ impl Components {
             }
         };
         let node = |index: usize| self.nodes.summary(state.nodes[index]);
-        for position in (0..state.messages.len()).filter(|&position| self.is_next_on_link(state, position)) {
-            let message = self.messages.summary(state.messages[position].id());
+        for position in 0..state.messages.len() {
+            let id = state.messages[position].id();
+            let message = self.messages.summary(id);
+            if message.is_due_to_be_lost && state.messages[..position].iter().all(|entry| entry.id() != id) {
+                push(Transition::Lose(message.key), None, position);
+            }
+            if !self.is_next_on_link(state, position) {
+                continue;
+            }
             let receiver = message.receiver.map(|index| index as usize);
             if receiver.is_some_and(|index| node(index).status == Status::Up) {
                 push(Transition::Deliver(message.key), receiver, position);

@@ -11,12 +11,13 @@
 //! timestamps and history. An armed timer may fire at any point, and a message may be delayed indefinitely.
 //! The search therefore checks neither real-time nor *eventually* properties, and is never reported as
 //! exhaustive if a machine reads its clock. Random delays are not branched on, since timers can fire at any
-//! point anyway.
+//! point anyway. `probe` detects monitors that depend on time, and machines that use such a delay as a value.
 //!
 //! **A no-op delivery is not a transition.** If a delivery changes no machine or monitor state and causes no
 //! send, timer or write, the message stays in flight, as in Stateright's actor models. On FIFO links it does
 //! count, because it unblocks the next message. A message to a crashed node waits for the restart; losing it
-//! counts as a drop.
+//! counts as a drop. The loss of a message that a partition blocks is free, and a no-op too. If a monitor reacts to
+//! that, or reads the messages in flight, the search starts again with every no-op as a transition.
 //!
 //! States are identified by a 64-bit hash. Among n states the probability of a collision, which would hide a
 //! state, is about n² / 2⁶⁵: one in 37 million for a million states, and one in 370,000 for ten million.
@@ -32,6 +33,7 @@
 //! The search uses no threads or clock and is independent of any protocol. The caller drives it incrementally
 //! with [`Search::step`].
 
+mod batch;
 mod bounds;
 mod compact;
 mod components;
@@ -40,6 +42,7 @@ mod hash_table;
 mod monitor_cache;
 mod outcomes;
 mod permuted_hashes;
+mod probe;
 mod space;
 mod state;
 mod symmetry;
@@ -49,11 +52,12 @@ mod validation;
 
 use std::sync::Arc;
 
+use batch::{Batch, Candidate};
 pub use bounds::{Bounds, DiskModel, IncompleteReason, StopCondition};
-use compact::{CompactState, Frontier};
+use compact::Frontier;
 pub use counterexample::Counterexample;
 use hash_table::HashTable;
-use space::{Expansion, StateSpace, Successor};
+use space::{Expansion, StateSpace};
 use state::State;
 use symmetry::Permutations;
 pub use symmetry::{Symmetry, SymmetryOffReason};
@@ -130,6 +134,8 @@ struct CheckedProperty {
     is_limit_exceeded: bool,
     /// Whether the premise held in any state.
     premise_held: bool,
+    /// Whether a violation satisfies [`StopCondition::FirstViolation`].
+    ends_search: bool,
 }
 
 /// A path that ends in a violation or an example.
@@ -182,6 +188,8 @@ pub enum SearchVerdict {
     Vacuous,
     /// *Eventually*: the search does not check liveness.
     NotChecked,
+    /// Not checked: the monitor depends on time, which does not advance.
+    TimeDependent,
 }
 
 /// The result of a search for one property.
@@ -230,10 +238,23 @@ impl Search {
     /// Runs until at least `batch_size` more states have been generated or the search finishes.
     pub fn step(&mut self, batch_size: u64) -> Progress {
         let target = self.generated.saturating_add(batch_size);
+        let mut batch = Batch::default();
         while self.generated < target && !self.is_done() {
-            self.expand_next();
+            self.expand_next(&mut batch);
         }
         self.progress()
+    }
+
+    /// Makes the search continue if this property is violated.
+    pub fn continue_after(&mut self, id: &str) {
+        for checked in &mut self.properties {
+            checked.ends_search &= checked.id != id;
+        }
+    }
+
+    /// Returns the number of the run's actions that come after the start, which the search ignores.
+    pub fn ignored_actions(&self, run: &Run) -> usize {
+        run.actions().len().saturating_sub(self.prefix.len())
     }
 
     /// Cancels the search, keeping its results.
@@ -291,12 +312,18 @@ impl Search {
                 SearchVerdict::Triggered { depth: discovery.depth, evidence: discovery.evidence.clone() }
             }
             None if checked.kind == PropertyKind::Eventually => SearchVerdict::NotChecked,
+            None if self.depends_on_time(checked.id) => SearchVerdict::TimeDependent,
             None if checked.is_limit_exceeded => SearchVerdict::LimitExceeded,
             None if checked.kind == PropertyKind::Always && !checked.premise_held => SearchVerdict::Vacuous,
             None if self.is_exhausted() => SearchVerdict::Exhausted,
             None => SearchVerdict::Incomplete,
         };
         SearchResult { id: checked.id, kind: checked.kind, verdict }
+    }
+
+    fn depends_on_time(&self, id: &str) -> bool {
+        let mut monitors = self.space.tree.root().monitors.iter();
+        monitors.any(|monitor| monitor.property.id == id && self.space.dependencies.time[monitor.index])
     }
 
     fn is_done(&self) -> bool {
@@ -315,12 +342,17 @@ impl Search {
         (self.frontier, self.visited) = Default::default();
     }
 
-    fn expand_next(&mut self) {
+    fn expand_next(&mut self, batch: &mut Batch) {
         let mut expansion = std::mem::take(&mut self.expansion);
         if self.frontier.pop_into(&mut expansion.parent) {
             self.space.expand(self.expanded, &mut expansion);
-            while let Some(successor) = self.space.advance(&mut expansion) {
-                if let Err(limit) = self.visit(successor, &expansion.next) {
+            let skips_no_ops = !self.space.dependencies.history;
+            while !expansion.is_done() {
+                let candidates = batch.fill(&mut self.space, &mut expansion);
+                if skips_no_ops && self.space.dependencies.history {
+                    return self.restart();
+                }
+                if let Err(limit) = self.visit_all(candidates) {
                     self.halt(limit);
                     break;
                 }
@@ -330,12 +362,41 @@ impl Search {
         self.expansion = expansion;
     }
 
-    /// Records a successor's property results and enqueues it if it is new. Fails if the search must stop.
-    fn visit(&mut self, successor: Successor, state: &CompactState) -> Result<(), IncompleteReason> {
-        if self.space.reads_clock {
+    /// Starts again, because the no-ops skipped so far matter to a monitor.
+    fn restart(&mut self) {
+        let root = self.space.tree.root().clone();
+        let (mut space, expansion) =
+            StateSpace::new(root, self.bounds().clone(), self.permutations.clone().ok());
+        space.components.hashes_lost_messages = true;
+        (space.uses_cache, space.dependencies) = (self.space.uses_cache, self.space.dependencies.clone());
+        (self.frontier, self.visited) = Default::default();
+        self.visited.insert(space.components.hash(&expansion.parent), ());
+        self.frontier.push(&expansion.parent);
+        (self.space, self.expansion) = (space, expansion);
+        (self.expanded, self.depth) = (0, 0);
+        for checked in &mut self.properties {
+            checked.discovery.take_if(|discovery| discovery.edge.is_some());
+        }
+    }
+
+    /// Visits a batch of successors in order. Fails if the search must stop.
+    fn visit_all(&mut self, candidates: &[Candidate]) -> Result<(), IncompleteReason> {
+        if self.space.dependencies.randomness {
+            self.record_limit(IncompleteReason::Randomness);
+        }
+        if self.space.dependencies.clock {
             self.record_limit(IncompleteReason::Clock);
         }
-        if self.record_discoveries(successor.edge, state.depth) && self.should_stop() {
+        for candidate in candidates {
+            self.visited.prefetch(candidate.hash);
+        }
+        candidates.iter().try_for_each(|candidate| self.visit(candidate))
+    }
+
+    /// Records a successor's property results and enqueues it if it is new. Fails if the search must stop.
+    fn visit(&mut self, candidate: &Candidate) -> Result<(), IncompleteReason> {
+        let Candidate { successor, state, hash, .. } = candidate;
+        if self.record_discoveries(candidate) && self.should_stop() {
             self.depth = self.depth.max(state.depth);
             self.generated += 1;
             return Err(IncompleteReason::Found);
@@ -348,7 +409,7 @@ impl Search {
             self.record_limit(IncompleteReason::Messages);
             return Ok(());
         }
-        if !self.visited.insert(self.space.components.hash(state), ()) {
+        if !self.visited.insert(*hash, ()) {
             return Ok(());
         }
         self.depth = self.depth.max(state.depth);
@@ -375,9 +436,10 @@ impl Search {
 
     /// Records the results of the monitors that ran for a successor, and returns whether a property triggered for the
     /// first time. A cached result was recorded when it was computed.
-    fn record_discoveries(&mut self, edge: SearchEdge, depth: u32) -> bool {
+    fn record_discoveries(&mut self, candidate: &Candidate) -> bool {
+        let (edge, depth) = (candidate.successor.edge, candidate.state.depth);
         let mut has_discovery = false;
-        for monitor in &self.space.observed {
+        for monitor in &candidate.observed {
             if let Some(checked) =
                 self.properties.iter_mut().find(|checked| checked.id == monitor.property.id)
             {
@@ -394,7 +456,7 @@ impl Search {
                 let is_new = |checked: &CheckedProperty| {
                     matches!(&checked.discovery, Some(FoundPath { edge: Some(_), .. }))
                 };
-                self.properties.iter().any(|checked| checked.kind == PropertyKind::Always && is_new(checked))
+                self.properties.iter().any(|checked| checked.ends_search && is_new(checked))
             }
             StopCondition::AllTriggered => self
                 .properties
@@ -421,8 +483,14 @@ impl CheckedProperty {
 fn checked_properties(run: &Run, root: &State, bounds: &Bounds) -> Vec<CheckedProperty> {
     let selected = run.config().properties.iter().filter(|property| bounds.includes_property(property.id));
     let checked = |&Property { id, kind, .. }: &Property| {
-        let mut checked =
-            CheckedProperty { id, kind, discovery: None, is_limit_exceeded: false, premise_held: false };
+        let mut checked = CheckedProperty {
+            id,
+            kind,
+            discovery: None,
+            is_limit_exceeded: false,
+            premise_held: false,
+            ends_search: kind == PropertyKind::Always,
+        };
         if let Some(monitor) = root.monitors.iter().find(|monitor| monitor.property.id == id) {
             checked.record(&monitor.property, None, 0);
         }

@@ -26,7 +26,7 @@ pub(super) struct Outcome {
     pub(super) node: u32,
     /// The id of the commands that are pending afterwards.
     pub(super) commands: u32,
-    /// Whether this is a delivery that has no effect, unless a monitor changes.
+    /// Whether this is a delivery or loss that has no effect, unless a monitor changes.
     pub(super) is_ignored: bool,
 }
 

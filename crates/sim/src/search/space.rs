@@ -3,18 +3,21 @@
 
 use std::sync::Arc;
 
+use faultscope_core::NodeId;
+
 use super::bounds::Bounds;
 use super::compact::CompactState;
 use super::components::{Components, EnabledTransition, monitor_key_and_hash};
 use super::monitor_cache::MonitorCache;
 use super::outcomes::{Outcome, Outcomes};
+use super::probe::{Probe, untimed_effects};
 use super::state::{State, TracedMonitor, TransitionDetails};
 use super::symmetry::Permutations;
 use super::transition::Transition;
 use super::tree::{SearchEdge, SearchTree};
 use crate::action::Action;
 use crate::hash::stable_hash;
-use crate::world::World;
+use crate::world::{ReadSet, World};
 
 /// The monitor cache is emptied when it exceeds the memory limit divided by this number.
 const MONITOR_CACHE_DIVISOR: u64 = 8;
@@ -26,15 +29,30 @@ pub(super) struct StateSpace {
     pub(super) tree: SearchTree,
     /// Whether cached results are used.
     pub(super) uses_cache: bool,
-    /// Whether a machine has read its clock.
-    pub(super) reads_clock: bool,
+    pub(super) dependencies: Dependencies,
     /// The monitors that ran for the latest successor. The others repeated an earlier result.
     pub(super) observed: Vec<TracedMonitor>,
     outcomes: Outcomes,
     monitor_cache: MonitorCache,
+    /// The monitors that can still change a verdict or tell states apart: the index of each, and its server if it has one.
+    active_monitors: Vec<(usize, Option<NodeId>)>,
     /// The indices of the monitors that must run for the current successor.
     uncached_monitors: Vec<usize>,
     details: TransitionDetails,
+}
+
+/// What the machines and monitors have been found to depend on, beyond the states that a search tells apart.
+#[derive(Clone, Default)]
+pub(super) struct Dependencies {
+    /// Whether a machine has read its clock.
+    pub(super) clock: bool,
+    /// Whether a machine has used a random delay for more than the duration of a timer.
+    pub(super) randomness: bool,
+    /// Whether a monitor that does not depend on time has read the messages in flight, or a counter, or any monitor has
+    /// reacted to an unavoidable loss. Even a message that no node acts on then matters.
+    pub(super) history: bool,
+    /// Whether each monitor depends on time.
+    pub(super) time: Vec<bool>,
 }
 
 /// A cursor over the successors of a state.
@@ -52,11 +70,17 @@ pub(super) struct Expansion {
     previous: Option<u32>,
 }
 
+impl Expansion {
+    pub(super) const fn is_done(&self) -> bool {
+        self.enabled.is_empty()
+    }
+}
+
 /// How a successor was reached.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Successor {
     pub(super) edge: SearchEdge,
-    /// Whether the transition was a delivery with no effect other than consuming the message.
+    /// Whether the transition was a delivery or loss with no effect other than consuming the message.
     pub(super) is_no_op: bool,
 }
 
@@ -74,10 +98,16 @@ impl StateSpace {
             components,
             // An action on such a message may affect either copy, depending on their slots.
             uses_cache: !root.world.has_unequal_duplicates(),
-            reads_clock: false,
+            dependencies: Dependencies { time: vec![false; root.monitors.len()], ..Dependencies::default() },
             observed: Vec::new(),
             outcomes: Outcomes::default(),
             monitor_cache: MonitorCache::new(root.monitors.len(), bounds.bytes / MONITOR_CACHE_DIVISOR),
+            active_monitors: root
+                .monitors
+                .iter()
+                .map(|monitor| monitor.property.server)
+                .enumerate()
+                .collect(),
             uncached_monitors: Vec::new(),
             details: TransitionDetails::default(),
             tree: SearchTree::new(root, bounds.disks),
@@ -109,7 +139,7 @@ impl StateSpace {
         let is_cacheable = self.uses_cache && !empties_inbox;
         let key = stable_hash(&(enabled.transition, node, parent.commands, *previous));
         let cached = self.outcomes.find(key).filter(|_| is_cacheable);
-        self.look_up_monitors(cached, parent, next);
+        self.look_up_monitors(cached, enabled.transition.node(), parent, next);
         let id = match cached {
             Some(id) if self.uncached_monitors.is_empty() => id,
             _ => self.execute(key, enabled, is_cacheable, expansion),
@@ -122,16 +152,26 @@ impl StateSpace {
             expansion.enabled.pop();
         }
         let is_no_op = self.outcomes.get(id).is_ignored
+            && !self.dependencies.history
             && self.components.are_monitors_equal(&expansion.parent, &expansion.next);
+        self.dependencies.history |= matches!(enabled.transition, Transition::Lose(_)) && !is_no_op;
         Some(Successor { edge: SearchEdge { parent: expansion.index, outcome: id }, is_no_op })
     }
 
-    /// Sets the monitors of `next` whose results are cached, and lists the others.
-    fn look_up_monitors(&mut self, outcome: Option<u32>, parent: &CompactState, next: &mut CompactState) {
+    /// Sets the monitors of `next` whose results are cached, and lists the others. `node` takes the transition.
+    fn look_up_monitors(
+        &mut self,
+        outcome: Option<u32>,
+        node: Option<NodeId>,
+        parent: &CompactState,
+        next: &mut CompactState,
+    ) {
         self.observed.clear();
         self.uncached_monitors.clear();
-        for (index, monitor) in next.monitors.iter_mut().enumerate() {
-            if self.components.is_decided(*monitor) {
+        for &(index, server) in &self.active_monitors {
+            let monitor = &mut next.monitors[index];
+            let observes_other_node = server.zip(node).is_some_and(|(server, node)| server != node);
+            if observes_other_node && self.uses_cache || self.components.is_decided(*monitor) {
                 continue;
             }
             match outcome.and_then(|outcome| self.monitor_cache.get(parent, index, outcome)) {
@@ -148,7 +188,9 @@ impl StateSpace {
             next.nodes[index] = outcome.node;
         }
         match enabled.transition {
-            Transition::Deliver(_) | Transition::Drop(_) => next.remove_message(enabled.position),
+            Transition::Deliver(_) | Transition::Drop(_) | Transition::Lose(_) => {
+                next.remove_message(enabled.position)
+            }
             Transition::Duplicate(_) => next.duplicate_message(enabled.position),
             _ => {}
         }
@@ -173,11 +215,15 @@ impl StateSpace {
             (None, Some(previous)) => self.outcomes.next_picks(previous),
             (None, None) => Vec::new(),
         };
-        let before = self.tree.rebuild(*index, parent.depth, &self.outcomes);
+        let before = self.tree.rebuild(*index, parent.depth, &self.outcomes, &mut self.details);
         let after = loop {
             let monitors = self.uncached_monitors.iter().map(|&index| {
                 let property = before.monitors[index].property.clone();
-                TracedMonitor::new(index, property, is_cacheable && self.monitor_cache.is_enabled(index))
+                let probe = Probe {
+                    numbers: self.monitor_cache.is_enabled(index),
+                    time: !self.dependencies.time[index],
+                };
+                TracedMonitor::new(index, property, probe)
             });
             let mut after = State { world: before.world.clone(), monitors: monitors.collect() };
             after.apply(enabled.transition, &picks, self.bounds.disks, &mut self.details);
@@ -187,7 +233,18 @@ impl StateSpace {
             // The machine made choices that were not forced. Retry with all of them explicit.
             picks = self.details.choices.iter().map(|&(pick, _)| pick).collect();
         };
-        self.reads_clock |= self.details.reads_clock;
+        let repeat = |mut state: State| {
+            state.apply(enabled.transition, &picks, self.bounds.disks, &mut TransitionDetails::default());
+            state
+        };
+        self.dependencies.clock |= self.details.reads_clock;
+        if let Some(node) = enabled.transition.node().filter(|_| self.details.draws_delay && known.is_none())
+        {
+            self.dependencies.probe_delays(node, [&before.world, &after.world], &repeat);
+        }
+        for monitor in &after.monitors {
+            self.dependencies.probe_monitor(monitor, before, &repeat, &mut self.monitor_cache);
+        }
         let id = known.unwrap_or_else(|| {
             let worlds = [&before.world, &after.world];
             let (outcome, sent) = describe(enabled, parent, worlds, &self.details, &mut self.components);
@@ -198,13 +255,19 @@ impl StateSpace {
         }
         for monitor in &after.monitors {
             next.monitors[monitor.index] = self.components.monitor_id(monitor.index, &monitor.property);
-            self.cache_monitor(monitor, id, enabled, parent, next);
+            if is_cacheable && self.monitor_cache.is_enabled(monitor.index) {
+                self.cache_monitor(monitor, id, enabled, parent, next);
+            }
+            // Only the first example is reported, so other paths need not look for one.
+            if self.uses_cache && monitor.property.is_stateless_example() {
+                self.active_monitors.retain(|&(index, _)| index != monitor.index);
+            }
         }
         self.observed = after.monitors;
         id
     }
 
-    /// Caches a monitor's result if its renumbered copy agrees with it.
+    /// Caches a monitor's result.
     fn cache_monitor(
         &mut self,
         monitor: &TracedMonitor,
@@ -213,10 +276,7 @@ impl StateSpace {
         parent: &CompactState,
         next: &CompactState,
     ) {
-        let (index, Some(copy)) = (monitor.index, &monitor.renumbered) else { return };
-        if monitor_key_and_hash(index, copy) != monitor_key_and_hash(index, &monitor.property) {
-            return self.monitor_cache.disable(index);
-        }
+        let index = monitor.index;
         // The outcome already determines the state of its own node.
         let reads =
             enabled.node.map_or(monitor.reads, |node| monitor.reads.without_node(node, parent.nodes.len()));
@@ -234,6 +294,48 @@ impl StateSpace {
     }
 }
 
+impl Dependencies {
+    /// Checks whether a node does anything else if it draws other delays. `repeat` applies its transition to a state.
+    fn probe_delays(&mut self, node: NodeId, [before, after]: [&World; 2], repeat: &dyn Fn(State) -> State) {
+        let mut world = before.clone();
+        world.draw_longest_delays(node);
+        let other = repeat(State { world, monitors: Vec::new() });
+        self.randomness |=
+            untimed_effects(node, before, after) != untimed_effects(node, before, &other.world);
+    }
+
+    /// Records what a monitor depended on in the transition that `repeat` applies, and disables its cache if necessary.
+    fn probe_monitor(
+        &mut self,
+        monitor: &TracedMonitor,
+        before: &State,
+        repeat: &dyn Fn(State) -> State,
+        cache: &mut MonitorCache,
+    ) {
+        let index = monitor.index;
+        if differs_from_copy(monitor) {
+            // One copy has tested both alterations. Telling them apart is needed at most twice per monitor.
+            let depends_on = |probe| {
+                let monitors =
+                    vec![TracedMonitor::new(index, before.monitors[index].property.clone(), probe)];
+                differs_from_copy(&repeat(State { world: before.world.clone(), monitors }).monitors[0])
+            };
+            let uses_numbers = depends_on(Probe::NUMBERS);
+            if uses_numbers {
+                cache.disable(index);
+            }
+            self.time[index] |= !uses_numbers || depends_on(Probe::TIME);
+        }
+        self.time[index] |= monitor.reads.contains(ReadSet::TIME);
+        self.history |= monitor.reads.contains(ReadSet::HISTORY) && !self.time[index];
+    }
+}
+
+fn differs_from_copy(monitor: &TracedMonitor) -> bool {
+    let key = |property| monitor_key_and_hash(monitor.index, property);
+    monitor.copy.as_ref().is_some_and(|copy| key(copy) != key(&monitor.property))
+}
+
 /// Returns the outcome of a transition that has just run, and the ids of the messages that it sent.
 fn describe(
     enabled: EnabledTransition,
@@ -243,7 +345,8 @@ fn describe(
     components: &mut Components,
 ) -> (Outcome, Vec<u32>) {
     let (transition, commands) = (enabled.transition, components.commands_id(after));
-    let mut outcome = Outcome { transition, node: 0, commands, is_ignored: false };
+    let mut outcome =
+        Outcome { transition, node: 0, commands, is_ignored: matches!(transition, Transition::Lose(_)) };
     if let Some((node, index)) = transition.node().and_then(|id| after.node(id)).zip(enabled.node) {
         outcome.node = components.node_id(node, after);
         let sets_timer =

@@ -3,6 +3,7 @@
 use faultscope_core::NodeId;
 
 use super::bounds::{Bounds, DiskModel};
+use super::probe::Probe;
 use super::transition::Transition;
 use crate::action::Action;
 use crate::monitor::{Property, PropertyKind};
@@ -20,14 +21,14 @@ pub(super) struct State {
 /// A property, with a record of what its monitor has depended on.
 #[derive(Clone)]
 pub(super) struct TracedMonitor {
-    /// The position among the checked properties.
+    /// The position among the root's monitors.
     pub(super) index: usize,
     pub(super) property: Property,
     /// The parts of the world that the monitor has read.
     pub(super) reads: ReadSet,
-    /// A copy that sees the same steps with other step and message numbers. Reads of a step's fields cannot be
-    /// recorded, so this reveals whether those numbers matter.
-    pub(super) renumbered: Option<Property>,
+    pub(super) probe: Probe,
+    /// A copy that observes the steps as `probe` alters them. Its reads count too.
+    pub(super) copy: Option<Property>,
 }
 
 /// The details of the latest transition, and buffers reused between transitions.
@@ -42,6 +43,8 @@ pub(super) struct TransitionDetails {
     pub(super) choices: Vec<(u32, u32)>,
     /// Whether a machine read its clock.
     pub(super) reads_clock: bool,
+    /// Whether a machine drew a random delay.
+    pub(super) draws_delay: bool,
     /// Whether a machine sent, wrote or replied.
     pub(super) has_effects: bool,
 }
@@ -52,8 +55,12 @@ impl State {
         let is_checked = |property: &Property| {
             property.kind != PropertyKind::Eventually && bounds.includes_property(property.id)
         };
-        let checked = sim_state.properties.into_iter().filter(is_checked).enumerate();
-        let monitors = checked.map(|(index, property)| TracedMonitor::new(index, property, false));
+        let mut parts = Vec::new();
+        for property in sim_state.properties.into_iter().filter(is_checked) {
+            property.split_into(&sim_state.world, &mut parts);
+        }
+        let checked = parts.into_iter().enumerate();
+        let monitors = checked.map(|(index, property)| TracedMonitor::new(index, property, Probe::NONE));
         let mut state = Self { world: sim_state.world, monitors: monitors.collect() };
         let mut details = TransitionDetails::default();
         if !state.world.is_manual() {
@@ -89,7 +96,7 @@ impl State {
     ) {
         details.actions.clear();
         details.choices.clear();
-        (details.reads_clock, details.has_effects) = (false, false);
+        (details.reads_clock, details.draws_delay, details.has_effects) = (false, false, false);
         let action = transition.action(&self.world);
         let Some(node) = transition.node() else { return self.apply_action(&action, details) };
         let fixed_by_run = self.world.node(node).map_or(0, |node| node.forced_choices.len());
@@ -99,10 +106,10 @@ impl State {
         self.apply_action(&action, details);
         self.flush_replies(details);
         self.flush_writes(node, disks, details);
-        let (choices, reads_clock) = self.world.take_choice_log(node);
+        let log = self.world.take_choice_log(node);
         // A choice that was fixed before the search began has no alternatives.
-        details.choices.extend(choices.into_iter().skip(fixed_by_run));
-        details.reads_clock = reads_clock;
+        details.choices.extend(log.choices.into_iter().skip(fixed_by_run));
+        (details.reads_clock, details.draws_delay) = (log.reads_clock, log.draws_delay);
     }
 
     fn apply_action(&mut self, action: &Action, details: &mut TransitionDetails) {
@@ -130,37 +137,27 @@ impl State {
     fn observe(&mut self, details: &mut TransitionDetails) {
         let step = &details.step;
         details.has_effects |= !step.sent.is_empty() || step.writes > 0;
-        let mut other_step = None;
+        let mut altered: Option<(Probe, Step)> = None;
         for monitor in &mut self.monitors {
+            if monitor.property.server.is_some_and(|server| step.node != Some(server)) {
+                continue;
+            }
             self.world.take_reads();
             monitor.property.observe(&self.world, step);
-            monitor.reads = monitor.reads.union(self.world.take_reads());
-            if let Some(copy) = &mut monitor.renumbered {
-                copy.observe(&self.world, other_step.get_or_insert_with(|| renumber(step)));
+            if let Some(copy) = &mut monitor.copy {
+                altered.take_if(|(probe, _)| *probe != monitor.probe);
+                let (_, step) = altered.get_or_insert_with(|| (monitor.probe, monitor.probe.alter(step)));
+                self.world.read_at(step.at_us, |world| copy.observe(world, step));
             }
+            monitor.reads = monitor.reads.union(self.world.take_reads());
         }
     }
 }
 
 impl TracedMonitor {
-    /// Starts an empty record, with a renumbered copy if `has_copy` is set.
-    pub(super) fn new(index: usize, property: Property, has_copy: bool) -> Self {
-        Self { index, renumbered: has_copy.then(|| property.clone()), property, reads: ReadSet::default() }
+    /// Starts an empty record, with a copy if `probe` alters anything.
+    pub(super) fn new(index: usize, property: Property, probe: Probe) -> Self {
+        let copy = (probe != Probe::NONE).then(|| property.clone());
+        Self { index, property, reads: ReadSet::default(), probe, copy }
     }
-}
-
-/// Returns the step as it would be at the end of a much longer path.
-fn renumber(step: &Step) -> Step {
-    const OFFSET: u64 = 1_000_003;
-    let mut step = step.clone();
-    step.number += OFFSET;
-    step.message = step.message.map(|id| id + OFFSET);
-    for sent in &mut step.sent {
-        sent.id += OFFSET;
-        sent.ordinal += OFFSET;
-    }
-    if let Some(Action::Deliver(id) | Action::Drop(id) | Action::Duplicate(id)) = &mut step.action {
-        id.ordinal += OFFSET;
-    }
-    step
 }

@@ -4,6 +4,7 @@ use faultscope_core::NodeId;
 
 use super::bounds::Bounds;
 use crate::action::Action;
+use crate::network::InFlightMessage;
 use crate::world::{MessageKey, World};
 
 /// An [`Action`] that identifies a message by its content rather than by its number.
@@ -11,13 +12,21 @@ use crate::world::{MessageKey, World};
 pub(super) enum Transition {
     Deliver(MessageKey),
     Drop(MessageKey),
+    /// The loss of a message that cannot arrive, which is not a further fault.
+    Lose(MessageKey),
     Duplicate(MessageKey),
-    Fire { node: NodeId, index: u32 },
+    Fire {
+        node: NodeId,
+        index: u32,
+    },
     FinishWrite(NodeId),
     Load(NodeId),
     Pause(NodeId),
     Resume(NodeId),
-    Crash { node: NodeId, keep: u32 },
+    Crash {
+        node: NodeId,
+        keep: u32,
+    },
     Restart(NodeId),
 }
 
@@ -31,7 +40,9 @@ impl Transition {
             Self::Pause(_) => (3, bounds.pauses),
             Self::Fire { .. } => (4, bounds.timers),
             Self::Load(_) => (5, bounds.commands),
-            Self::Deliver(_) | Self::FinishWrite(_) | Self::Resume(_) | Self::Restart(_) => return None,
+            Self::Deliver(_) | Self::Lose(_) | Self::FinishWrite(_) | Self::Resume(_) | Self::Restart(_) => {
+                return None;
+            }
         };
         Some((index, size?))
     }
@@ -40,7 +51,7 @@ impl Transition {
     pub(super) const fn node(self) -> Option<NodeId> {
         match self {
             Self::Deliver(message) => Some(message.to),
-            Self::Drop(_) | Self::Duplicate(_) => None,
+            Self::Drop(_) | Self::Lose(_) | Self::Duplicate(_) => None,
             Self::Fire { node, .. }
             | Self::Crash { node, .. }
             | Self::FinishWrite(node)
@@ -53,11 +64,16 @@ impl Transition {
 
     /// Returns the action that takes the transition in `world`, where it must be enabled.
     pub(super) fn action(self, world: &World) -> Action {
-        let find =
-            |key| world.oldest_message(key).expect("nodes with equal hashes should send equal messages");
+        let oldest = |key, is_eligible: fn(&InFlightMessage) -> bool| {
+            world
+                .oldest_message(key, is_eligible)
+                .expect("nodes with equal hashes should send equal messages")
+        };
+        let find = |key| oldest(key, InFlightMessage::is_deliverable);
         match self {
             Self::Deliver(message) => Action::Deliver(find(message)),
             Self::Drop(message) => Action::Drop(find(message)),
+            Self::Lose(message) => Action::Drop(oldest(message, InFlightMessage::is_due_to_be_lost)),
             Self::Duplicate(message) => Action::Duplicate(find(message)),
             Self::Fire { node, index } => Action::Fire { node, index },
             Self::FinishWrite(node) => Action::FinishWrite(node),

@@ -1,7 +1,7 @@
 //! Records which parts of a world a monitor reads, so that a search can cache the monitor's results.
 //!
 //! Every public method of [`World`] must call [`World::note_read`] for what it reveals, unless that is constant during
-//! a search or is covered by [`World::hash_command_details`].
+//! a search or is covered by [`World::hash_command_details`]. A time must always be noted.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -12,7 +12,7 @@ use super::World;
 use crate::node::Node;
 
 /// The number of nodes that a [`ReadSet`] tells apart. Further nodes share their bits.
-const NODE_BITS: usize = 31;
+const NODE_BITS: usize = 30;
 
 /// A superset of the parts of a world that were read.
 #[derive(Clone, Copy, Debug, Default)]
@@ -21,6 +21,8 @@ pub(crate) struct ReadSet(u32);
 impl ReadSet {
     /// Whatever depends on the path to a state: counters, and the messages in flight with their ids and times.
     pub(crate) const HISTORY: Self = Self(1 << NODE_BITS);
+    /// The time, and whether it drives the run. A search has one value for these, but the runs that it stands for do not.
+    pub(crate) const TIME: Self = Self(2 << NODE_BITS);
 
     /// Returns the set of the node with this index.
     pub(crate) const fn node(index: usize) -> Self {

@@ -63,14 +63,28 @@ impl World {
         has_reply && self.play_event(step, effects)
     }
 
-    /// Takes a node's choice log: its choices, each with its number of alternatives, and whether it read its
-    /// clock.
-    pub(crate) fn take_choice_log(&mut self, id: NodeId) -> (Vec<(u32, u32)>, bool) {
-        match self.node(id) {
-            Some(node) if node.choice_log.is_empty() => (Vec::new(), false),
-            None => (Vec::new(), false),
-            Some(_) => self.node_mut(id).map(|node| node.choice_log.take()).unwrap_or_default(),
+    /// Takes a node's choice log.
+    pub(crate) fn take_choice_log(&mut self, id: NodeId) -> ChoiceLog {
+        if self.node(id).is_none_or(|node| node.choice_log.is_empty()) {
+            return ChoiceLog::default();
         }
+        let take = |node: &mut Node| std::mem::replace(&mut node.choice_log, ChoiceLog::recording());
+        self.node_mut(id).map(take).unwrap_or_default()
+    }
+
+    /// Makes the node draw the longest delays instead of the shortest, until its choice log is taken.
+    pub(crate) fn draw_longest_delays(&mut self, id: NodeId) {
+        if let Some(node) = self.node_mut(id) {
+            node.choice_log.draws_longest = true;
+        }
+    }
+
+    /// Calls `read` with this world as if the time were `at_us`.
+    pub(crate) fn read_at<R>(&mut self, at_us: u64, read: impl FnOnce(&Self) -> R) -> R {
+        let now_us = std::mem::replace(&mut self.now_us, at_us);
+        let result = read(self);
+        self.now_us = now_us;
+        result
     }
 
     /// Returns whether the node has a write that is not durable yet.
@@ -78,11 +92,15 @@ impl World {
         self.node(id).is_some_and(|node| !node.writes.is_empty())
     }
 
-    /// Returns the id of the oldest deliverable message with this content.
-    pub(crate) fn oldest_message(&self, key: MessageKey) -> Option<MessageId> {
+    /// Returns the id of the oldest message with this content that `is_eligible`.
+    pub(crate) fn oldest_message(
+        &self,
+        key: MessageKey,
+        is_eligible: fn(&InFlightMessage) -> bool,
+    ) -> Option<MessageId> {
         let on_link =
             self.messages_in_flight.iter().filter(|message| (message.from, message.to) == key.link());
-        let equal = on_link.filter(|message| message.is_deliverable() && message.key() == key);
+        let equal = on_link.filter(|message| is_eligible(message) && message.key() == key);
         equal.map(InFlightMessage::message_id).min()
     }
 
@@ -154,6 +172,11 @@ impl InFlightMessage {
     /// Returns whether the message is neither held nor due to be dropped.
     pub(crate) fn is_deliverable(&self) -> bool {
         self.outcome == DeliveryOutcome::Arrive && !self.held
+    }
+
+    /// Returns whether a partition or random loss will drop the message.
+    pub(crate) fn is_due_to_be_lost(&self) -> bool {
+        self.outcome != DeliveryOutcome::Arrive && !self.held
     }
 
     pub(crate) fn key(&self) -> MessageKey {

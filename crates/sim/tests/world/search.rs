@@ -11,7 +11,7 @@ use faultscope_sim::{
     TypedFactory, World, count_symmetry_classes,
 };
 
-use super::{IGNORES_HIGHER_IDS, READS_CLOCK, Toy, ToyCommand, ToyMessage, at, toy_config};
+use super::{COUNTS_DELAY, IGNORES_HIGHER_IDS, READS_CLOCK, Toy, ToyCommand, ToyMessage, at, toy_config};
 
 const N1: NodeId = NodeId::server(1);
 const N3: NodeId = NodeId::server(3);
@@ -208,6 +208,84 @@ fn clock_read_makes_search_incomplete() {
 }
 
 #[test]
+fn delay_used_as_a_value_makes_search_incomplete() {
+    let limits = |params| run_search(&symmetric_run(params, None), 0, small_bounds()).limits().to_vec();
+    assert_eq!(limits(COUNTS_DELAY), [IncompleteReason::Randomness]);
+    assert_eq!(limits(0), []);
+}
+
+#[test]
+fn monitors_that_depend_on_time_are_not_checked() {
+    let monitors: [ObserveFn; 7] = [
+        |_, world, _| witness_if(world.now_us() == 5),
+        |_, world, _| witness_if(world.last_reply_us() == 5),
+        |_, _, step| witness_if(step.at_us > 60_000_000),
+        |_, _, step| witness_if(step.called_us.is_some_and(|called_us| step.at_us > called_us + 5)),
+        |_, _, step| witness_if(step.kind == StepKind::Timer && step.action.is_none()),
+        |is_late, _, step| witness_if(std::mem::replace(is_late, step.at_us > 5 && step.node == Some(N3))),
+        // Only a late step reads n3, so a result cached for another state of n3 must not be used.
+        |_, world, step| {
+            let has_counted =
+                || world.node(N3).and_then(Node::machine::<Toy>).is_some_and(|toy| toy.count > 0);
+            witness_if(step.at_us > 5 && step.kind == StepKind::Command && has_counted())
+        },
+    ];
+    for (index, observe) in monitors.into_iter().enumerate() {
+        let search = run_search(&run_with_target(observe, &[]), 0, small_bounds());
+        assert_eq!(search.results()[0].verdict, SearchVerdict::TimeDependent, "monitor {index}");
+    }
+}
+
+#[test]
+fn step_numbers_and_times_in_evidence_are_not_a_dependence_on_time() {
+    let observe: ObserveFn = |is_odd, _, step| {
+        *is_odd = step.number % 2 == 1;
+        let evidence = Evidence::unchecked(&[("time", &step.at_us)]);
+        if step.kind == StepKind::Crash {
+            Observation::Witnessed(evidence)
+        } else {
+            Observation::NotApplicable
+        }
+    };
+    assert!(is_unreachable(&run_search(&run_with_target(observe, &[]), 0, small_bounds())));
+}
+
+#[test]
+fn ignored_messages_are_delivered_if_a_monitor_reads_those_in_flight() {
+    // Two servers send the same count, so every server ignores at least one message.
+    let drains: ObserveFn = |_, world, _| {
+        let senders = world.servers().filter(|node| node.durable::<u64>() == Some(&1)).count();
+        witness_if(senders == 2 && world.messages_in_flight().next().is_none())
+    };
+    let bounds = Bounds { timers: Some(2), commands: Some(0), ..small_bounds() };
+    expect_example(&run_search(&run_with_target(drains, &[]), 0, bounds.clone()));
+    // Messages that a partition blocks leave the network without a budget for drops.
+    let loses: ObserveFn =
+        |has_lost, _, step| witness_if(step.kind == StepKind::Lost && std::mem::replace(has_lost, true));
+    for observe in [drains, loses] {
+        let mut run = run_with_target(observe, &[(1, "cut.n1")]);
+        run.play_until(1, u64::MAX);
+        expect_example(&run_search(&run, run.len(), bounds.clone()));
+    }
+}
+
+#[test]
+fn search_can_continue_after_a_violation() {
+    let observe: ObserveFn = |_, _, step| match step.kind {
+        StepKind::Timer => Observation::Violated(Evidence::default()),
+        _ => Observation::Held,
+    };
+    let property =
+        Property::new(PropertyId::unchecked("idle"), PropertyKind::Always, FnMonitor::boxed(false, observe));
+    let run =
+        Run::new(Arc::new(SimConfig { properties: vec![property], ..toy_config(1, 3, 0..0) }), Vec::new());
+    let mut search = Search::new(&run, 0, Bounds { timers: Some(1), ..Bounds::default() });
+    search.continue_after("idle");
+    search.step(u64::MAX);
+    assert!(search.is_exhausted() && search.counterexample("idle").is_some());
+}
+
+#[test]
 fn skips_liveness_and_reports_earlier_triggers() {
     let met: ObserveFn = |_, _, _| Observation::Held;
     let booted: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Boot);
@@ -325,6 +403,56 @@ fn cached_monitors_may_read_anything() {
         let properties = vec![Property::new(PropertyId::unchecked("seen"), PropertyKind::Sometimes, monitor)];
         let run = Run::new(Arc::new(SimConfig { properties, ..toy_config(1, 3, 0..0) }), Vec::new());
         assert_cache_is_exact(&run, 0, &faulty_bounds());
+    }
+}
+
+/// A monitor without state stops running after its first example. One with state still tells states apart.
+#[test]
+fn examples_do_not_change_the_states_visited() {
+    let stateless = FnMonitor::boxed((), |_, _, step| witness_if(step.kind == StepKind::Crash));
+    let stateful = FnMonitor::boxed(None, |last_node, _, step| {
+        *last_node = step.node;
+        witness_if(step.kind == StepKind::Crash)
+    });
+    for monitor in [stateless, stateful] {
+        let properties = vec![Property::new(PropertyId::unchecked("seen"), PropertyKind::Sometimes, monitor)];
+        let run = Run::new(Arc::new(SimConfig { properties, ..toy_config(1, 3, 0..0) }), Vec::new());
+        assert_cache_is_exact(
+            &run,
+            0,
+            &Bounds { stop_condition: StopCondition::FirstViolation, ..faulty_bounds() },
+        );
+    }
+}
+
+#[test]
+fn per_server_monitors_match_one_with_a_value_for_each_server() {
+    fn crashes_at_most_once(has_crashed: &mut bool, _: &World, step: &Step) -> Observation {
+        if step.kind == StepKind::Crash && std::mem::replace(has_crashed, true) {
+            return Observation::Violated(Evidence::default());
+        }
+        Observation::Held
+    }
+    let combined = FnMonitor::boxed([false; 3], |flags, world, step| match step.node {
+        Some(id) if !id.is_client() => {
+            crashes_at_most_once(&mut flags[usize::from(id.number()) - 1], world, step)
+        }
+        _ => Observation::NotApplicable,
+    });
+    let always = |monitor| Property::new(PropertyId::unchecked("seen"), PropertyKind::Always, monitor);
+    let properties = [always(combined), always(FnMonitor::boxed(false, crashes_at_most_once)).per_server()];
+    // The search must also remember what happened before it began.
+    for (actions, depth) in [(Vec::new(), 3), (vec![at(1, "crash.n2")], 2)] {
+        let [combined, split] = properties.clone().map(|property| {
+            let config = SimConfig { properties: vec![property], ..toy_config(1, 3, 0..0) };
+            let mut run = Run::new(Arc::new(config), actions.clone());
+            run.play_until(1, u64::MAX);
+            let search =
+                run_search(&run, run.len(), Bounds { crashes: None, max_down: 3, ..faulty_bounds() });
+            (expect_example(&search), Progress { bytes: 0, ..search.progress() })
+        });
+        assert_eq!(split, combined);
+        assert_eq!(split.0.0, depth);
     }
 }
 

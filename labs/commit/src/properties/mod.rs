@@ -25,8 +25,11 @@ const FAULT_GRACE_US: u64 = 2_000_000;
 /// Returns the lab's properties, including `nonblocking` only for variants that claim it, and those about votes
 /// or money only if there are any.
 pub(super) fn all(settings: &Settings, params: &Params) -> Vec<Property> {
-    let termination =
-        TerminationMonitor { timeout_us: decision_timeout_us(settings), ..TerminationMonitor::default() };
+    let termination = TerminationMonitor {
+        tracker: TransactionTracker::timed(),
+        timeout_us: decision_timeout_us(settings),
+        ..TerminationMonitor::default()
+    };
     let always = |id, monitor| Property::new(id, PropertyKind::Always, monitor);
     let mut with_tracker = vec![
         always(property::AC1, TypedMonitor::serializable(TransactionTracker::default(), agreement)),
@@ -45,8 +48,11 @@ pub(super) fn all(settings: &Settings, params: &Params) -> Vec<Property> {
         }),
     ];
     if params.variant == Variant::ThreePhase {
-        let state =
-            NonBlockingMonitor { bound_us: termination_bound_us(settings), ..NonBlockingMonitor::default() };
+        let state = NonBlockingMonitor {
+            tracker: TransactionTracker::timed(),
+            bound_us: termination_bound_us(settings),
+            ..NonBlockingMonitor::default()
+        };
         with_tracker.insert(5, property::NONBLOCKING.always(state, nonblocking));
     }
     with_tracker.retain(|property| params.has_money || property.id != property::MONEY_CONSERVED.as_str());

@@ -99,9 +99,20 @@ pub(super) struct TransactionTracker {
     histories: VecMap<TransactionId, TransactionHistory>,
     disks: VecMap<NodeId, PendingDecisions>,
     began: u64,
+    /// Whether times are recorded. If not, they are 0, so that a search can check the property.
+    is_timed: bool,
 }
 
 impl TransactionTracker {
+    /// Creates a tracker that also records when transactions begin and participants vote.
+    pub(super) fn timed() -> Self {
+        Self { is_timed: true, ..Self::default() }
+    }
+
+    fn timestamp_us(&self, step: Step<'_>) -> u64 {
+        if self.is_timed { step.at_us } else { 0 }
+    }
+
     /// Records a step and returns its events in order.
     pub(super) fn observe(
         &mut self,
@@ -111,10 +122,10 @@ impl TransactionTracker {
         let mut events = Vec::new();
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return events };
         for sent in step.sent() {
-            self.on_message(node.id, sent.to, sent.body, step.at_us, &mut events);
+            self.on_message(node.id, sent.to, sent.body, self.timestamp_us(step), &mut events);
         }
         for note in step.notes() {
-            self.on_note(node.id, note, step.at_us, &mut events);
+            self.on_note(node.id, note, self.timestamp_us(step), &mut events);
         }
         self.track_durability(node, step, &mut events);
         if step.kind == StepKind::Restart && node.role() == COORDINATOR && !node.id.is_client() {
@@ -242,7 +253,7 @@ impl TransactionTracker {
         if step.kind == StepKind::Crash {
             disk.waiting.clear();
             disk.last_seen_lsn = durable_lsn;
-            self.record_durable_votes(node, step.at_us, events);
+            self.record_durable_votes(node, self.timestamp_us(step), events);
         }
         for (_, transaction, decision) in decided {
             self.record_decision(transaction, node.id, decision, events);

@@ -480,10 +480,10 @@ fn could_read(transcript: &Transcript, last: &Exchange, value: Option<u64>) -> b
             );
         }
         if let Some(outcome) = outcome.filter(|_| *op != last.op) {
-            keys.complete(*op, 0, &outcome);
+            keys.complete(*op, &outcome);
         }
     }
-    matches!(keys.complete(last.op, 0, &CallOutcome::Completed(KeyResult::Found(value))), Observation::Held)
+    matches!(keys.complete(last.op, &CallOutcome::Completed(KeyResult::Found(value))), Observation::Held)
 }
 
 /// Returns whether a message has a number among its values or keys, other than as the id of a message.

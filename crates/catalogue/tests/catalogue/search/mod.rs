@@ -5,6 +5,7 @@ mod actors;
 mod caches;
 mod counterexamples;
 mod counts;
+mod differential;
 mod models;
 mod scenarios;
 mod symmetry;

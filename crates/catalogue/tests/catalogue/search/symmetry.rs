@@ -43,6 +43,7 @@ fn verdict_key(verdict: &SearchVerdict) -> (u8, u32) {
         SearchVerdict::LimitExceeded => (4, 0),
         SearchVerdict::NotChecked => (5, 0),
         SearchVerdict::Vacuous => (6, 0),
+        SearchVerdict::TimeDependent => (7, 0),
     }
 }
 

@@ -5,10 +5,11 @@ use std::cell::{Cell, RefCell};
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, seek_scenario_start};
 use faultscope_framework::run::session::Session;
-use faultscope_lab::i18n::Lang;
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_sim::{Bounds, DiskModel, PropertyKind, SearchVerdict, StopCondition};
 use serde_json::{Value, json};
 
+use crate::strings;
 use crate::worker::request::SearchOptions;
 
 thread_local! {
@@ -123,12 +124,50 @@ fn progress(search: &Explorer) -> Value {
     })
 }
 
+fn describe_bounds(bounds: &Bounds, lang: Lang) -> String {
+    let limits = [
+        bounds.crashes,
+        bounds.drops,
+        bounds.duplicates,
+        bounds.pauses,
+        bounds.timers,
+        bounds.commands,
+        bounds.depth,
+    ];
+    let [crashes, drops, duplicates, pauses, timers, commands, depth] =
+        limits.map(|limit| limit.map_or_else(|| "∞".to_owned(), |max| max.to_string()));
+    let disks =
+        if bounds.disks == DiskModel::Pending { strings::DISKS_PENDING } else { strings::DISKS_IMMEDIATE };
+    let (down, disks) = (bounds.max_down, disks.get(lang));
+    fill!(
+        strings::SEARCH_BOUNDS,
+        lang,
+        crashes,
+        down,
+        drops,
+        duplicates,
+        pauses,
+        timers,
+        commands,
+        depth,
+        disks
+    )
+}
+
 fn report(search: &Explorer, lang: Lang) -> Value {
+    let title = |id: &'static str| search.lab().property(id).map_or(id, |info| info.title.get(lang));
+    let list = |ids: &[&'static str]| {
+        ids.iter().copied().map(title).collect::<Vec<_>>().join(strings::LIST_SEPARATOR.get(lang))
+    };
+    let results = search.results();
+    let conclusion = search.conclude(&results);
+    let mut notes: Vec<String> = conclusion.gaps().iter().map(|gap| gap.describe(&list, lang)).collect();
+    notes.push(describe_bounds(search.bounds(), lang));
+    notes.push(search.describe_omissions(lang));
     let property = |explored: &ExploredProperty| {
-        let title = search.lab().property(explored.id).map_or(explored.id, |info| info.title.get(lang));
         json!({
             "id": explored.id,
-            "title": title,
+            "title": title(explored.id),
             "claimed": explored.is_claimed,
             "broken": explored.is_violated(),
             "found": explored.evidence().is_some(),
@@ -141,9 +180,10 @@ fn report(search: &Explorer, lang: Lang) -> Value {
     };
     json!({
         "complete": search.is_exhausted(),
-        "says": search.describe_completeness(lang),
+        "says": conclusion.title().get(lang),
+        "notes": notes,
         "symmetry": search.describe_symmetry(lang),
-        "properties": search.results().iter().map(property).collect::<Vec<_>>(),
+        "properties": results.iter().map(property).collect::<Vec<_>>(),
     })
 }
 
