@@ -1,9 +1,12 @@
 //! Monitors that check properties of the global state after every step.
 #![expect(clippy::disallowed_macros, reason = "tests enable this crate's debug assertions")]
 
+mod per_server;
+
 use std::any::Any;
 use std::hash::{Hash, Hasher};
 
+use faultscope_core::NodeId;
 use serde_json::Value;
 
 use crate::hash::StableHasher;
@@ -104,6 +107,14 @@ pub trait Monitor: Send + Sync {
     fn clone_box(&self) -> Box<dyn Monitor>;
     /// Hashes the monitor's state.
     fn hash_into(&self, hasher: &mut StableHasher);
+    /// Returns whether the monitor is known to remember nothing between steps.
+    fn is_stateless(&self) -> bool {
+        false
+    }
+    /// Returns the part that observes this server, if the monitor comes from [`Property::per_server`].
+    fn part_for(&self, _server: NodeId) -> Option<Box<dyn Monitor>> {
+        None
+    }
     /// Serialises the monitor's entire state for symmetry reduction, with each node id as a standalone
     /// string. Returning `None` disables symmetry reduction in searches that check this property.
     fn symmetry_json(&self) -> Option<Value> {
@@ -146,6 +157,10 @@ impl<S: MonitorState> Monitor for FnMonitor<S> {
 
     fn hash_into(&self, hasher: &mut StableHasher) {
         self.state.hash(hasher);
+    }
+
+    fn is_stateless(&self) -> bool {
+        size_of::<S>() == 0
     }
 }
 
@@ -284,6 +299,8 @@ pub struct Property {
     pub digest_fn: Option<NodeDigestFn>,
     /// The estimated bytes of monitor state that a snapshot does not share with the previous one.
     pub(crate) snapshot_bytes: u32,
+    /// The only server whose steps the monitor may see, if a search has split the property.
+    pub(crate) server: Option<NodeId>,
     monitor: Box<dyn Monitor>,
 }
 
@@ -303,6 +320,7 @@ impl Clone for Property {
             held_us: self.held_us,
             digest_fn: self.digest_fn,
             snapshot_bytes: self.snapshot_bytes,
+            server: self.server,
             monitor: self.monitor.clone_box(),
         }
     }
@@ -322,6 +340,7 @@ impl Property {
             held_us: 0,
             digest_fn: None,
             snapshot_bytes: DEFAULT_SNAPSHOT_BYTES,
+            server: None,
             monitor,
         }
     }
@@ -441,6 +460,13 @@ impl Property {
     pub fn hash_into(&self, hasher: &mut StableHasher) {
         hasher.write_u8(self.status_bits());
         self.monitor.hash_into(hasher);
+    }
+
+    /// Returns whether this is a *sometimes* property that has an example, and whose monitor has no state.
+    pub(crate) fn is_stateless_example(&self) -> bool {
+        self.kind == PropertyKind::Sometimes
+            && matches!(self.status, MonitorStatus::Triggered { .. })
+            && self.monitor.is_stateless()
     }
 
     /// Returns the bits of the status that distinguish search states.

@@ -255,6 +255,10 @@ impl<S: MonitorState, P: Protocol> Monitor for TypedMonitor<S, P> {
         self.state.hash(hasher);
     }
 
+    fn is_stateless(&self) -> bool {
+        size_of::<S>() == 0
+    }
+
     fn symmetry_json(&self) -> Option<Value> {
         Some(self.serializer?(&self.state))
     }

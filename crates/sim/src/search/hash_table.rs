@@ -25,6 +25,13 @@ impl<V: Copy + Default> HashTable<V> {
         (found != 0).then_some(value)
     }
 
+    /// Brings the slot of `key` into the processor's cache. Nothing depends on the value read, so such reads overlap.
+    pub(super) fn prefetch(&self, key: u64) {
+        if let Some(Shard { slots, .. }) = self.shards.get(shard_index(key)) {
+            std::hint::black_box(slots[key as usize & (slots.len() - 1)].0);
+        }
+    }
+
     /// Sets the value of `key` and returns whether the key is new.
     pub(super) fn insert(&mut self, key: u64, value: V) -> bool {
         if self.shards.is_empty() {

@@ -8,16 +8,23 @@
 use std::hash::Hasher;
 
 use super::compact::CompactState;
-use super::hash_table::HashTable;
+use super::hash_table::{HashTable, vec_bytes};
 use crate::hash::{StableHasher, stable_hash};
 use crate::world::ReadSet;
 
+/// An unused element of [`MonitorCache::first_results`].
+const NO_RESULT: (u32, u32) = (u32::MAX, 0);
+
 /// The known results of monitors.
 pub(super) struct MonitorCache {
+    /// For each outcome and then each monitor, the first result that depended on no other node: the monitor's ids before
+    /// and after. Most monitors seldom change, so these adjacent pairs answer most lookups.
+    first_results: Vec<(u32, u32)>,
+    /// The other results.
     entries: HashTable<Entry>,
     /// Whether each monitor has ever depended on the number of a step or a message.
     uses_numbers: Vec<bool>,
-    /// The size at which the cache is emptied, in bytes.
+    /// The size at which `entries` is emptied, in bytes.
     max_bytes: u64,
 }
 
@@ -32,13 +39,26 @@ struct Entry {
 
 impl MonitorCache {
     pub(super) fn new(monitors: usize, max_bytes: u64) -> Self {
-        Self { entries: HashTable::default(), uses_numbers: vec![false; monitors], max_bytes }
+        Self {
+            first_results: Vec::new(),
+            entries: HashTable::default(),
+            uses_numbers: vec![false; monitors],
+            max_bytes,
+        }
     }
 
     /// Returns the id that the monitor at `index` has after `outcome`, if it is known.
     pub(super) fn get(&self, parent: &CompactState, index: usize, outcome: u32) -> Option<u32> {
+        if self.uses_numbers[index] {
+            return None;
+        }
+        if let Some(&(before, after)) = self.first_results.get(self.position(index, outcome))
+            && before == parent.monitors[index]
+        {
+            return Some(after);
+        }
         let key = entry_key(parent.monitors[index], outcome);
-        let entry = self.entries.get(key).filter(|_| !self.uses_numbers[index])?;
+        let entry = self.entries.get(key)?;
         if entry.reads.is_empty() {
             return Some(entry.next);
         }
@@ -54,7 +74,17 @@ impl MonitorCache {
         reads: ReadSet,
         next: u32,
     ) {
-        if self.entries.bytes() as u64 > self.max_bytes {
+        let position = self.position(index, outcome);
+        // Since its capacity doubles, the vector takes at most half of the limit.
+        let fits = position as u64 * size_of_val(&NO_RESULT) as u64 <= self.max_bytes / 4;
+        if fits && position >= self.first_results.len() {
+            self.first_results.resize(position + 1, NO_RESULT);
+        }
+        if fits && reads.is_empty() && self.first_results[position] == NO_RESULT {
+            self.first_results[position] = (parent.monitors[index], next);
+            return;
+        }
+        if self.bytes() as u64 > self.max_bytes {
             self.entries = HashTable::default();
         }
         let key = entry_key(parent.monitors[index], outcome);
@@ -63,6 +93,10 @@ impl MonitorCache {
         if let Some(key) = key_with_nodes(key, reads, parent).filter(|_| !reads.is_empty()) {
             self.entries.insert(key, Entry { reads: ReadSet::default(), next });
         }
+    }
+
+    fn position(&self, index: usize, outcome: u32) -> usize {
+        outcome as usize * self.uses_numbers.len() + index
     }
 
     /// Returns whether the results of the monitor at `index` may be cached.
@@ -77,7 +111,7 @@ impl MonitorCache {
 
     /// Returns the size of the cache in bytes.
     pub(super) fn bytes(&self) -> usize {
-        self.entries.bytes()
+        vec_bytes(&self.first_results) + self.entries.bytes()
     }
 }
 

@@ -3,17 +3,19 @@
 use serde_json::Value;
 
 use super::symmetry::{PermutableHash, Permutations};
+use crate::hash::hash_text;
 use crate::monitor::Property;
 use crate::network::InFlightMessage;
 use crate::node::{HeldOutput, Node};
 use crate::world::World;
 
-/// Builds the tree of the checked property at `index`.
-pub(super) fn monitor_tree(index: usize, property: &Property, permutations: &Permutations) -> PermutableHash {
+/// Builds the tree of a checked property.
+pub(super) fn monitor_tree(property: &Property, permutations: &Permutations) -> PermutableHash {
     // Serialisability depends only on the monitor's type and was checked before the search started.
     let state = property.symmetry_json().unwrap_or_default();
     PermutableHash::list(vec![
-        PermutableHash::number(index as u64),
+        PermutableHash::number(hash_text(property.id)),
+        property.server.map_or(PermutableHash::number(0), |server| permutations.node_leaf(server)),
         PermutableHash::number(u64::from(property.status_bits())),
         permutations.tree(&state),
     ])

@@ -14,7 +14,7 @@ const CHUNK_LEN: usize = 2_048;
 const STATE_BYTES: usize = 4 << 10;
 
 /// An edge of the search tree.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(super) struct SearchEdge {
     /// The index of the state that the edge leaves.
     pub(super) parent: u32,
@@ -59,17 +59,22 @@ impl SearchTree {
     }
 
     /// Rebuilds the state with this index, which is `depth` transitions from the root.
-    pub(super) fn rebuild(&mut self, mut index: u32, depth: u32, outcomes: &Outcomes) -> &State {
+    pub(super) fn rebuild(
+        &mut self,
+        mut index: u32,
+        depth: u32,
+        outcomes: &Outcomes,
+        details: &mut TransitionDetails,
+    ) -> &State {
         let (mut level, mut missing) = (depth as usize, Vec::new());
         while self.path.get(level).is_none_or(|(known, _)| *known != index) {
             missing.push(index);
             (index, level) = (self.edge(index).parent, level - 1);
         }
         self.path.truncate(level + 1);
-        let mut details = TransitionDetails::default();
         for index in missing.into_iter().rev() {
             let mut state = self.path[self.path.len() - 1].1.clone();
-            self.replay(&mut state, self.edge(index).outcome, outcomes, &mut details);
+            self.replay(&mut state, self.edge(index).outcome, outcomes, details);
             self.path.push((index, state));
         }
         &self.path[depth as usize].1

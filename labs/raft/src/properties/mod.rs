@@ -24,48 +24,36 @@ pub(super) fn all() -> Vec<Property> {
         Property::new(id, PropertyKind::Always, monitor).with_digest(|node| server_digest(node.into()))
     };
     let concurrent_leaders_monitor =
-        TypedMonitor::with_serializer(LeaderFlags::default(), concurrent_leaders, |flags| {
-            flags.to_json(hash_json)
-        });
+        TypedMonitor::with_serializer(LeaderFlags::default(), concurrent_leaders, LeaderFlags::to_json);
     vec![
         always(
             property::ELECTION_SAFETY,
             TypedMonitor::with_serializer(LeadersByTerm::default(), election_safety, LeadersByTerm::to_json),
         ),
-        always(
-            property::ONE_VOTE_A_TERM,
-            TypedMonitor::with_serializer(Votes::default(), one_vote_per_term, |votes| {
-                votes.to_json(|vote| json!(vote))
-            }),
-        ),
-        always(
-            property::TERM_MONOTONE,
-            TypedMonitor::with_serializer(ByServer::default(), term_monotone, |terms| {
-                terms.to_json(|term| json!(term))
-            }),
-        ),
+        always(property::ONE_VOTE_A_TERM, TypedMonitor::serializable(Vote::default(), one_vote_per_term))
+            .per_server(),
+        always(property::TERM_MONOTONE, TypedMonitor::serializable(0, term_monotone)).per_server(),
         always(
             property::LEADER_APPEND_ONLY,
-            TypedMonitor::with_serializer(LeaderLogs::default(), leader_append_only, |leader_logs| {
-                leader_logs.to_json(hash_json)
-            }),
-        ),
+            TypedMonitor::with_serializer(LeaderLog::default(), leader_append_only, hash_json),
+        )
+        .per_server(),
         always(
             property::LOG_MATCHING,
             TypedMonitor::with_serializer(LogMatchingState::default(), log_matching, |state| {
-                json!([hash_json(&state.entries), state.last_logs.to_json(hash_json)])
+                json!([hash_json(&state.entries), state.last_logs.to_json()])
             }),
         ),
         always(
             property::LEADER_COMPLETENESS,
             TypedMonitor::with_serializer(CommittedEntries::default(), leader_completeness, |state| {
-                json!([hash_json(&state.ranges), state.leader_terms.to_json(hash_json)])
+                json!([hash_json(&state.ranges), state.leader_terms.to_json()])
             }),
         ),
         always(
             property::STATE_MACHINE_SAFETY,
             TypedMonitor::with_serializer(AppliedEntries::default(), state_machine_safety, |state| {
-                json!([hash_json(&state.entries), state.last_applied.to_json(hash_json)])
+                json!([hash_json(&state.entries), state.last_applied.to_json()])
             }),
         ),
         Property::new(
@@ -133,13 +121,13 @@ impl<T: Default + PartialEq + Hash> Hash for ByServer<T> {
     }
 }
 
-impl<T: Default + PartialEq> ByServer<T> {
-    /// Serialises the values keyed by server id, so that symmetry reduction can permute the servers.
-    fn to_json(&self, value: impl Fn(&T) -> Json) -> Json {
+impl<T: Default + PartialEq + Hash> ByServer<T> {
+    /// Serialises the values' hashes keyed by server id, so that symmetry reduction can permute the servers.
+    fn to_json(&self) -> Json {
         let default_value = T::default();
         let recorded =
             (1..).map(NodeId::server).zip(&self.0).filter(|(_, recorded)| **recorded != default_value);
-        recorded.map(|(server, recorded)| (server.to_string(), value(recorded))).collect()
+        recorded.map(|(server, recorded)| (server.to_string(), hash_json(recorded))).collect()
     }
 }
 
@@ -195,16 +183,15 @@ fn election_safety(leaders: &mut LeadersByTerm, world: World<'_>, step: Step<'_>
     }
 }
 
-/// The latest term in which each server voted, and its vote.
-type Votes = ByServer<(u64, Option<NodeId>)>;
+/// The latest term in which a server voted, and its vote.
+type Vote = (u64, Option<NodeId>);
 
-fn one_vote_per_term(votes: &mut Votes, world: World<'_>, step: Step<'_>) -> Observation {
+fn one_vote_per_term(recorded: &mut Vote, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     // A vote counts only once it is durable. Until then it has not been sent, and a crash may undo it.
     if world.node(id).is_none_or(is_writing) {
         return Observation::NotApplicable;
     }
-    let recorded = votes.get_or_default(id);
     match (*recorded, server.voted_for) {
         ((term, Some(first)), Some(second)) if term == server.current_term && first != second => {
             Observation::violated(evidence::OneVoteATerm {
@@ -222,9 +209,8 @@ fn one_vote_per_term(votes: &mut Votes, world: World<'_>, step: Step<'_>) -> Obs
     }
 }
 
-fn term_monotone(terms: &mut ByServer<u64>, world: World<'_>, step: Step<'_>) -> Observation {
+fn term_monotone(recorded: &mut u64, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
-    let recorded = terms.get_or_default(id);
     if server.current_term < *recorded {
         return Observation::violated(evidence::TermMonotone {
             node: &id,
@@ -239,15 +225,14 @@ fn term_monotone(terms: &mut ByServer<u64>, world: World<'_>, step: Step<'_>) ->
     Observation::Held
 }
 
-/// The term and log of each server when last observed as leader.
-type LeaderLogs = ByServer<(u64, Log)>;
+/// The term and log of a server when last observed as leader.
+type LeaderLog = (u64, Log);
 
-fn leader_append_only(leader_logs: &mut LeaderLogs, world: World<'_>, step: Step<'_>) -> Observation {
+fn leader_append_only((term, previous): &mut LeaderLog, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     if server.role != Role::Leader {
         return Observation::NotApplicable;
     }
-    let (term, previous) = leader_logs.get_or_default(id);
     let is_new = *term != server.current_term;
     if !is_new && !is_prefix(previous, &server.log) {
         return Observation::violated(evidence::LeaderAppendOnly { node: &id, term: &server.current_term });
