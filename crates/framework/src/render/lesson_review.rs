@@ -197,7 +197,7 @@ impl Still {
             match role {
                 Role::Node(id) => nodes.push(*id),
                 Role::Datum if name_style(self.scene(lang), *role, label).is_none() => {
-                    names.push(label.clone())
+                    names.push(label.clone());
                 }
                 Role::Datum => {}
                 // An ID need not be a placeholder.

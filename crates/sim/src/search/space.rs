@@ -189,7 +189,7 @@ impl StateSpace {
         }
         match enabled.transition {
             Transition::Deliver(_) | Transition::Drop(_) | Transition::Lose(_) => {
-                next.remove_message(enabled.position)
+                next.remove_message(enabled.position);
             }
             Transition::Duplicate(_) => next.duplicate_message(enabled.position),
             _ => {}

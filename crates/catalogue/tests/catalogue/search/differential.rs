@@ -85,7 +85,7 @@ fn compare_run(spec: &RunSpec, until_us: u64, max_states: u64, tally: &mut Tally
             match search.results().remove(0).verdict {
                 SearchVerdict::Triggered { .. } | SearchVerdict::AlreadyTriggered(_) => tally.found += 1,
                 _ if search.limits().iter().any(|limit| *limit != IncompleteReason::Depth) => {
-                    tally.limited += 1
+                    tally.limited += 1;
                 }
                 SearchVerdict::TimeDependent => tally.time_dependent += 1,
                 _ => tally
