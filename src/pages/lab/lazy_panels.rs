@@ -40,7 +40,7 @@ pub(crate) enum LazyView {
     Console(PanelProps),
     /// The actions for the selection. The diagram positions the referenced element.
     Popover(PanelProps, NodeRef),
-    /// The cost table of a comparison.
+    /// The cost table of a comparison. It loads with the sheet that starts one.
     Costs(SessionHandle, ComparisonSummary, PanelProps),
     /// The timeline.
     Timeline(TimelineProps),
@@ -95,7 +95,7 @@ fn load_editor_chunk() -> Result<Renderer, ChunkLoadError> {
 impl LazyView {
     fn chunk(&self) -> Chunk {
         match self {
-            Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) => Chunk::Sheets,
+            Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) | Self::Costs(..) => Chunk::Sheets,
             Self::Editor(_) | Self::Binary(_) => Chunk::Editor,
             _ => Chunk::Panels,
         }
@@ -230,14 +230,12 @@ fn render_panel(view: LazyView) -> Html {
         }
         LazyView::Console(panel) => html! { <ConsolePanel ..panel /> },
         LazyView::Popover(panel, node) => selection_popover(&panel, node),
-        LazyView::Costs(comparison, summary, panel) => {
-            cost_table(&panel.handle.read(), &comparison.read(), &summary, panel.lang, &panel.on_intent)
-        }
         LazyView::Timeline(props) => timeline(&props),
         LazyView::SpaceTime(props) => html! { <SpaceTime ..props /> },
         LazyView::Tab(Tab::Lesson | Tab::Timeline, _)
         | LazyView::Sheet(..)
         | LazyView::Share(_)
+        | LazyView::Costs(..)
         | LazyView::Editor(_)
         | LazyView::Binary(_)
         | LazyView::Recorder(_) => Html::default(),
@@ -249,6 +247,9 @@ fn render_sheet(view: LazyView) -> Html {
         LazyView::Sheet(overlay, panel) => (overlay, panel),
         LazyView::Share(props) => return html! { <ShareSheet ..props /> },
         LazyView::Recorder(panel) => return html! { <Recorder ..panel /> },
+        LazyView::Costs(comparison, summary, PanelProps { handle, lang, on_intent, .. }) => {
+            return cost_table(&handle.read(), &comparison.read(), &summary, lang, &on_intent);
+        }
         _ => return Html::default(),
     };
     match overlay {
