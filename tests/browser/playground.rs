@@ -56,6 +56,9 @@ fn spec_with(challenge: &str, source: &str) -> String {
 fn find_bug(page: &mut Page) -> String {
     page.click(".code-find");
     page.wait_for("document.querySelector('.bug-search .found')");
+    let widths =
+        page.eval("['.diagram canvas', '.diagram'].map(it => document.querySelector(it).offsetWidth)");
+    assert_eq!(widths[0], widths[1], "the report must leave the picture its width");
     text_content(page, ".bug-search .found")
 }
 
