@@ -12,7 +12,7 @@ use faultscope_markdown::{BlockContent, FencedBlock, split_attribute};
 use self::experiment::ChartPage;
 use self::figure::FigurePage;
 use self::lesson::LessonPage;
-use self::subject::Subject;
+use self::subject::{Subject, contains_words};
 use crate::prelude::*;
 
 /// Reports the mistakes that only the page's own form finds in a setup.
@@ -56,39 +56,59 @@ fn open(block: &FencedBlock) -> Result<Box<dyn Subject>, String> {
     })
 }
 
+/// The kind of an instruction, which decides whether the reader first waits for the picture to rest.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum InstructionKind {
+    Move,
+    Watch,
+    Assertion,
+}
+
 /// Follows instructions that semicolons separate, up to the first that fails.
 fn follow(subject: &mut dyn Subject, instructions: &str, transcript: &mut Vec<String>) -> Result<(), String> {
-    let mut has_assertion = false;
+    use InstructionKind::{Assertion, Move, Watch};
+
+    let mut previous = Assertion;
     transcript.extend(describe(subject));
     for instruction in instructions.split(';').map(str::trim) {
         let (side, rest) = instruction.strip_prefix("second ").map_or((0, instruction), |rest| (1, rest));
         let (verb, argument) = split_attribute(rest);
         let explain = |what| format!("“{instruction}”: {what}");
+        let kind = match verb {
+            "says" | "shows" | "assert" => Assertion,
+            "watch" => Watch,
+            _ => Move,
+        };
+        if matches!((previous, kind), (Move, Move) | (Move | Watch, Assertion)) {
+            subject.wait_for_rest().map_err(explain)?;
+            transcript.extend(describe(subject));
+        }
+        previous = kind;
         let views = subject.views();
         let view = views.get(side).ok_or_else(|| explain("the block shows only one run".to_owned()))?;
         let holds = match verb {
-            "says" => view.sentences.iter().any(|it| contains_words(it, argument)),
-            "shows" => contains_words(&view.labels.join(" "), argument),
-            "assert" => subject.holds(side, argument).map_err(explain)?,
-            _ if side > 0 => return Err(explain("a move applies to both runs; remove “second”".to_owned())),
-            _ => {
-                subject.act(verb, argument).map_err(explain)?;
-                transcript.push(format!("  {instruction}"));
-                transcript.extend(describe(subject));
-                has_assertion = false;
-                continue;
-            }
+            "says" => Ok(view.sentences.iter().any(|it| contains_words(it, argument))),
+            "shows" => Ok(contains_words(&view.labels.join(" "), argument)),
+            "assert" => subject.holds(side, argument),
+            "watch" => subject.watch(side, argument).map(|()| true),
+            _ if side > 0 => Err("a move applies to both runs; remove “second”".to_owned()),
+            _ => subject.act(verb, argument).map(|()| true),
         };
-        if !holds {
+        if !holds.map_err(explain)? {
             return Err(format!("“{instruction}” does not hold"));
         }
-        has_assertion = true;
+        if kind != Assertion {
+            transcript.push(format!("  {instruction}"));
+        }
     }
-    if has_assertion {
-        Ok(())
-    } else {
-        Err("end the check with “says”, “shows” or “assert”".to_owned())
+    if previous != Assertion {
+        subject.wait_for_rest()?;
+        transcript.extend(describe(subject));
     }
+    if previous == Move {
+        return Err("end the check with “says”, “shows” or “assert”".to_owned());
+    }
+    Ok(())
 }
 
 fn describe(subject: &dyn Subject) -> Vec<String> {
@@ -98,14 +118,4 @@ fn describe(subject: &dyn Subject) -> Vec<String> {
         lines.push(format!("    {side}shows {}", view.labels.join(" | ")));
     }
     lines
-}
-
-/// Returns whether `text` contains `words` other than within a longer word or number.
-fn contains_words(text: &str, words: &str) -> bool {
-    let (text, is_word) = (text.replace('\u{a0}', " "), |ch: char| ch.is_ascii_alphanumeric());
-    let is_joined = |left: &str, right: &str| left.ends_with(is_word) && right.starts_with(is_word);
-    !words.is_empty()
-        && text
-            .match_indices(words)
-            .any(|(at, _)| !is_joined(&text[..at], words) && !is_joined(words, &text[at + words.len()..]))
 }

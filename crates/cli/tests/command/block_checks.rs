@@ -34,6 +34,24 @@ fn figure_must_do_what_its_checks_say() {
 }
 
 #[test]
+fn checks_watch_and_touch_the_moving_picture() {
+    for (check, error) in [
+        ("press Transfer; watch PREPARE; watch YES; assert run.committed = 3", ""),
+        ("press Transfer; watch PREPARE; tap PREPARE; choose Drop; says dropped", ""),
+        ("tap Bank B; choose Crash; says crashed", ""),
+        ("drag 1% 1% onto 99% 1%; says does not separate", ""),
+        ("press Transfer; watch ABORT", "came to rest"),
+        ("press Transfer; assert run.committed = 3; watch PREPARE", "came to rest"),
+        ("press Transfer; tap PREPARE; says dropped", "expected one of"),
+        ("choose Crash; says crashed", "offers nothing"),
+        ("drag Bank B; says crashed", "onto"),
+        ("tap 101% 5%; says crashed", "expected one of"),
+    ] {
+        assert_checked("gesture-checks.md", &format!("lab commit|control transfer|check {check}"), error);
+    }
+}
+
+#[test]
 fn own_buttons_follow_their_instructions() {
     for (block, error) in [
         (

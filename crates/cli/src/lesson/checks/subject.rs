@@ -9,8 +9,18 @@ pub(super) const PICTURE_SIZE: (u32, u32) = (700, 400);
 
 /// An embed that a simulated reader uses, in English.
 pub(super) trait Subject {
-    /// Makes a move, and waits until its effects have been shown. The error lists the valid choices.
+    /// Makes a move. The error lists the valid choices.
     fn act(&mut self, verb: &str, argument: &str) -> Result<(), String>;
+
+    /// Waits until the effects of the moves have been shown.
+    fn wait_for_rest(&mut self) -> Result<(), String> {
+        Ok(())
+    }
+
+    /// Waits until the picture of the run with this zero-based index contains `words`.
+    fn watch(&mut self, _side: usize, _words: &str) -> Result<(), String> {
+        Err("only a figure can be watched; use “shows”".to_owned())
+    }
 
     /// Returns what the reader sees of each run.
     fn views(&self) -> Vec<View>;
@@ -53,4 +63,14 @@ pub(super) fn choose<T>(label: &str, mut options: Vec<(String, T)>) -> Result<T,
             Vec::from_iter(options.into_iter().map(|it| it.0)).join(" | ")
         )),
     }
+}
+
+/// Returns whether `text` contains `words` other than within a longer word or number.
+pub(super) fn contains_words(text: &str, words: &str) -> bool {
+    let (text, is_word) = (text.replace('\u{a0}', " "), |ch: char| ch.is_ascii_alphanumeric());
+    let is_joined = |left: &str, right: &str| left.ends_with(is_word) && right.starts_with(is_word);
+    !words.is_empty()
+        && text
+            .match_indices(words)
+            .any(|(at, _)| !is_joined(&text[..at], words) && !is_joined(words, &text[at + words.len()..]))
 }
