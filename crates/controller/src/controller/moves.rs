@@ -238,7 +238,7 @@ impl Controller {
     }
 
     /// Returns whether playback waits because the menu of a message is open in *Play*.
-    pub(super) fn waits_for_menu(&self) -> bool {
+    pub fn waits_for_menu(&self) -> bool {
         let Selection::Message(id) = self.selection.item else { return false };
         let is_open = self.selection.shows_popover || self.layout.overlay == Some(Overlay::Actions);
         is_open

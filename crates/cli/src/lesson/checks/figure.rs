@@ -221,7 +221,7 @@ impl Subject for FigurePage {
     }
 
     fn wait_for_rest(&mut self) -> Result<(), String> {
-        self.play_until(|_| false).map(drop)
+        self.play_until(|page| page.controller.waits_for_menu()).map(drop)
     }
 
     fn watch(&mut self, side: usize, words: &str) -> Result<(), String> {
