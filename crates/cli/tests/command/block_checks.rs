@@ -38,7 +38,7 @@ fn checks_watch_and_touch_the_moving_picture() {
     for (check, error) in [
         ("press Transfer; watch PREPARE; watch YES; assert run.committed = 3", ""),
         ("press Transfer; watch PREPARE; tap PREPARE; choose Drop; says dropped", ""),
-        ("tap Bank B; choose Crash; says crashed", ""),
+        ("tap Bank B; choose Crash; says Bank B is down", ""),
         ("drag 1% 1% onto 99% 1%; says does not separate", ""),
         ("press Transfer; watch ABORT", "came to rest"),
         ("press Transfer; assert run.committed = 3; watch PREPARE", "came to rest"),
