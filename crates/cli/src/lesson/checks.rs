@@ -3,6 +3,7 @@
 mod experiment;
 mod figure;
 mod lesson;
+mod marks;
 mod setup;
 mod subject;
 
@@ -75,7 +76,7 @@ fn follow(subject: &mut dyn Subject, instructions: &str, transcript: &mut Vec<St
         let (verb, argument) = split_attribute(rest);
         let explain = |what| format!("“{instruction}”: {what}");
         let kind = match verb {
-            "says" | "shows" | "assert" => Assertion,
+            "says" | "shows" | "draws" | "assert" => Assertion,
             "watch" => Watch,
             _ => Move,
         };
@@ -89,6 +90,11 @@ fn follow(subject: &mut dyn Subject, instructions: &str, transcript: &mut Vec<St
         let holds = match verb {
             "says" => Ok(view.sentences.iter().any(|it| contains_words(it, argument))),
             "shows" => Ok(contains_words(&view.labels.join(" "), argument)),
+            "draws" => {
+                transcript.push(format!("    draws {}", view.marks.join(" | ")));
+                transcript.dedup();
+                marks::matches(&view.marks, argument)
+            }
             "assert" => subject.holds(side, argument),
             "watch" => subject.watch(side, argument).map(|()| true),
             _ if side > 0 => Err("a move applies to both runs; remove “second”".to_owned()),

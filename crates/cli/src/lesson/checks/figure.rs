@@ -10,12 +10,15 @@ use faultscope_controller::view::panels::context_actions::{NodeMenu, message_act
 use faultscope_controller::{Controller, Effect, Environment, Input};
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::lesson::block::Figure;
+use faultscope_framework::run::session::CursorPosition;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::describe_syntax_error_kind;
+use faultscope_lab::units::parse_duration_us;
 use faultscope_scene::{HitTarget, Point, Scene, Shape};
 use faultscope_sim::Action;
 
+use super::marks;
 use super::subject::{PICTURE_SIZE, Subject, View, choose, contains_words, holds_in};
 use crate::prelude::*;
 use crate::run::render_options;
@@ -25,10 +28,16 @@ const FRAME_MS: f64 = 50.0;
 /// The time within which a figure must come to rest after a move, in milliseconds.
 const MAX_PLAYBACK_MS: f64 = 60_000.0;
 
+const INSTRUCTIONS: &str =
+    "press, choose, set, tap, drag, do, reset, play, width, watch, says, shows, draws or assert";
+
 /// A figure, and the reader's mouse on the picture of its first run.
 pub(super) struct FigurePage {
     controller: Controller,
     surface: Surface,
+    /// The position of the first frame.
+    start: CursorPosition,
+    width_px: u32,
     now_ms: f64,
     is_frame_requested: bool,
     /// Each run's sentences since the latest move.
@@ -41,9 +50,12 @@ impl FigurePage {
         let (mut controller, mut effects) =
             Controller::new(SessionHandle::new(figure.start.fork()), None, environment);
         effects.extend(controller.show_figure(figure));
+        let start = controller.session().read().cursor_position();
         let mut page = Self {
             controller,
             surface: Surface::default(),
+            start,
+            width_px: PICTURE_SIZE.0,
             now_ms: 0.0,
             is_frame_requested: false,
             sentences: Default::default(),
@@ -79,7 +91,7 @@ impl FigurePage {
             if is_reached(self) {
                 return Ok(true);
             }
-            if !std::mem::take(&mut self.is_frame_requested) {
+            if self.controller.waits_for_menu() || !std::mem::take(&mut self.is_frame_requested) {
                 return Ok(false);
             }
             self.now_ms += FRAME_MS;
@@ -88,12 +100,23 @@ impl FigurePage {
         Err("the figure is still playing after a minute".to_owned())
     }
 
+    /// Presses *Play*, and pauses after this much virtual time.
+    fn play_for(&mut self, duration_us: u64) -> Result<(), String> {
+        self.wait_for_rest()?;
+        let now_us = |page: &Self| page.controller.session().read().now_us();
+        let until_us = now_us(self).saturating_add(duration_us);
+        self.send(Input::Intent(Intent::TogglePlay));
+        self.play_until(|page| now_us(page) >= until_us)?;
+        self.send(Input::Intent(Intent::Pause));
+        Ok(())
+    }
+
     fn runs(&self) -> impl Iterator<Item = &SessionHandle> {
         [self.controller.session()].into_iter().chain(self.controller.comparison().map(|it| &it.handle))
     }
 
     fn options(&self, session: &Session) -> RenderOptions {
-        let (width, height) = PICTURE_SIZE;
+        let (width, height) = (self.width_px, PICTURE_SIZE.1);
         RenderOptions {
             now_us: session.now_us(),
             accepts_gestures: true,
@@ -207,13 +230,21 @@ impl Subject for FigurePage {
                 let (from, to) = argument.split_once(" onto ").ok_or("expected “drag PLACE onto PLACE”")?;
                 return self.drag(from, to);
             }
+            "reset" => Intent::Restart,
+            "play" => {
+                return self.play_for(parse_duration_us(argument).ok_or("expected a duration, such as 5s")?);
+            }
+            "width" => {
+                let width_px = argument.parse().ok().filter(|it| (200..=2_000).contains(it));
+                self.width_px = width_px.ok_or("expected a width from 200 to 2000 pixels")?;
+                self.observe(&[]);
+                return Ok(());
+            }
             "do" => Intent::Act(
                 Action::parse(argument).map_err(|kind| describe_syntax_error_kind(&kind, Lang::En))?,
             ),
             _ => {
-                return Err(
-                    "expected press, choose, set, tap, drag, do, watch, says, shows or assert".to_owned()
-                );
+                return Err(format!("expected {INSTRUCTIONS}"));
             }
         };
         self.send(Input::Intent(intent));
@@ -221,21 +252,23 @@ impl Subject for FigurePage {
     }
 
     fn wait_for_rest(&mut self) -> Result<(), String> {
-        self.play_until(|page| page.controller.waits_for_menu()).map(drop)
+        self.play_until(|_| false).map(drop)
     }
 
     fn watch(&mut self, side: usize, words: &str) -> Result<(), String> {
-        let mut seen = Vec::new();
-        let is_shown = self.play_until(|page| {
-            let Some(view) = page.views().into_iter().nth(side) else { return false };
-            for label in &view.labels {
-                if !seen.contains(label) {
-                    seen.push(label.clone());
-                }
-            }
-            contains_words(&view.labels.join(" "), words)
+        let (mut seen, mut is_shown) = (Vec::new(), Ok(false));
+        self.play_until(|page| {
+            let Some(View { labels, marks, .. }) = page.views().into_iter().nth(side) else { return true };
+            let mut items;
+            (is_shown, items) = match words.strip_prefix("draws ") {
+                Some(query) => (marks::matches(&marks, query), marks),
+                None => (Ok(contains_words(&labels.join(" "), words)), labels),
+            };
+            items.retain(|item| !seen.contains(item));
+            seen.extend(items);
+            is_shown != Ok(false)
         })?;
-        if is_shown {
+        if is_shown? {
             Ok(())
         } else {
             Err(format!("the picture came to rest, and had shown only: {}", seen.join(" | ")))
@@ -250,7 +283,7 @@ impl Subject for FigurePage {
     }
 
     fn holds(&self, side: usize, predicate: &str) -> Result<bool, String> {
-        self.runs().nth(side).map_or(Ok(false), |run| holds_in(&run.read(), predicate))
+        self.runs().nth(side).map_or(Ok(false), |run| holds_in(&run.read(), self.start, predicate))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use faultscope_framework::render::export::lesson_still;
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
+use faultscope_framework::run::session::CursorPosition;
 use faultscope_markdown::{FencedBlock, play_to};
 
 use super::subject::{PICTURE_SIZE, Subject, View, holds_in};
@@ -11,6 +12,8 @@ use crate::run::render_options;
 /// A lesson after the last step that its block shows.
 pub(super) struct LessonPage {
     session: Session,
+    /// The position before the first step that it shows.
+    start: CursorPosition,
     player: Player,
     sentences: Vec<String>,
     is_clip: bool,
@@ -22,19 +25,19 @@ impl LessonPage {
         let lesson = Lesson::parse(source).map_err(describe)?;
         let steps = block.steps(&lesson)?;
         let (mut session, mut player) = play_to(&lesson, steps.start() - 1).map_err(describe)?;
-        let mut sentences = Vec::new();
+        let (start, mut sentences) = (session.cursor_position(), Vec::new());
         for _ in steps {
             player.next(&mut session).map_err(describe)?;
             sentences.push(player.narration(Lang::En));
         }
-        Ok(Self { session, player, sentences, is_clip: block.attribute("clip").is_some() })
+        Ok(Self { session, start, player, sentences, is_clip: block.attribute("clip").is_some() })
     }
 }
 
 impl Subject for LessonPage {
     fn act(&mut self, verb: &str, argument: &str) -> Result<(), String> {
         let goal = self.player.goal().filter(|_| (verb, argument) == ("solve", "") && !self.is_clip);
-        let goal = goal.ok_or("expected says, shows, assert or, in an exercise, solve")?;
+        let goal = goal.ok_or("expected says, shows, draws, assert or, in an exercise, solve")?;
         self.session = self.player.solved_session(&self.session).map_err(|error| error.to_string())?;
         self.sentences = goal
             .explanation
@@ -50,6 +53,6 @@ impl Subject for LessonPage {
     }
 
     fn holds(&self, _side: usize, predicate: &str) -> Result<bool, String> {
-        holds_in(&self.session, predicate)
+        holds_in(&self.session, self.start, predicate)
     }
 }

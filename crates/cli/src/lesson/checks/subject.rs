@@ -1,7 +1,9 @@
 //! What a check needs of each kind of block.
 
+use faultscope_framework::run::session::CursorPosition;
 use faultscope_scene::{Scene, Shape};
 
+use super::marks;
 use crate::prelude::*;
 
 /// The size at which pictures are read, in pixels: that of an embed in a column of text.
@@ -17,7 +19,7 @@ pub(super) trait Subject {
         Ok(())
     }
 
-    /// Waits until the picture of the run with this zero-based index contains `words`.
+    /// Waits until the picture of the run with this zero-based index contains `words` or, after `draws`, such a mark.
     fn watch(&mut self, _side: usize, _words: &str) -> Result<(), String> {
         Err("only a figure can be watched; use “shows”".to_owned())
     }
@@ -35,6 +37,8 @@ pub(super) struct View {
     pub(super) sentences: Vec<String>,
     /// The texts of the picture.
     pub(super) labels: Vec<String>,
+    /// The descriptions of its other marks.
+    pub(super) marks: Vec<String>,
 }
 
 impl View {
@@ -43,14 +47,25 @@ impl View {
             Shape::Text(text) => Some(text.content.to_string()),
             _ => None,
         });
-        Self { sentences, labels: labels.collect() }
+        Self { sentences, labels: labels.collect(), marks: marks::describe_all(scene) }
     }
 }
 
-/// Tests a lesson's predicate at a session's cursor.
-pub(super) fn holds_in(session: &Session, predicate: &str) -> Result<bool, String> {
-    let predicate = session.parse_predicate(predicate).map_err(|error| error.message(Lang::En))?;
-    Ok(predicate.holds(session, session.state(), None).is_some())
+/// Tests a lesson's predicate at a session's cursor or, after `once` or `never`, at each step from `start` to there.
+pub(super) fn holds_in(session: &Session, start: CursorPosition, text: &str) -> Result<bool, String> {
+    let parse = |text| session.parse_predicate(text).map_err(|error| error.message(Lang::En));
+    let Some((quantifier @ ("once" | "never"), text)) = text.split_once(' ') else {
+        return Ok(parse(text)?.holds(session, session.state(), None).is_some());
+    };
+    let (predicate, run) = (parse(text)?, session.run());
+    // Another variant or setting takes a different number of steps to reach the start's time.
+    let earlier_steps = start.now_us.checked_sub(1).map_or(0, |at_us| run.steps_until(at_us));
+    let first = start.step.clamp(earlier_steps, run.steps_until(start.now_us));
+    let mut has_held = predicate.holds(session, &run.state_after(first), None).is_some();
+    run.replay(first + 1, session.step(), |state, step| {
+        has_held = has_held || predicate.holds(session, state, Some(step)).is_some();
+    });
+    Ok(has_held == (quantifier == "once"))
 }
 
 /// Returns the option with a label, or else an error that lists the labels.

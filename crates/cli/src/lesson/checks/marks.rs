@@ -1,0 +1,75 @@
+//! Describes the shapes of a picture in words, for `draws`.
+
+use faultscope_core::NodeId;
+use faultscope_scene::{ColorToken, HitTarget, Icon, Mark, Scene, Shape};
+
+/// The words of a description, besides icons and node ids.
+const WORDS: &str = "red amber green dashed hatched hollow circle diamond arc box line arrow path message";
+
+/// Returns the distinct descriptions of a scene's visible shapes, such as `red dashed box n3`.
+pub(super) fn describe_all(scene: &Scene) -> Vec<String> {
+    let mut descriptions =
+        Vec::from_iter(scene.marks().filter(|it| it.style.is_visible()).filter_map(describe));
+    descriptions.sort();
+    descriptions.dedup();
+    descriptions
+}
+
+fn describe(Mark { shape, style, hit_target, .. }: &Mark) -> Option<String> {
+    let (kind, is_closed) = match shape {
+        Shape::Circle { .. } => ("circle", true),
+        Shape::Diamond { .. } => ("diamond", true),
+        Shape::Rect { .. } => ("box", true),
+        Shape::Arc { .. } => ("arc", false),
+        Shape::Line { .. } => ("line", false),
+        Shape::Arrowhead { .. } => ("arrow", false),
+        Shape::Path(_) => ("path", false),
+        Shape::Glyph { icon, .. } => (&*icon_name(*icon), false),
+        Shape::Text(_) => return None,
+    };
+    let owner = match *hit_target {
+        HitTarget::Node(node) | HitTarget::Part { node, .. } => {
+            NodeId::from_code(node).map(|id| id.to_string())
+        }
+        HitTarget::Message(_) => Some("message".to_owned()),
+        _ => None,
+    };
+    let is_hollow =
+        is_closed && style.stroke.is_some() && matches!(style.fill, None | Some(ColorToken::Sheet));
+    let words = [
+        [style.fill, style.stroke].into_iter().flatten().find_map(color_name),
+        style.dash.map(|_| "dashed"),
+        style.hatch.then_some("hatched"),
+        is_hollow.then_some("hollow"),
+        Some(kind),
+        owner.as_deref(),
+    ];
+    Some(Vec::from_iter(words.into_iter().flatten()).join(" "))
+}
+
+/// Names the colours that mean the same in every lab.
+const fn color_name(color: ColorToken) -> Option<&'static str> {
+    match color {
+        ColorToken::Danger | ColorToken::DangerWash | ColorToken::DangerFill => Some("red"),
+        ColorToken::Warn | ColorToken::WarnWash | ColorToken::WarnFill => Some("amber"),
+        ColorToken::Ok | ColorToken::OkFill => Some("green"),
+        _ => None,
+    }
+}
+
+fn icon_name(icon: Icon) -> String {
+    format!("{icon:?}").to_lowercase()
+}
+
+/// Returns whether one description has all the words of `query` or, after `no`, whether none has.
+///
+/// An unknown word is an error, because `no` would otherwise hold for any misspelling.
+pub(super) fn matches(descriptions: &[String], query: &str) -> Result<bool, String> {
+    let (is_wanted, words) = query.strip_prefix("no ").map_or((true, query), |rest| (false, rest));
+    let has_word = |text: &str, word: &str| text.split(' ').any(|it| it == word);
+    let known = format!("{WORDS} {}", Icon::ALL.map(icon_name).join(" "));
+    if words.split(' ').any(|word| !has_word(&known, word) && word.parse::<NodeId>().is_err()) {
+        return Err(format!("expected a node's id, or any of: {known}"));
+    }
+    Ok(descriptions.iter().any(|it| words.split(' ').all(|word| has_word(it, word))) == is_wanted)
+}
