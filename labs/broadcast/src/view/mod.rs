@@ -131,7 +131,7 @@ impl LabView for BroadcastModel {
     }
 }
 
-/// Names a message in flight that is held or awaited, and says what a tap does.
+/// Names a held or awaited message that its recipient still lacks, and says what a tap does.
 fn draw_hint(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
     let is_awaited = |to, id| {
         let process = world.node(to).and_then(query::current_state);
@@ -139,8 +139,15 @@ fn draw_hint(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
             process.queue.held_back().any(|(.., needs)| needs == Dependency::Message(id))
         })
     };
+    // A retransmitted or relayed copy may have overtaken the one in flight.
+    let has_arrived = |to, id| {
+        world.node(to).and_then(query::current_state).is_some_and(|process| {
+            process.queue.has_delivered(id) || process.queue.received_after_prefix().any(|it| it == id)
+        })
+    };
     let late = world
         .messages_in_flight()
+        .filter(|message| !has_arrived(message.to, message.body.id()))
         .filter(|message| matches!(*message.body, Message::Data { id, .. } if message.held || is_awaited(message.to, id)))
         .min_by_key(|message| (!message.held, message.id));
     let (lang, is_any_held) = (diagram.lang(), world.messages_in_flight().any(|message| message.held));
