@@ -119,7 +119,7 @@ fn draw_host(
         lines.insert(if is_fault { lines.len() } else { 0 }, diagnosis);
     }
     // A routine state must not displace the id.
-    let is_shown = |(_, tint): &&(String, Tint)| *tint != Tint::Neutral || rect.width >= 126.0;
+    let is_shown = |(_, tint): &&(String, Tint)| *tint != Tint::Neutral || rect.width >= 132.0;
     let has_body = rect.height >= 46.0;
     if !has_body && let Some(line) = lines.first().filter(is_shown) {
         ((style.status, style.status_tint), style.icon) = (line.clone(), None);
