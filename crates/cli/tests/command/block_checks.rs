@@ -45,6 +45,7 @@ fn checks_watch_and_touch_the_moving_picture() {
         ("press Transfer; reset; width 320; play 1s; assert run.committed = 0", ""),
         ("press Transfer; assert never message Prepare", "does not hold"),
         ("assert once message Prepare", "does not hold"),
+        ("assert never message Abrot", "expected one of"),
         ("draws red sword", "does not hold"),
         ("draws no box n2", "does not hold"),
         ("draws no lokc", "any of"),

@@ -273,7 +273,7 @@ impl Predicate {
     }
 
     /// Returns the message types that the predicate waits for.
-    pub(crate) fn message_types(&self) -> impl Iterator<Item = &str> {
+    pub fn message_types(&self) -> impl Iterator<Item = &str> {
         self.conditions.iter().filter_map(|condition| match &condition.kind {
             ConditionKind::Message { name, .. } if !condition.is_negated => Some(name.as_str()),
             _ => None,

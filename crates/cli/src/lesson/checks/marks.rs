@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_scene::{ColorToken, HitTarget, Icon, Mark, Scene, Shape};
 
-/// The words of a description, besides icons and node ids.
+/// The words of a description, besides icons, node ids and numbered colours.
 const WORDS: &str = "red amber green dashed hatched hollow circle diamond arc box line arrow path message";
 
 /// Returns the distinct descriptions of a scene's visible shapes, such as `red dashed box n3`.
@@ -36,8 +36,9 @@ fn describe(Mark { shape, style, hit_target, .. }: &Mark) -> Option<String> {
     };
     let is_hollow =
         is_closed && style.stroke.is_some() && matches!(style.fill, None | Some(ColorToken::Sheet));
+    let color = [style.fill, style.stroke].into_iter().flatten().find_map(color_name);
     let words = [
-        [style.fill, style.stroke].into_iter().flatten().find_map(color_name),
+        color.as_deref(),
         style.dash.map(|_| "dashed"),
         style.hatch.then_some("hatched"),
         is_hollow.then_some("hollow"),
@@ -47,14 +48,16 @@ fn describe(Mark { shape, style, hit_target, .. }: &Mark) -> Option<String> {
     Some(Vec::from_iter(words.into_iter().flatten()).join(" "))
 }
 
-/// Names the colours that mean the same in every lab.
-const fn color_name(color: ColorToken) -> Option<&'static str> {
-    match color {
-        ColorToken::Danger | ColorToken::DangerWash | ColorToken::DangerFill => Some("red"),
-        ColorToken::Warn | ColorToken::WarnWash | ColorToken::WarnFill => Some("amber"),
-        ColorToken::Ok | ColorToken::OkFill => Some("green"),
-        _ => None,
-    }
+/// Names the colours that mean the same in every lab. Those of epochs and owners have a number.
+fn color_name(color: ColorToken) -> Option<String> {
+    Some(match color {
+        ColorToken::Danger | ColorToken::DangerWash | ColorToken::DangerFill => "red".to_owned(),
+        ColorToken::Warn | ColorToken::WarnWash | ColorToken::WarnFill => "amber".to_owned(),
+        ColorToken::Ok | ColorToken::OkFill => "green".to_owned(),
+        ColorToken::Epoch(number) | ColorToken::EpochInk(number) => format!("epoch-{number}"),
+        ColorToken::Owner(number) | ColorToken::OwnerFill(number) => format!("owner-{number}"),
+        _ => return None,
+    })
 }
 
 fn icon_name(icon: Icon) -> String {
@@ -68,8 +71,12 @@ pub(super) fn matches(descriptions: &[String], query: &str) -> Result<bool, Stri
     let (is_wanted, words) = query.strip_prefix("no ").map_or((true, query), |rest| (false, rest));
     let has_word = |text: &str, word: &str| text.split(' ').any(|it| it == word);
     let known = format!("{WORDS} {}", Icon::ALL.map(icon_name).join(" "));
-    if words.split(' ').any(|word| !has_word(&known, word) && word.parse::<NodeId>().is_err()) {
-        return Err(format!("expected a node's id, or any of: {known}"));
+    let is_numbered = |word: &str| matches!(word.split_once('-'), Some(("epoch" | "owner", number)) if number.parse::<u64>().is_ok());
+    if words
+        .split(' ')
+        .any(|word| !has_word(&known, word) && !is_numbered(word) && word.parse::<NodeId>().is_err())
+    {
+        return Err(format!("expected a node's id, epoch-N, owner-N, or any of: {known}"));
     }
     Ok(descriptions.iter().any(|it| words.split(' ').all(|word| has_word(it, word))) == is_wanted)
 }

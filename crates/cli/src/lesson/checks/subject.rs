@@ -58,6 +58,10 @@ pub(super) fn holds_in(session: &Session, start: CursorPosition, text: &str) -> 
         return Ok(parse(text)?.holds(session, session.state(), None).is_some());
     };
     let (predicate, run) = (parse(text)?, session.run());
+    // `never` would otherwise hold for any misspelling. The types of a user's program are not known in advance.
+    for name in predicate.message_types().filter(|_| !session.traits().is_untested) {
+        choose(name, session.lab().kinds.iter().map(|it| (it.name.to_owned(), ())).collect())?;
+    }
     // Another variant or setting takes a different number of steps to reach the start's time.
     let earlier_steps = start.now_us.checked_sub(1).map_or(0, |at_us| run.steps_until(at_us));
     let first = start.step.clamp(earlier_steps, run.steps_until(start.now_us));
