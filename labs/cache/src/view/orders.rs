@@ -77,11 +77,16 @@ pub(super) fn draw(
                 let label = fill!(label, lang, number = index + 1);
                 let replay = stepping.start_over(
                     diagram,
-                    label,
+                    label.clone(),
                     drop_messages(stepping),
                     schedule(diagram.settings(), moves),
                 );
-                replay.into_iter().for_each(|hotspot| diagram.hotspot(None, rect, hotspot));
+                match replay {
+                    Ok(hotspot) => diagram.hotspot(None, rect, hotspot),
+                    Err(reason) => {
+                        diagram.gesture(None, rect, Hotspot::new(label, Interaction::Refuse(reason)))
+                    }
+                }
             }
         }
     });

@@ -123,6 +123,10 @@ fn draw_host(
     let has_body = rect.height >= 46.0;
     if !has_body && let Some(line) = lines.first().filter(is_shown) {
         ((style.status, style.status_tint), style.icon) = (line.clone(), None);
+        // The sentences name the root cause by its id, so a narrow box omits the role instead.
+        if rect.width < 150.0 && line.0 == strings::ROOT_CAUSE.get(lang) {
+            style.name.clear();
+        }
     }
     let is_ready = query::host(node).and_then(|host| host.replica).is_some_and(|replica| replica.is_ready());
     let has_inline_outcomes = is_ready && !has_body && style.status.is_empty() && rect.width >= 108.0;
