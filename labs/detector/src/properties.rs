@@ -140,6 +140,8 @@ fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Obs
     };
     let phi = node.params().filter(|params| params.method == DetectionMethod::Phi);
     let is_steady = !node.clock.is_skewed() && node.slow_processor_us().is_none();
+    // Read in any case, so that a search without faults also sees the dependence on time.
+    let now_us = world.now_us();
     for &(peer, since_us) in dead.since.iter().filter(|_| is_steady) {
         let heard =
             dead.last_heard.iter().filter(|(observer, entry, _)| (*observer, *entry) == (node.id, peer));
@@ -151,8 +153,8 @@ fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Obs
         // Under heavy loss, phi adapts to long silences.
         let tolerated_us =
             phi.map_or(0, |params| view.arrivals.tolerated_silence_us(params) + params.tick_us);
-        if step.at_us > from_us + dead.deadline_us.max(tolerated_us) {
-            let ms = (step.at_us - since_us) / 1_000;
+        if now_us > from_us + dead.deadline_us.max(tolerated_us) {
+            let ms = (now_us - since_us) / 1_000;
             return Observation::violated(evidence::Completeness {
                 observer: &node.id,
                 peer: &peer,
@@ -279,6 +281,10 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
         let &(Message::Ping { number, .. } | Message::Syn { number }) = sent.body else {
             continue;
         };
+        // The first ping has no earlier one that could have been missed.
+        if history.contains_key(&(id, sent.to)) {
+            observation = Observation::Held;
+        }
         let pings = history.entry((id, sent.to)).or_default();
         // A round that is started early cancels the previous ping before it times out.
         if matches!(step.action, Some(Action::Fire { .. })) {
@@ -293,7 +299,6 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
                 count: &missing,
             });
         }
-        observation = Observation::Held;
         *pings = RecentPings { latest_number: number, missed: (pings.missed << 1 | 1) & 0x3ff };
     }
     observation

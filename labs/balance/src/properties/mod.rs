@@ -111,8 +111,8 @@ impl QuietPeriod {
 
     /// Returns whether earlier faults can no longer affect the run.
     fn has_elapsed(&self, world: World<'_>) -> bool {
-        let Some(fault_us) = self.last_fault_us else { return true };
         let since_us = world.now_us().saturating_sub(self.required_us);
+        let Some(fault_us) = self.last_fault_us else { return true };
         fault_us < since_us
             && (self.scope == DisturbingFaults::Balancers
                 || world.messages_in_flight().all(|flight| flight.sent_us > since_us))
@@ -247,10 +247,11 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_
     let Some(server) = servers.next().and_then(|id| world.node(id)) else {
         return Observation::NotApplicable;
     };
+    // Read in any case, so that a search without faults also sees the dependence on time.
+    let dead_us = world.now_us() - server.since_us;
     if server.status == NodeStatus::Up {
         return Observation::Held;
     }
-    let dead_us = world.now_us() - server.since_us;
     let is_server = |id: NodeId| world.node(id).is_some_and(|node| node.role() == SERVER);
     let is_tolerated = |fault: &ActiveFault| match *fault {
         ActiveFault::Down(id) | ActiveFault::Processor(id) | ActiveFault::Clock(id) => is_server(id),
@@ -276,10 +277,10 @@ fn up_stays_up(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_>) -> Obs
         &Note::MarkedDown { server } => Some(server),
         _ => None,
     });
+    // Read in any case, so that a search without faults also sees the dependence on time.
+    let is_quiet = quiet.has_elapsed(world);
     match marked {
-        Some(server)
-            if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) =>
-        {
+        Some(server) if is_quiet && world.active_faults().is_empty() && !has_bad_server(world) => {
             Observation::violated(evidence::UpStaysUp { server: &server })
         }
         _ if forwarded_requests(world, step).is_some_and(|(_, mut servers)| servers.next().is_some()) => {
@@ -304,11 +305,13 @@ fn responds_when_healthy(
     let mut observation = Observation::NotApplicable;
     for note in step.notes() {
         let Note::Ended { number, status } = *note else { continue };
+        // Read in any case, so that a search without faults also sees the dependence on time.
+        let is_quiet = quiet.has_elapsed(world);
         if let Some(index) = slow.iter().position(|entry| *entry == (id, number)) {
             slow.swap_remove(index);
         } else if matches!(status, Status::Ok | Status::Error | Status::Limited) {
             observation = Observation::Held;
-        } else if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) {
+        } else if is_quiet && world.active_faults().is_empty() && !has_bad_server(world) {
             return Observation::violated(evidence::HealthyAnswers { client: &id, status: &status.code() });
         }
     }

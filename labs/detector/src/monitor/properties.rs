@@ -59,6 +59,8 @@ fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>)
     if !matches!(step.timer, Some(timer_name::GROUP | timer_name::NEXT_SCRAPE | timer_name::NEXT_REQUEST)) {
         return Observation::NotApplicable;
     }
+    // Read in any case, so that a search without faults also sees the dependence on time.
+    let now_us = world.now_us();
     let dead = |node: &Node<'_>| is_service(node.id) && node.status == Status::Down;
     let Some(dead) = world.servers().find(dead) else { return Observation::Held };
     let notifier_is_up = world.node(NodeId::server(2)).is_some_and(|node| node.status == Status::Up);
@@ -68,7 +70,7 @@ fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>)
     if on_call.is_monitor_down || on_call.firing.contains(&(AlertKind::Down, dead.id)) {
         return Observation::Held;
     }
-    let ms = (world.now_us() - dead.since_us) / 1_000;
+    let ms = (now_us - dead.since_us) / 1_000;
     Observation::violated(evidence::OnCallKnows { service: &dead.id, ms: &ms })
 }
 
@@ -93,9 +95,11 @@ fn root_cause(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) ->
     }
     let monitor = step.node.and_then(|id| world.node(id)).and_then(Node::machine);
     let Some(MonitoringNode::Monitor(monitor)) = monitor else { return Observation::NotApplicable };
+    // Read in any case, so that a search without faults also sees the dependence on time.
+    let is_steady = is_steady(world, quiet);
     match (&faulty_services(world)[..], monitor.root_cause) {
         ([], None) => Observation::Held,
-        ([service], Some(root_cause)) if is_steady(world, quiet) => {
+        ([service], Some(root_cause)) if is_steady => {
             if *service == root_cause {
                 return Observation::Held;
             }

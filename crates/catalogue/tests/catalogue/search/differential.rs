@@ -4,13 +4,16 @@
 //! Few whole runs are short enough to search, so each search starts some steps before the violation, with the budgets that
 //! those steps use. The start moves back until the search is too large, or the steps include an action that it never tries.
 
+use std::collections::BTreeSet;
+
 use faultscope_catalogue::{LABS, open_at_start};
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::counterexample_lessons::known_violation;
 use faultscope_lab::schema::Settings;
 use faultscope_lab::{Correctness, Lab, Variant};
 use faultscope_sim::{
-    Action, Bounds, DiskModel, IncompleteReason, Run, RunSpec, Search, SearchVerdict, Step, StepKind, World,
+    Action, Bounds, DiskModel, IncompleteReason, PropertyKind, Run, RunSpec, Search, SearchVerdict, Step,
+    StepKind, World,
 };
 use faultscope_testing::by_tier;
 
@@ -56,6 +59,41 @@ fn missed_deadline_never_holds_in_a_search() {
     let mut tally = Tally::default();
     compare_run(&spec, 1_000_000, 50_000, &mut tally);
     assert!(tally.wrong_passes.is_empty() && tally.violations == 1 && tally.time_dependent > 0, "{tally:?}");
+}
+
+/// A monitor that looks at the time only after a fault would otherwise pass any search without faults.
+#[test]
+#[ignore = "slow"]
+fn property_that_depends_on_time_holds_within_no_bounds() {
+    let with_verdict = |run: &Run, start, bounds, verdict| {
+        let mut search = Search::new(run, start, Bounds { symmetry: false, ..bounds });
+        search.step(if verdict == SearchVerdict::Exhausted { 3_000 } else { 100 });
+        let results = search.results().into_iter().filter(|it| it.kind == PropertyKind::Always);
+        Vec::from_iter(results.filter(|it| it.verdict == verdict).map(|it| it.id))
+    };
+    let (mut timed_count, mut wrong_passes) = (0, BTreeSet::new());
+    for lab in LABS {
+        for &variant in lab.variants.iter().filter(|it| it.coding_task().is_none()) {
+            let open =
+                |spec: &RunSpec| open_at_start(&spec.to_string()).expect("the run should open").run().clone();
+            let mut timed = BTreeSet::new();
+            for (spec, until_us) in runs(lab, variant) {
+                let mut run = open(&spec);
+                run.play_until(until_us, 2_000);
+                for start in (1..=4).map(|quarter| run.len() * quarter / 4) {
+                    timed.extend(with_verdict(&run, start, Bounds::default(), SearchVerdict::TimeDependent));
+                }
+            }
+            timed_count += timed.len();
+            let run = open(&RunSpec::new(lab.id, variant.info().id));
+            for (timers, commands) in [(0, 1), (1, 0), (2, 1)].into_iter().filter(|_| !timed.is_empty()) {
+                let bounds = Bounds { timers: Some(timers), commands: Some(commands), ..Bounds::default() };
+                let held = with_verdict(&run, 0, bounds, SearchVerdict::Exhausted).into_iter();
+                wrong_passes.extend(held.filter(|id| timed.contains(id)).map(|id| (lab.id, id)));
+            }
+        }
+    }
+    assert!(wrong_passes.is_empty() && timed_count >= 30, "{timed_count}: {wrong_passes:?}");
 }
 
 /// Returns runs with random faults, and the stored counterexample for flaws that those seldom find, with their durations.
