@@ -2,6 +2,7 @@
 //! for each violated one.
 
 use std::collections::BTreeMap;
+use std::sync::Once;
 
 use faultscope_framework::analysis::assumptions::{self, AssumptionViolation};
 use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
@@ -164,9 +165,10 @@ impl Report {
 
 fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Result<CheckSummary, OpenError> {
     let bar = progress::bar(args.seeds().end - args.seeds().start, "checking");
+    let first_failure = Once::new();
     let add_trial = |mut totals: CheckSummary, seed| {
         let trial = trial(seed);
-        let variant = trial.variant;
+        let (lab, variant) = (trial.lab, trial.variant);
         if args.swarm {
             totals.add_swarm(trial.evaluate_swarm()?);
         } else if args.nemesis.no_heal {
@@ -175,6 +177,13 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
         } else {
             let (trial, result) = trial.evaluate_until_decided();
             totals.add(&trial, result, &[]);
+        }
+        // This goes to stderr, because which thread fails first varies, and the report must not.
+        if let Some((id, seed)) = totals.first_violation().filter(|_| args.seeds().nth(1).is_some()) {
+            let (name, end) = (format!("{}:{}", lab.id, variant.info().id), seed + 1);
+            let advice = format!("counting the other failures, or use --seeds {seed}..{end} for this one");
+            first_failure
+                .call_once(|| bar.suspend(|| eprintln!("{name}: FAILED with seed {seed}: {id}; {advice}")));
         }
         bar.inc(1);
         program::engine_advice::give_if_slow(variant, &bar);
@@ -224,8 +233,13 @@ impl CheckSummary {
         self.properties.values().filter(|property| property.is_claimed)
     }
 
+    /// Returns a violated claim, and the smallest seed that violates it.
+    fn first_violation(&self) -> Option<(&'static str, u64)> {
+        self.properties.iter().find_map(|(&(_, id), it)| Some((id, it.first_seed.filter(|_| it.is_claimed)?)))
+    }
+
     fn has_violation(&self) -> bool {
-        self.claimed().any(|property| property.violated_runs > 0)
+        self.first_violation().is_some()
     }
 
     /// Returns whether every claim was exercised, decided in every run and never violated. A swarm draws some

@@ -310,6 +310,7 @@ fn check_finds_reproducible_counterexample() {
     let report =
         invoke(&["check", lab, "--variant", as_str(&variant["id"]), "--seeds", seeds, "--until", "10s"]);
     assert_eq!(report.status.code(), Some(1));
+    assert_eq!(utf8(&report.stderr).matches("FAILED with seed").count(), 1);
     assert!(utf8(&report.stdout).contains(link), "the text output should contain the same link");
     let summary = invoke(&["run", link, "--until", "10s", "--json"]);
     let summary: Value = serde_json::from_str(&utf8(&summary.stdout)).expect("JSON");
