@@ -56,7 +56,9 @@ impl Runtime {
                     "util",
                     "random",
                     "timers",
+                    "readable",
                     "stdio",
+                    "fs",
                     "event-loop",
                     "modules"
                 )

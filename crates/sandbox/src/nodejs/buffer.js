@@ -62,6 +62,11 @@
     toString(encoding, start, end) { return codec(encoding).decode(this.subarray(start, end)); }
     toJSON() { return { type: 'Buffer', data: [...this] }; }
     slice(start, end) { return this.subarray(start, end); }
+    copy(target, targetStart = 0, start = 0, end = this.length) {
+      const bytes = this.subarray(start, Math.min(end, start + Math.max(0, target.length - targetStart)));
+      if (bytes.length > 0) target.set(bytes, targetStart);
+      return bytes.length;
+    }
     includes(value, start) { return this.indexOf(value, start) >= 0; }
     indexOf(value, start) { return toLatin1(this).indexOf(searchText(value), start); }
     lastIndexOf(value, start) { return toLatin1(this).lastIndexOf(searchText(value), start); }
@@ -71,10 +76,18 @@
   class TextEncoder {
     encode(text = '') { return new Uint8Array(Buffer.from(text)); }
   }
-  // Standard input arrives in whole lines, so no character is split between two chunks.
+  const PARTIAL_CHARACTER = /([\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf]|[\xf0-\xf4][\x80-\xbf]{2})?$/;
   class TextDecoder {
+    // The start of a character that the previous chunk has split.
+    #partial = [];
     constructor(encoding = 'utf-8') { this.encoding = encoding; }
-    decode(bytes = []) { return Buffer.from(bytes).toString(this.encoding); }
+    decode(bytes = [], { stream } = {}) {
+      const all = Buffer.concat([this.#partial, Buffer.from(bytes)]);
+      const maySplit = stream && codec(this.encoding) === ENCODINGS.utf8;
+      const end = all.length - (maySplit ? PARTIAL_CHARACTER.exec(toLatin1(all.subarray(-3)))[0].length : 0);
+      this.#partial = all.subarray(end);
+      return all.toString(this.encoding, 0, end);
+    }
   }
 
   Object.assign(globalThis, { Buffer, TextEncoder, TextDecoder });

@@ -1,6 +1,6 @@
 // `process` and the event loop. Only the host can run promise jobs, so `../interpreter/nodejs.rs` drives the loop.
 
-({ EventEmitter, requireFunction, setSeed, clock, hrtime, timeouts, immediates, input, output, stdin, stdout, stderr }) => {
+({ EventEmitter, requireFunction, setSeed, clock, hrtime, timeouts, immediates, blocking, reads, input, output, stdin, stdout, stderr }) => {
   const { parse, stringify } = JSON;
   // After this many rounds of immediates, the rest wait. A program that polls with them would otherwise stop time.
   const MAX_ROUNDS = 8;
@@ -58,11 +58,13 @@
   const enqueueGuarded = (callback) => enqueueJob(guard.bind(undefined, requireFunction(callback)));
   Object.assign(globalThis, { process, global: globalThis, queueMicrotask: enqueueGuarded });
 
-  const isAlive = () => input.isReading() || [...timeouts, ...immediates].some((task) => task.hasRef());
+  const isAlive = () => stdin.isReading || reads.length > 0 || [...timeouts, ...immediates].some((task) => task.hasRef());
   function* stepTasks(nowUs, line) {
     while (timeouts[0]?.dueUs <= nowUs) yield () => timeouts[0].run();
-    if (line) yield () => input.push(line);
-    for (let round = 0; round < MAX_ROUNDS && immediates.length > 0; round++) {
+    if (line) yield stdin.deliver;
+    for (let round = 0; ; round++) {
+      while (reads.length > 0 && input.hasData()) yield reads.shift();
+      if (round === MAX_ROUNDS || immediates.length === 0) break;
       const lastId = immediates.at(-1).id;
       while (immediates[0]?.id <= lastId) yield () => immediates[0].run();
     }
@@ -73,6 +75,7 @@
   const beginStep = (nowUs, wallUs, line) => {
     clock.monotonicUs = Math.max(clock.monotonicUs, nowUs);
     clock.wallOffsetUs = wallUs - nowUs + clockOffsetUs;
+    if (line) input.push(line);
     tasks = stepTasks(nowUs, line);
   };
 
@@ -106,7 +109,8 @@
       return 'ran';
     },
     flush() {
-      const wakeAtUs = Math.min(timeouts[0]?.dueUs ?? Infinity, immediates.length > 0 ? clock.monotonicUs + ROUNDS_PAUSE_US : Infinity);
+      const dueUs = Math.min(timeouts[0]?.dueUs ?? Infinity, immediates.length > 0 ? clock.monotonicUs + ROUNDS_PAUSE_US : Infinity);
+      const wakeAtUs = blocking.isBlocked ? Infinity : dueUs;
       const json = stringify([output.stdout.toWellFormed(), output.stderr.toWellFormed(), `${wakeAtUs}`, `${output.exitStatus}`]);
       output.stdout = '';
       output.stderr = '';

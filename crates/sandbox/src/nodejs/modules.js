@@ -1,33 +1,20 @@
 // The built-in modules, and the start of the program. `../diagnosis.rs` recognises the errors for what is missing.
 
-({ EventEmitter, assert, crypto, readline, runCallback, stdin, stdout, stderr, timers, util }) => {
+({ EventEmitter, assert, crypto, fs, missingExport, readline, runCallback, timers, util }) => {
   // `../interpreter/nodejs.rs` has the same path.
   const [FOLDER, PATH] = ['/srv/app', '/srv/app/node.js'];
-  const missingExport = (name, key) => new Error(`Could not find export '${key}' in module '${name}'`);
 
   const require = (specifier) => {
     const found = modules.get(specifier.replace(/^node:/, ''));
     if (!found) throw Object.assign(new Error(`could not load module '${specifier}'`), { code: 'MODULE_NOT_FOUND' });
     return found;
   };
-  const writer = (key) => (file, data) => {
-    const stream = { 1: stdout, 2: stderr, '/dev/stdout': stdout, '/dev/stderr': stderr }[file];
-    if (!stream) throw missingExport('fs', key);
-    stream.write(data);
-    return typeof data === 'string' ? unescape(encodeURIComponent(data.toWellFormed())).length : data.length;
-  };
-  const createReadStream = (file, options) => {
-    if (file !== '/dev/stdin' && options?.fd !== 0) throw missingExport('fs', 'createReadStream');
-    const encoding = typeof options === 'string' ? options : options?.encoding;
-    return encoding ? stdin.setEncoding(encoding) : stdin;
-  };
   const modules = new Map(Object.entries({
-    assert, console, crypto, process, readline, timers, util,
+    assert, console, crypto, fs, process, readline, timers, util,
     'readline/promises': readline.promises,
     'timers/promises': timers.promises,
     buffer: { Buffer },
     events: EventEmitter,
-    fs: { createReadStream, ...Object.fromEntries(['writeSync', 'writeFileSync', 'appendFileSync'].map((key) => [key, writer(key)])) },
     module: { createRequire: () => require },
     os: { EOL: '\n' },
     perf_hooks: { performance },
@@ -46,13 +33,9 @@
     };
     Object.setPrototypeOf(require(name), new Proxy(Object.getPrototypeOf(require(name)), { get }));
   }
-  // Programs test these objects for optional members, such as `isTTY`, so only a call may fail.
-  for (const [name, object, keys] of [
-    ['process', process, 'abort chdir cpuUsage cwd emitWarning kill memoryUsage resourceUsage'],
-    ['process.stdin', stdin, 'compose destroy filter flatMap forEach iterator map reduce toArray unpipe unshift'],
-    ['process.stdout', stdout, 'destroy end'],
-  ]) {
-    for (const key of keys.split(' ')) object[key] = () => { throw missingExport(name, key); };
+  // Programs test `process` for optional members, so only a call may fail.
+  for (const key of 'abort chdir cpuUsage cwd emitWarning kill memoryUsage resourceUsage'.split(' ')) {
+    process[key] = () => { throw missingExport('process', key); };
   }
   process.argv.push(PATH);
   // Also in an ES module, where the output of esbuild looks for it.

@@ -1,6 +1,6 @@
 // The standard streams, `console` and `readline`. Standard input is a pipe that never ends.
 
-({ EventEmitter, abortable, util: { format, inspect } }) => {
+({ EventEmitter, Readable, FLOW, HAS_DATA, ONE_CHUNK, TAKE, abortable, util: { format, inspect } }) => {
   // What has been written in this step, and the status once the program has exited.
   const output = { stdout: '', stderr: '', exitStatus: undefined };
   const writable = (name, fd) => Object.assign(new EventEmitter(), {
@@ -10,9 +10,29 @@
       if (typeof chunk !== 'string' && !(chunk instanceof Uint8Array)) {
         throw new TypeError(`only a string or a Buffer can be written, but not ${inspect(chunk)}`);
       }
+      if (this?.writableEnded) {
+        const error = Object.assign(new Error('write after end'), { code: 'ERR_STREAM_WRITE_AFTER_END' });
+        if (typeof callback === 'function') process.nextTick(callback, error);
+        this.destroy(error);
+        return false;
+      }
       if (output.exitStatus === undefined) output[name] += typeof chunk === 'string' ? chunk : Buffer.from(chunk);
       if (typeof callback === 'function') process.nextTick(callback, null);
       return true;
+    },
+    end(...values) {
+      if (typeof values.at(-1) === 'function') this.once('finish', values.pop());
+      if (values[0]) this.write(values[0]);
+      process.nextTick(() => this.destroy().emit('finish'));
+      return Object.assign(this, { writable: false, writableEnded: true });
+    },
+    // As in Node.js, this leaves a standard stream open.
+    destroy(error) {
+      process.nextTick(() => {
+        if (error) this.emit('error', error);
+        this.emit('close');
+      });
+      return this;
     },
     // A step's output is sent at once and in UTF-8, so these make no difference.
     cork() {},
@@ -55,77 +75,69 @@
   const TEXT = Symbol('text');
   // A string, or a buffer after a read of some of its bytes.
   let unread = '';
-  let isReading = false;
-  const deliver = () => {
-    if (unread.length === 0 || stdin.emit('readable') || !stdin.readableFlowing) return;
-    const text = String(unread);
-    if (stdin.listenerCount('data') > 0) stdin.read();
-    unread = '';
-    stdin.emit(TEXT, text);
+  const takeFrom = (all, length) => {
+    unread = length < all.length ? all.slice(length) : '';
+    return all.slice(0, length);
   };
-  const startReading = () => {
-    isReading = true;
-    process.nextTick(deliver);
-  };
-  const stdin = Object.assign(new EventEmitter(), {
-    fd: 0,
-    readable: true,
-    readableFlowing: null,
-    setEncoding: (encoding = 'utf8') => Object.assign(stdin, { readableEncoding: encoding }),
-    isPaused: () => stdin.readableFlowing === false,
-    resume() {
-      startReading();
-      return Object.assign(stdin, { readableFlowing: true });
-    },
-    pause() {
-      isReading = false;
-      return Object.assign(stdin, { readableFlowing: false });
-    },
-    read(size) {
-      isReading = true;
-      const all = stdin.readableEncoding ? String(unread) : Buffer.from(unread);
-      const length = size ?? all.length;
-      if (length === 0 || length > all.length) return null;
-      const chunk = all.slice(0, length);
-      unread = length < all.length ? all.slice(length) : '';
-      stdin.emit('data', chunk);
-      return chunk;
-    },
-    pipe(destination) {
-      stdin.on('data', (chunk) => destination.write(chunk));
-      return destination;
-    },
-    [Symbol.asyncIterator]: () => EventEmitter.on(stdin.resume(), 'data', {}, (chunk) => chunk),
-  });
-  stdin.on('newListener', (name) => {
-    if (name === 'readable') startReading();
-    if (name === 'data' && !stdin.isPaused()) stdin.resume();
-  });
+  const unreadBytes = () => (typeof unread === 'string' ? Buffer.from(unread) : unread);
   const input = {
-    isReading: () => isReading,
+    hasData: () => unread.length > 0,
     push(line) {
       unread = typeof unread === 'string' ? unread + line : Buffer.concat([unread, Buffer.from(line)]);
-      deliver();
+    },
+    readInto(target) {
+      const bytes = takeFrom(unreadBytes(), target.length);
+      target.set(bytes);
+      return bytes.length;
     },
   };
+  const stdin = Object.assign(new Readable(), {
+    fd: 0,
+    [HAS_DATA]: input.hasData,
+    [TAKE](size) {
+      if (!input.hasData()) return null;
+      const all = stdin.readableEncoding ? String(unread) : unreadBytes();
+      const length = size === ONE_CHUNK ? all.indexOf('\n') + 1 || all.length : size ?? all.length;
+      return length === 0 || length > all.length ? null : takeFrom(all, length);
+    },
+    [FLOW]() {
+      const text = String(unread);
+      if (stdin.listenerCount('data') > 0) stdin.read();
+      else unread = '';
+      stdin.emit(TEXT, text);
+    },
+    unshift(chunk, encoding) {
+      unread = Buffer.concat([Buffer.from(chunk, encoding), unreadBytes()]);
+      if (chunk.length > 0) process.nextTick(stdin.deliver);
+    },
+  });
 
   class Interface extends EventEmitter {
     #answer;
     #prompt;
+    #event;
+    #partialLine = '';
     #onText = (text) => {
-      for (const line of text.split('\n').slice(0, -1)) {
+      const lines = (this.#partialLine + text).split('\n');
+      this.#partialLine = lines.pop();
+      for (const line of lines) {
         const answer = this.#answer;
         this.#answer = undefined;
         if (answer) answer(line);
         else this.emit('line', line);
       }
     };
+    #onEnd = () => {
+      if (this.#partialLine) this.#onText('\n');
+      this.close();
+    };
     constructor(first, second) {
       super();
-      const options = first === stdin ? { input: first, output: second } : first;
-      if (options?.input !== stdin) throw new TypeError('the input of readline must be process.stdin');
-      [this.input, this.output, this.#prompt] = [stdin, options.output, options.prompt ?? '> '];
-      stdin.on(TEXT, this.#onText).resume();
+      const options = first instanceof Readable ? { input: first, output: second } : first;
+      if (!(options?.input instanceof Readable)) throw new TypeError('the input of readline must be process.stdin, or derived from it');
+      [this.input, this.output, this.#prompt] = [options.input, options.output, options.prompt ?? '> '];
+      this.#event = this.input === stdin ? TEXT : 'data';
+      this.input.on(this.#event, this.#onText).on('end', this.#onEnd).resume();
     }
     setPrompt(prompt) { this.#prompt = prompt; }
     prompt() { this.resume().output?.write(this.#prompt); }
@@ -137,15 +149,15 @@
       if (this.#answer === callback) this.#answer = undefined;
     }
     pause() {
-      if (!stdin.isPaused()) {
-        stdin.pause();
+      if (!this.input.isPaused()) {
+        this.input.pause();
         this.emit('pause');
       }
       return this;
     }
     resume() {
-      if (stdin.isPaused()) {
-        stdin.resume();
+      if (this.input.isPaused()) {
+        this.input.resume();
         this.emit('resume');
       }
       return this;
@@ -153,7 +165,7 @@
     close() {
       if (this.closed) return;
       this.closed = true;
-      stdin.off(TEXT, this.#onText);
+      this.input.off(this.#event, this.#onText).off('end', this.#onEnd);
       this.pause().emit('close');
     }
     [Symbol.asyncIterator]() {
@@ -171,5 +183,5 @@
   }
   const moduleOf = (Type) => ({ Interface: Type, createInterface: (first, second) => new Type(first, second) });
 
-  return { input, output, stdin, stdout, stderr, readline: { ...moduleOf(Interface), promises: moduleOf(PromiseInterface) } };
+  return { input, output, stdin, stdout, stderr, writable, readline: { ...moduleOf(Interface), promises: moduleOf(PromiseInterface) } };
 }

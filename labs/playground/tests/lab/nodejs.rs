@@ -66,6 +66,12 @@ fn every_way_of_reading_gets_each_line() {
         "require('fs').createReadStream('/dev/stdin', 'utf8').on('data', (text) => answer(text.trim()))",
         "export const onMessage = answer; process.stdin.on('data', onMessage)",
         "for await (const bytes of process.stdin) answer(bytes)",
+        "process.stdin.map(String).filter(Boolean).on('data', answer)",
+        "process.stdin.compose(async (chunks) => { for await (const it of chunks) answer(it); })",
+        "process.stdin.forEach((it) => new Promise(() => answer(it)), { concurrency: 3 })",
+        "require('readline').createInterface(process.stdin.flatMap(String)).on('line', answer)",
+        "const next = () => require('fs').read(0, (_, count, it) => next(answer(it.slice(0, count)))); next()",
+        "import { readSync } from 'fs'; for (const it = Buffer.alloc(99);;) answer(it.slice(0, readSync(0, it)))",
     ] {
         let mut process = boot(&format!("{reader};\n{answer}"), 1);
         for sent in [r#"{"echo":"节点]"}"#, "{}"] {
@@ -74,6 +80,32 @@ fn every_way_of_reading_gets_each_line() {
             let is_echo = matches!(process.effects(), [Effect::Send { body, .. }] if &**body == sent);
             assert!(is_echo, "{reader}: {:?}", process.failure());
         }
+    }
+}
+
+/// The expected lines are those of Node.js 20, given a message every 50 ms.
+#[test]
+fn programs_read_as_they_do_in_nodejs() {
+    for (source, expected) in [
+        (include_str!("nodejs/blocking.cjs"), include_str!("nodejs/blocking.txt")),
+        (include_str!("nodejs/streams.mjs"), include_str!("nodejs/streams.txt")),
+    ] {
+        let mut process = boot(source, 1);
+        let mut lines = logs(&process);
+        for number in 1..50 {
+            let body = &format!(r#"{{"text":"节{number}"}}"#);
+            if number == 9 {
+                // The live interpreter leaves this state, so it must be rebuilt.
+                let _branch = process.handle(number * 50_000, &Event::Message { src: "c2", body });
+            }
+            process = process.handle(number * 50_000, &Event::Message { src: "c1", body });
+            lines.extend(logs(&process));
+            if process.failure().is_some() {
+                break;
+            }
+        }
+        assert_eq!(lines, Vec::from_iter(expected.lines()), "{:?}", process.failure());
+        assert_eq!(process.failure().unwrap().to_string(), "exit status 3");
     }
 }
 
@@ -124,8 +156,12 @@ fn errors_have_their_line_and_say_what_to_do() {
         ("\nrequire('net');", Some(2), "process.stdin"),
         ("\nimport { readFileSync } from 'fs';", Some(2), "“fs.readFileSync”"),
         ("const fs = require('fs');\nfs.appendFileSync('log', '');", Some(2), "“fs.appendFileSync”"),
-        ("process.stdin.map(String);", Some(1), "“process.stdin.map”"),
+        ("process.stdin; process.cwd();", Some(1), "“process.cwd”"),
+        ("require('fs').openSync('log');", Some(1), "“fs.openSync”"),
+        ("require('fs').readSync(0, Buffer.alloc(1));\nmissing();", Some(2), "missing is not defined"),
+        ("\n[1, 2].sort(() => require('fs').readSync(0, Buffer.alloc(1)));", Some(2), "cannot wait here"),
         ("process.stdin;\nnew Set<number>([1]);", Some(2), bundle),
+        ("process.stdin.resume(); process.stdout.end().write('a');", Some(1), "write after end"),
         ("Deno.stdin.readable;", Some(1), "“Deno”"),
         ("const interface = process.stdin;\n\nlet a = ;", Some(3), "SyntaxError"),
         ("process.stdin;\n}\n\na();", Some(2), "SyntaxError"),
@@ -156,7 +192,12 @@ fn errors_have_their_line_and_say_what_to_do() {
 #[test]
 #[ignore = "slow"]
 fn endless_work_is_stopped() {
-    let loops = ["for (;;);", "const f = () => process.nextTick(f); f();", "for (;;) await 0;"];
+    let loops = [
+        "for (;;);",
+        "const f = () => process.nextTick(f); f();",
+        "for (;;) await 0;",
+        "for (;;) require('fs').readSync;",
+    ];
     for endless in &loops[..by_tier(1, loops.len())] {
         let process =
             boot(&format!("process.on('uncaughtException', () => {{}}).stdin.resume(); {endless}"), 1);
