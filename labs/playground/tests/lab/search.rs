@@ -4,6 +4,8 @@ use faultscope_conformance::open_link;
 use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
 use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, trials};
 use faultscope_framework::run::link::encode_link;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::code_setting;
 use faultscope_testing::by_tier;
 use lab_playground::LAB;
 
@@ -285,6 +287,37 @@ fn progress_does_not_depend_on_which_server_is_asked() {
         .fold(task("raft").solution.to_owned(), |source, report| replace(&source, report, "//"));
     for seed in [7, 14, 36] {
         assert!(check("lin-kv", &refusing, Crashes, seed).violation.is_none(), "{seed}");
+    }
+}
+
+/// Shrinking must not remove the requests without which a correct program would seem to stall too.
+#[test]
+#[ignore = "slow"]
+fn shrunk_stall_passes_once_the_bug_is_fixed() {
+    let correct = include_str!("cases/raft.prevote.good.js");
+    let stalling =
+        replace(correct, "'leader') return node.reply", "'leader' || d.term > 2) return node.reply");
+    for seed in [1, 2, 6, 13] {
+        let shrunk = check("raft", &stalling, Crashes, seed).violation.expect("a stall").shrink().run;
+        let end_us = Session::open(&LAB, &shrunk).expect("the run should open").now_us();
+        let fails = |source: &str| {
+            let mut spec = shrunk.clone();
+            code_setting::set(
+                &mut spec,
+                code_setting::encode(source).expect("the program should fit a link"),
+            );
+            let mut session = Session::at_start(&LAB, &spec).expect("the run should open");
+            session.advance(end_us, u64::MAX);
+            ["broken majority-serves", "unmet progress"].map(|text| {
+                session
+                    .parse_predicate(text)
+                    .expect("a predicate")
+                    .holds(&session, session.state(), None)
+                    .is_some()
+            })
+        };
+        assert!(fails(&stalling).contains(&true), "{seed}");
+        assert_eq!(fails(correct), [false; 2], "{seed}");
     }
 }
 
