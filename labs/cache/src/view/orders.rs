@@ -84,7 +84,7 @@ pub(super) fn draw(
                 match replay {
                     Ok(hotspot) => diagram.hotspot(None, rect, hotspot),
                     Err(reason) => {
-                        diagram.gesture(None, rect, Hotspot::new(label, Interaction::Refuse(reason)))
+                        diagram.gesture(None, rect, Hotspot::new(label, Interaction::Refuse(reason)));
                     }
                 }
             }
