@@ -39,7 +39,7 @@ impl NodeJsApi {
     }
 }
 
-/// A call that runs the program's code, and may therefore block in `fs.readSync`.
+/// A call that runs the program's code, and may therefore block in `fs.readSync` or `Atomics.wait`.
 #[derive(Clone, Copy)]
 enum Phase {
     /// Evaluates an ES module, given the addresses of its source and path.
@@ -67,7 +67,12 @@ pub(super) struct EventLoop {
 
 impl EventLoop {
     pub(super) fn new(api: RuntimeApi, nodejs: NodeJsApi, source: &str) -> Self {
-        Self { api, nodejs, may_block: source.contains("readSync"), phase: Phase::Task }
+        Self {
+            api,
+            nodejs,
+            may_block: source.contains("readSync") || source.contains("Atomics"),
+            phase: Phase::Task,
+        }
     }
 
     /// Loads the program as CommonJS or, if it does not parse as that, as an ES module. Its lines keep their numbers.

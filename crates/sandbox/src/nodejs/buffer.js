@@ -45,9 +45,14 @@
   };
 
   class Buffer extends Uint8Array {
-    static from(value, encoding) { return typeof value === 'string' ? codec(encoding).encode(value) : new Buffer(value); }
+    static from(value, ...rest) { return typeof value === 'string' ? codec(rest[0]).encode(value) : new Buffer(value, ...rest); }
     static alloc(size, byte = 0) { return new Buffer(size).fill(byte); }
     static allocUnsafe(size) { return new Buffer(size); }
+    static allocUnsafeSlow(size) { return new Buffer(size); }
+    static compare(one, other) {
+      const [left, right] = [toLatin1(one), toLatin1(other)];
+      return Number(left > right) - Number(left < right);
+    }
     static isBuffer(value) { return value instanceof Buffer; }
     static byteLength(value, encoding) { return Buffer.from(value, encoding).length; }
     static concat(pieces) {
@@ -67,9 +72,35 @@
       if (bytes.length > 0) target.set(bytes, targetStart);
       return bytes.length;
     }
+    write(text, ...rest) {
+      const encoding = typeof rest.at(-1) === 'string' ? rest.pop() : undefined;
+      const [offset = 0, length = Infinity] = rest;
+      const bytes = Buffer.from(text, encoding);
+      let end = Math.min(bytes.length, length, this.length - offset);
+      // A character is written whole or not at all.
+      while (codec(encoding) === ENCODINGS.utf8 && (bytes[end] & 0xc0) === 0x80) end--;
+      return bytes.copy(this, offset, 0, end);
+    }
+    compare(other, otherStart, otherEnd, start, end) { return Buffer.compare(this.subarray(start, end), other.subarray(otherStart, otherEnd)); }
+    equals(other) { return this.compare(other) === 0; }
     includes(value, start) { return this.indexOf(value, start) >= 0; }
     indexOf(value, start) { return toLatin1(this).indexOf(searchText(value), start); }
     lastIndexOf(value, start) { return toLatin1(this).lastIndexOf(searchText(value), start); }
+  }
+  // Defines `readUInt8`, `writeDoubleLE` and the like.
+  for (const name of 'Int8 Int16 Int32 UInt8 UInt16 UInt32 Uint8 Uint16 Uint32 BigInt64 BigUInt64 BigUint64 Float Double'.split(' ')) {
+    const type = { Float: 'Float32', Double: 'Float64' }[name] ?? name.replace('UInt', 'Uint');
+    const sizeBytes = /\d+/.exec(type)[0] / 8;
+    const view = (bytes) => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    for (const order of sizeBytes === 1 ? [''] : ['BE', 'LE']) {
+      Object.assign(Buffer.prototype, {
+        [`read${name}${order}`](offset = 0) { return view(this)[`get${type}`](offset, order === 'LE'); },
+        [`write${name}${order}`](value, offset = 0) {
+          view(this)[`set${type}`](offset, value, order === 'LE');
+          return offset + sizeBytes;
+        },
+      });
+    }
   }
   const searchText = (value) => toLatin1(Buffer.from(typeof value === 'number' ? [value] : value));
 

@@ -110,7 +110,7 @@
     },
     flush() {
       const dueUs = Math.min(timeouts[0]?.dueUs ?? Infinity, immediates.length > 0 ? clock.monotonicUs + ROUNDS_PAUSE_US : Infinity);
-      const wakeAtUs = blocking.isBlocked ? Infinity : dueUs;
+      const wakeAtUs = blocking.untilUs ?? dueUs;
       const json = stringify([output.stdout.toWellFormed(), output.stderr.toWellFormed(), `${wakeAtUs}`, `${output.exitStatus}`]);
       output.stdout = '';
       output.stderr = '';

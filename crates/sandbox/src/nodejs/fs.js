@@ -1,6 +1,6 @@
-// The part of `fs` that works on the standard streams. There are no files.
+// The part of `fs` that works on the standard streams. There are no files. Also `Atomics.wait`, which blocks as a read does.
 
-({ input, requireFunction, stdin, stdout, stderr, timers, util, writable }) => {
+({ clock, input, requireFunction, stdin, stdout, stderr, timers, util, writable }) => {
   // `../diagnosis.rs` recognises this error.
   const missingExport = (name, key) => new Error(`Could not find export '${key}' in module '${name}'`);
   const STREAMS = new Map(Object.entries({ stdin, stdout, stderr }).flatMap(([name, stream]) => (
@@ -28,7 +28,23 @@
   // The unfinished calls of `read`, each as the function that finishes it.
   const reads = [];
   // `suspend` returns true in a later step, or false at once if the interpreter cannot save the call stack.
-  const blocking = { isBlocked: false, suspend: undefined };
+  const blocking = { untilUs: undefined, suspend: undefined };
+  // Blocks until the next input or a monotonic time. `name` is that of the caller.
+  const block = (name, untilUs) => {
+    blocking.untilUs = untilUs;
+    const hasWaited = blocking.suspend();
+    blocking.untilUs = undefined;
+    if (!hasWaited) throw new Error(`${name} cannot wait here: call it by that name, outside callbacks of built-in functions`);
+  };
+  globalThis.Atomics = {
+    // This is how a synchronous program sleeps. There is no other thread to notify it.
+    wait(array, index, value, timeoutMs = Infinity) {
+      if (array[index] !== value) return 'not-equal';
+      const untilUs = clock.monotonicUs + Math.ceil(timeoutMs * 1000);
+      while (clock.monotonicUs < untilUs) block('Atomics.wait', untilUs);
+      return 'timed-out';
+    },
+  };
 
   const fs = {
     openSync: (file) => streamOf('openSync', file).fd,
@@ -37,12 +53,7 @@
     readSync(file, buffer, offset, length) {
       streamOf('readSync', file, 'read');
       const target = bytesOf(buffer, offset, length);
-      while (target.length > 0 && !input.hasData()) {
-        blocking.isBlocked = true;
-        const hasWaited = blocking.suspend();
-        blocking.isBlocked = false;
-        if (!hasWaited) throw new Error('fs.readSync cannot wait here: call it by that name, outside callbacks of built-in functions');
-      }
+      while (target.length > 0 && !input.hasData()) block('fs.readSync', Infinity);
       return input.readInto(target);
     },
     read(file, ...values) {

@@ -33,9 +33,13 @@
     };
     Object.setPrototypeOf(require(name), new Proxy(Object.getPrototypeOf(require(name)), { get }));
   }
-  // Programs test `process` for optional members, so only a call may fail.
-  for (const key of 'abort chdir cpuUsage cwd emitWarning kill memoryUsage resourceUsage'.split(' ')) {
-    process[key] = () => { throw missingExport('process', key); };
+  // Programs test these objects for optional members, so only a call may fail.
+  for (const [name, object, keys] of [
+    ['process', process, 'abort chdir cpuUsage cwd emitWarning kill memoryUsage resourceUsage'],
+    ['Buffer', Buffer, 'copyBytesFrom isEncoding'],
+    ['Buffer', Buffer.prototype, 'readIntBE readIntLE readUIntBE readUIntLE writeIntBE writeIntLE writeUIntBE writeUIntLE swap16 swap32 swap64'],
+  ]) {
+    for (const key of keys.split(' ')) object[key] = () => { throw missingExport(name, key); };
   }
   process.argv.push(PATH);
   // Also in an ES module, where the output of esbuild looks for it.

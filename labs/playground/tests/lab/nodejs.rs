@@ -30,6 +30,7 @@ fn open(id: &str, source: &str) -> Session {
 fn programs_log_what_they_do_in_nodejs() {
     for (source, expected) in [
         (include_str!("nodejs/event-loop.cjs"), include_str!("nodejs/event-loop.txt")),
+        (include_str!("nodejs/bytes.cjs"), include_str!("nodejs/bytes.txt")),
         (include_str!("nodejs/library.mjs"), include_str!("nodejs/library.txt")),
     ] {
         let (mut process, mut now_us) = (boot(source, 1), 0);
@@ -157,6 +158,7 @@ fn errors_have_their_line_and_say_what_to_do() {
         ("\nimport { readFileSync } from 'fs';", Some(2), "“fs.readFileSync”"),
         ("const fs = require('fs');\nfs.appendFileSync('log', '');", Some(2), "“fs.appendFileSync”"),
         ("process.stdin; process.cwd();", Some(1), "“process.cwd”"),
+        ("process.stdin; Buffer.alloc(2).swap16();", Some(1), "“Buffer.swap16”"),
         ("require('fs').openSync('log');", Some(1), "“fs.openSync”"),
         ("require('fs').readSync(0, Buffer.alloc(1));\nmissing();", Some(2), "missing is not defined"),
         ("\n[1, 2].sort(() => require('fs').readSync(0, Buffer.alloc(1)));", Some(2), "cannot wait here"),
