@@ -297,7 +297,7 @@ fn shrunk_stall_passes_once_the_bug_is_fixed() {
     let correct = include_str!("cases/raft.prevote.good.js");
     let stalling =
         replace(correct, "'leader') return node.reply", "'leader' || d.term > 2) return node.reply");
-    for seed in [1, 2, 6, 13] {
+    for seed in by_tier(vec![13], vec![1, 2, 6, 13]) {
         let shrunk = check("raft", &stalling, Crashes, seed).violation.expect("a stall").shrink().run;
         let end_us = Session::open(&LAB, &shrunk).expect("the run should open").now_us();
         let fails = |source: &str| {
