@@ -33,7 +33,7 @@ Error.stackTraceLimit = Infinity;
 const found = new Set();
 const module = new WebAssembly.Module(readFileSync(process.argv[2]));
 const imports = {};
-for (const entry of WebAssembly.Module.imports(module)) (imports[entry.module] ??= {})[entry.name] = () => 0;
+for (const entry of WebAssembly.Module.imports(module)) imports[entry.module] = { ...imports[entry.module], [entry.name]: () => 0 };
 imports.env.host_call = () => {
   for (const [, index] of new Error().stack.matchAll(/wasm-function\[(\d+)\]/g)) found.add(Number(index));
   return api.qjs_get_true();

@@ -164,7 +164,7 @@
     // Takes an asynchronous generator function, or an asynchronous function that consumes the stream.
     compose(transform, { signal } = {}) {
       const result = requireFunction(transform)(this, { signal });
-      const stream = result.then ? new Readable((async function* () { await result; })()).resume() : new Readable(result[Symbol.asyncIterator]());
+      const stream = result.then ? new Readable({ next: () => result.then(() => ({ done: true })) }).resume() : new Readable(result[Symbol.asyncIterator]());
       abortable(signal, (resolve) => {
         stream.on('close', resolve);
         return () => stream.off('close', resolve);
