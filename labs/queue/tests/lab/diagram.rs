@@ -183,7 +183,7 @@ fn headline_counts_records_rather_than_retries_or_offsets() {
     let equal_values = "@50000do.c1.send.1.1;@90000do.c1.send.1.1;@400000do.c2.poll";
     for (variant, actions, headline) in [
         ("acks-all", retry, "1 sent, 1 processed, none twice"),
-        ("no-idempotence", retry, "1 sent, 1 processed, 1 twice"),
+        ("no-idempotence", retry, "1 sent, 1 processed, 1 again"),
         ("acks-all", equal_values, "2 sent, 2 processed, none twice"),
     ] {
         let spec = format!("queue:{variant};r1;s1;sends=0;latency_us=2000-2000;{actions}");
