@@ -1,7 +1,7 @@
 //! Error cards for an invalid run spec and for a chunk that failed to load.
 
 use faultscope_controller::view::error_excerpt::{error_span, excerpt};
-use faultscope_framework::run::import::ImportError;
+use faultscope_lesson::import::ImportError;
 use js_sys::Reflect;
 
 use crate::prelude::*;

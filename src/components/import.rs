@@ -3,8 +3,8 @@
 use faultscope_catalogue as catalogue;
 use faultscope_controller::intent::{ErasedValue, HistoryInput};
 use faultscope_controller::view::import::{is_binary, is_history, validate_spec};
-use faultscope_framework::run::import::ImportError;
-use faultscope_framework::run::{import, lesson};
+use faultscope_lesson::import;
+use faultscope_lesson::import::ImportError;
 use faultscope_sim::MAX_SPEC_BYTES;
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
@@ -89,7 +89,7 @@ pub(crate) async fn read(source: ImportSource) -> Result<Intent, ImportError> {
     if is_binary(&file.name(), &bytes) || catalogue::binary::is_script(&file.name()) {
         return Ok(Intent::OpenBinary(ErasedValue(Rc::new(file))));
     }
-    let lesson = std::str::from_utf8(&bytes).ok().filter(|text| lesson::is_lesson(text));
+    let lesson = std::str::from_utf8(&bytes).ok().filter(|text| faultscope_lesson::is_lesson(text));
     if lesson.is_none() && is_history(&file.name(), &bytes) {
         return Ok(Intent::History(Some(HistoryInput::File(ErasedValue(Rc::new(file))))));
     }

@@ -1,8 +1,8 @@
 //! Fetches a lab's narrator, without which a figure's block can be neither read nor written.
 
 use faultscope_controller::narrator::script_path;
-use faultscope_framework::run::lesson::narrator::Script;
 use faultscope_lab::i18n::LocalizedString;
+use faultscope_lesson::narrator::Script;
 
 use crate::prelude::*;
 

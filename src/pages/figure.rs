@@ -4,11 +4,11 @@ mod chart;
 
 use faultscope_catalogue as catalogue;
 use faultscope_controller::setup::block_fragment;
-use faultscope_framework::run::import::ImportError;
-use faultscope_framework::run::lesson::block::{BlockError, Embed};
-use faultscope_framework::run::lesson::narrator::Script;
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
 use faultscope_lab::i18n::LocalizedString;
+use faultscope_lesson::block::{BlockError, Embed};
+use faultscope_lesson::import::ImportError;
+use faultscope_lesson::narrator::Script;
 
 use crate::components::block_view::mistake_card;
 use crate::components::error_card::LoadFailure;

@@ -55,7 +55,7 @@
       url: (name, value) => `“${name}”无效：“${value}”。请使用相对路径，或 http:、https:、blob: URL。只有本地页面可以使用 file:。`,
     },
   };
-  // The attributes that a fenced block may set, with and without steps. The framework's `block/lines.rs` has the same lists.
+  // The attributes that a fenced block may set, with and without steps. `crates/lesson/src/block/lines.rs` has the same lists.
   const DISPLAY_ATTRIBUTES = ['caption', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme', 'clip', 'loop', 'exercise'];
   const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'title', ...DISPLAY_ATTRIBUTES];
   // A line that sets up the run, which only the frame can read.

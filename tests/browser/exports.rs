@@ -1,9 +1,9 @@
 //! Exported files, checked with the programs that consume them, and importing runs from files.
 
-use faultscope_framework::render::export::{self, AnimationOptions, Answers, Timeline};
+use faultscope_export::{AnimationOptions, Answers, Timeline};
 use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_lesson::progress::LessonProgress;
 
 use super::harness::{is_exhaustive, serve};
 use crate::prelude::*;
@@ -60,7 +60,10 @@ fn handouts_download_from_the_share_sheet() {
     for (ending, answers) in [("-handout.html", Answers::Omitted), ("-answers.html", Answers::Included)] {
         let (name, html) = download(&mut page, &format!("'{ending}'"));
         assert_eq!(name, format!("{}-{}{ending}", lab.id, source.id));
-        assert_eq!(html, export::lesson_handout(lab, &lesson, &options, answers, site_url.as_str()).unwrap());
+        assert_eq!(
+            html,
+            faultscope_export::lesson_handout(lab, &lesson, &options, answers, site_url.as_str()).unwrap()
+        );
     }
     page.finish();
 }
@@ -83,23 +86,26 @@ fn assert_downloads_match_cli(page: &mut Page, lab: &Lab) {
     let step_count = session.len();
     let (name, run) = download(page, "run");
     assert_eq!(name, format!("{}-{}-s7-run.run", lab.id, lab.variants[0].info().id));
-    assert_eq!(run, export::run_file(&session));
+    assert_eq!(run, faultscope_export::run_file(&session));
     assert_eq!(
         download(page, "events").1,
-        capture_output(|out| export::events(&session, step_count, out)),
+        capture_output(|out| faultscope_export::events(&session, step_count, out)),
         "{}",
         lab.id
     );
     assert_eq!(
         download(page, "states").1,
-        capture_output(|out| export::states(&session, step_count, out)),
+        capture_output(|out| faultscope_export::states(&session, step_count, out)),
         "{}",
         lab.id
     );
-    assert_eq!(download(page, "history").1, capture_output(|out| export::history(&session, step_count, out)));
+    assert_eq!(
+        download(page, "history").1,
+        capture_output(|out| faultscope_export::history(&session, step_count, out))
+    );
     assert_eq!(
         download(page, "shiviz").1,
-        capture_output(|out| export::shiviz(&session, step_count, Lang::En, out)),
+        capture_output(|out| faultscope_export::shiviz(&session, step_count, Lang::En, out)),
         "{}",
         lab.id
     );
@@ -142,7 +148,7 @@ fn open_short_animation(frame_ms: u32) -> (Page, u32) {
 }
 
 fn gif_export_is_loaded_on_demand_and_decodes() {
-    let (mut page, duration_ms) = open_short_animation(export::GIF_FRAME_MS);
+    let (mut page, duration_ms) = open_short_animation(faultscope_export::GIF_FRAME_MS);
     let requests = page.requests();
     assert!(
         !requests.iter().any(|url| url.contains("/gif-") || url.contains("video-encoder")),
@@ -196,7 +202,7 @@ fn video_export_has_its_duration_and_is_seekable() {
 }
 
 fn export_can_be_cancelled_and_explains_a_missing_encoder() {
-    let (mut page, _) = open_short_animation(export::GIF_FRAME_MS);
+    let (mut page, _) = open_short_animation(faultscope_export::GIF_FRAME_MS);
     // The export cannot get past its first frame until the test lets it.
     page.eval("faultscopeHost.nextTask = () => new Promise(resolve => { window.resume = resolve; }), true");
     page.click("[data-format=gif]");
@@ -332,8 +338,9 @@ fn mermaid_parses_export_of_every_lesson() {
             let mut session = faultscope_catalogue::open_spec(&run).unwrap();
             session.play_ahead(3_000_000, 20_000);
             for lang in Lang::ALL {
-                let text =
-                    capture_output(|out| export::mermaid(&session, session.len(), lang, out).map(|_| ()));
+                let text = capture_output(|out| {
+                    faultscope_export::mermaid(&session, session.len(), lang, out).map(|_| ())
+                });
                 let (header, body) = text.split_once('\n').unwrap();
                 let mut is_new = |line: &str| seen.insert(line.replace(|ch: char| ch.is_ascii_digit(), ""));
                 let lines: Vec<&str> = body.lines().filter(|line| is_new(line) || is_exhaustive()).collect();

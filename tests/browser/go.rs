@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
-use faultscope_framework::analysis::program::FaultLevel;
+use faultscope_program_check::FaultLevel;
 
 use self::raft::{
     each_layout_builds_and_elects, forgotten_vote_is_found_and_replayed, mistakes_in_a_lab_are_explained,

@@ -1,8 +1,8 @@
 //! The parts of lessons that need a browser: animation frames, hidden panels, the URL and the history. Their
 //! logic is tested in `crates/controller/tests`.
 
-use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::playback::Pace;
+use faultscope_lesson::Player;
 
 use crate::prelude::*;
 

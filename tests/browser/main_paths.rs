@@ -1,7 +1,7 @@
 //! The main paths of every lab and the playground, which also run on the development site.
 
-use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::session::SessionEvent;
+use faultscope_lesson::Player;
 use faultscope_sim::RunSpec;
 
 use super::lab_page::{assert_step_text, first_server, skip_transition, wait_until_hatched};

@@ -2,9 +2,10 @@
 //! valid, it shows the same error as native code and keeps the current run open.
 
 use faultscope_catalogue as catalogue;
+use faultscope_framework::run::opening;
 use faultscope_framework::run::session::SessionEvent;
-use faultscope_framework::run::{import, opening};
 use faultscope_lab::open_error::OpenError;
+use faultscope_lesson::import;
 use faultscope_sim::MAX_SPEC_BYTES;
 
 use super::lab_page::load_at;

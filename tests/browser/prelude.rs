@@ -3,10 +3,10 @@
 pub(crate) use std::fs;
 
 pub(crate) use faultscope_catalogue::LABS;
-pub(crate) use faultscope_framework::run::lesson::Lesson;
 pub(crate) use faultscope_framework::run::session::Session;
 pub(crate) use faultscope_lab::Lab;
 pub(crate) use faultscope_lab::i18n::Lang;
+pub(crate) use faultscope_lesson::Lesson;
 pub(crate) use serde_json::{Value, json};
 
 pub(crate) use crate::harness::{Language, Page, View, checks};

@@ -1,6 +1,6 @@
 //! Lessons by other authors: recorded in the page, carried in a link or a file, and embedded.
 
-use faultscope_framework::run::import;
+use faultscope_lesson::import;
 
 use super::embed::EmbedFixture;
 use crate::prelude::*;

@@ -3,8 +3,8 @@
 use std::fmt;
 
 use data_encoding::BASE64URL_NOPAD;
-use faultscope_framework::analysis::program::FaultLevel;
-use faultscope_framework::run::import::percent_decode;
+use faultscope_lesson::import::percent_decode;
+use faultscope_program_check::FaultLevel;
 use faultscope_sim::hash_text;
 
 use crate::Error;

@@ -3,12 +3,12 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::grade::{Assignment as Goal, Grade, Rejection};
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::open_error::OpenError;
+use faultscope_lesson::grade::{Assignment as Goal, Grade, Rejection};
+use faultscope_lesson::{Lesson, Player};
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 

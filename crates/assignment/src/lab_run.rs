@@ -1,12 +1,12 @@
 //! The runs that the lab page shows for a task: to the student who does it, and to the teacher who reviews it.
 
-use faultscope_framework::analysis::grade::{Assignment as Goal, Grade};
-use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, trials};
-use faultscope_framework::run::attempt::AttemptState;
-use faultscope_framework::run::lesson::{Lesson, Player};
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::Session;
+use faultscope_lesson::attempt::AttemptState;
+use faultscope_lesson::grade::{Assignment as Goal, Grade};
+use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::{Lesson, Player};
 use faultscope_practice::Text;
+use faultscope_program_check::{DEFAULT_DURATION_US, trials};
 use faultscope_sim::RunSpec;
 
 use crate::exercise::{self, SeedSearch};

@@ -3,8 +3,8 @@
 use std::fmt;
 use std::iter::Sum;
 
-use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_practice::Text;
+use faultscope_program_check::FaultLevel;
 
 use crate::strings;
 

@@ -1,14 +1,12 @@
 //! Checks a student's program, one run at a time.
 
-use faultscope_framework::analysis::program::{
-    DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun, trials,
-};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::coding_task::maelstrom_test;
 use faultscope_lab::operation_cost::OperationCost;
 use faultscope_lab::{Lab, Variant, code_setting};
 use faultscope_practice::text::Localize;
 use faultscope_practice::{Text, text};
+use faultscope_program_check::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun, trials};
 use faultscope_sim::RunSpec;
 
 use crate::mark::{Job, finished};

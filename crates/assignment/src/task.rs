@@ -3,11 +3,11 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::program::FaultLevel;
-use faultscope_framework::run::lesson::{self, Lesson};
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::{Lab, LessonSource, Variant};
+use faultscope_lesson::Lesson;
 use faultscope_practice::{GenerateError, Question, Skill, Text, text};
+use faultscope_program_check::FaultLevel;
 use faultscope_sim::hash_parts;
 
 use crate::{Assignment, Error, Item, ItemKind, Points, TaskId, strings};
@@ -32,7 +32,7 @@ pub enum TaskKind {
     /// A generated question.
     Question(&'static Skill),
     /// The question in a lesson's step with this zero-based index.
-    LessonQuestion(Arc<Lesson>, usize, lesson::Question),
+    LessonQuestion(Arc<Lesson>, usize, faultscope_lesson::Question),
     /// The goal of a lesson's last step.
     Exercise(Arc<Lesson>),
     /// A program for a coding task, up to a fault level.

@@ -16,8 +16,6 @@ use std::sync::Mutex;
 
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun};
 use faultscope_framework::run::comparison::{self, ComparisonSpec};
-use faultscope_framework::run::lesson::block::{Block, BlockError};
-use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
 use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_framework::run::{link, link_recovery};
 use faultscope_lab::experiment::Experiment;
@@ -25,6 +23,8 @@ use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::model::CodeLoader;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::{Lab, LabFamily, Variant};
+use faultscope_lesson::block::{Block, BlockError};
+use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_practice::Skill;
 use faultscope_practice::setup::Editor;
 use faultscope_sim::RunSpec;
@@ -423,8 +423,8 @@ pub fn parse_block(text: &str) -> Result<Block<'_>, BlockError> {
 /// # Errors
 /// Returns an English message with the line of the first mistake.
 #[cfg(not(target_family = "wasm"))]
-pub fn open_block(text: &str) -> Result<faultscope_framework::run::lesson::block::Embed, String> {
-    use faultscope_framework::run::lesson::narrator::Script;
+pub fn open_block(text: &str) -> Result<faultscope_lesson::block::Embed, String> {
+    use faultscope_lesson::narrator::Script;
 
     let block = parse_block(text).map_err(|error| error.to_string())?;
     let lab = lab(block.lab_id()).ok_or_else(|| unknown_lab_error(block.lab_id()).to_string())?;

@@ -5,12 +5,12 @@ use std::ops::Range;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use faultscope_core::NodeId;
+use faultscope_export::MAX_ANIMATION_FRAMES;
 use faultscope_framework::analysis::check::{FaultPlan, NemesisOptions};
-use faultscope_framework::analysis::program::FaultLevel;
-use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;
 use faultscope_history::stored::model_named;
 use faultscope_history::workload::transactions::Model;
 use faultscope_lab::units::parse_duration_us;
+use faultscope_program_check::FaultLevel;
 use faultscope_scene::Theme;
 
 use crate::prelude::*;

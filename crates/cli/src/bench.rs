@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use faultscope_catalogue::bench::{PROGRAM_WORKLOAD, WORKLOADS, Workload, seek_positions};
 use faultscope_catalogue::{self as catalogue, LABS};
+use faultscope_export::format_fingerprint;
 use faultscope_framework::examples::benchmark::{datagrams, gossip};
-use faultscope_framework::render::export::format_fingerprint;
 use faultscope_lab::Correctness;
 use faultscope_lab::units::format_thousands;
 use faultscope_sim::Run;

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::sync::Once;
 
+use faultscope_export::property_kind_name;
 use faultscope_framework::analysis::assumptions::{self, AssumptionViolation};
 use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::swarm::SwarmResult;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
-use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::exported_text;
 use faultscope_lab::Correctness;

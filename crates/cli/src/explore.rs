@@ -1,17 +1,16 @@
 //! `faultscope explore`: runs a bounded breadth-first search for a shortest counterexample.
 
+use faultscope_export::property_kind_name;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::analysis::counterexample_lessons::{
-    known_violation, objection, run_before_violation,
-};
+use faultscope_framework::analysis::counterexample::{known_violation, run_before_violation};
 use faultscope_framework::analysis::explore::{
     Conclusion, ExploredProperty, Explorer, Gap, limit_text, seek_scenario_start,
 };
-use faultscope_framework::render::export::property_kind_name;
 use faultscope_lab::Correctness;
 use faultscope_lab::i18n::unknown_name_message;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::search_scenario::SearchScenario;
+use faultscope_lesson::counterexample_lessons::objection;
 use faultscope_sim::{
     Bounds, DiskModel, IncompleteReason, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
 };
@@ -19,8 +18,7 @@ use serde_json::Map;
 
 use crate::arguments::{DisksArg, ExploreArgs, TransitionBudget};
 use crate::prelude::*;
-use crate::strings;
-use crate::{progress, run};
+use crate::{progress, run, strings};
 
 /// The number of states generated between progress updates.
 const BATCH_SIZE: u64 = 20_000;

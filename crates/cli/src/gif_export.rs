@@ -1,6 +1,6 @@
 //! Draws an animation's pictures, several at a time, and writes them as a GIF.
 
-use faultscope_framework::render::export::{AnimationError, GifEncoder, Picture, Timeline};
+use faultscope_export::{AnimationError, GifEncoder, Picture, Timeline};
 use faultscope_raster::Rasterizer;
 use faultscope_scene::{SvgOptions, Theme, svg};
 use rayon::prelude::*;

@@ -8,13 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use faultscope_assignment::exercise::candidate_seeds;
-use faultscope_catalogue::LABS;
-use faultscope_catalogue::lab_of;
-use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::analysis::grade::{Assignment, Grade};
-use faultscope_framework::run::import::{ImportError, check_size, spec_from_bytes};
-use faultscope_framework::run::lesson::Lesson;
+use faultscope_catalogue::{LABS, lab_of};
 use faultscope_framework::run::link;
+use faultscope_lesson::grade::{Assignment, Grade};
+use faultscope_lesson::import::{ImportError, check_size, spec_from_bytes};
+use faultscope_lesson::{Lesson, counterexample_lessons};
 use faultscope_sim::hash_text;
 use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 

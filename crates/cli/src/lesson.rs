@@ -6,11 +6,10 @@ mod joins;
 
 use faultscope_catalogue as catalogue;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::analysis::exercise_trials::Trials;
-use faultscope_framework::render::lesson_review;
-use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question, unchecked_numerals};
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::units::format_seconds;
+use faultscope_lesson::exercise_trials::Trials;
+use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::{Lesson, LessonError, Player, Question, review, unchecked_numerals};
 use faultscope_markdown::{self as markdown, BlockContent, FencedBlock};
 
 use crate::arguments::{LessonArgs, LessonFormat};
@@ -136,7 +135,7 @@ fn print_lesson(name: &str, source: &str, lang: Lang, out: &mut dyn Write) -> Re
             Ok(true) => {
                 print_step(&player, &session, lang, out)?;
                 lesson_pacing::print(name, &player, &session, out)?;
-                for warning in lesson_review::warnings(&player, &session) {
+                for warning in review::warnings(&player, &session) {
                     out.flush()?;
                     eprintln!("faultscope: warning: {name}: {}", warning.message(lang));
                 }

@@ -1,8 +1,7 @@
 //! `faultscope lesson --json`: describes a lesson's steps and beats.
 
 use faultscope_catalogue as catalogue;
-use faultscope_framework::render::lesson_review;
-use faultscope_framework::run::lesson::{Lesson, LessonError, Player, unchecked_numerals};
+use faultscope_lesson::{Lesson, LessonError, Player, review, unchecked_numerals};
 
 use crate::lesson_pacing::{lit_names, timings};
 use crate::prelude::*;
@@ -15,8 +14,7 @@ pub(crate) fn describe(source: &str, lang: Lang) -> Result<Value, LessonError> {
     while player.next(&mut session)? {
         player.verify_goal(&session)?;
         steps.push(describe_step(&player, &session, lang));
-        warnings
-            .extend(lesson_review::warnings(&player, &session).iter().map(|warning| warning.message(lang)));
+        warnings.extend(review::warnings(&player, &session).iter().map(|warning| warning.message(lang)));
     }
     warnings.extend(unchecked_numerals(source).iter().map(|numeral| numeral.message(lang)));
     Ok(json!({

@@ -2,11 +2,11 @@
 
 use std::io::{self, Write};
 
-use faultscope_framework::run::lesson::{PlayedBeat, Player};
 use faultscope_framework::run::pacing::{BeatTiming, MAX_TRANSITION_US, Pace, Subject};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::units::format_seconds;
+use faultscope_lesson::{PlayedBeat, Player};
 
 /// The real time below which a subject is not listed, in microseconds.
 const MIN_LISTED_US: u64 = 150_000;

@@ -2,7 +2,7 @@
 
 mod details;
 
-use faultscope_framework::render::export::property_kind_name;
+use faultscope_export::property_kind_name;
 use faultscope_glossary::{ParsedLesson, Term};
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};

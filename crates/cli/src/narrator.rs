@@ -1,8 +1,8 @@
 //! `faultscope narrator`: checks a lab's narrator file, and prints what it says about many moves.
 
-use faultscope_framework::run::lesson::narrator::check::{self, Report};
-use faultscope_framework::run::lesson::narrator::{RemarkKind, Script};
 use faultscope_lab::cli_tool::unknown_name_message;
+use faultscope_lesson::narrator::check::Report;
+use faultscope_lesson::narrator::{RemarkKind, Script, check};
 
 use crate::arguments::NarratorArgs;
 use crate::input::read_file;

@@ -6,16 +6,16 @@ pub(crate) mod file;
 use std::ops::Range;
 
 use faultscope_assignment::program::{LevelTotals, describe_result};
-use faultscope_framework::analysis::program::{
-    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Remark, Shrinking, Situations,
-    Violation, trials,
-};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::NodeRoles;
 use faultscope_lab::operation_cost::OperationCost;
 use faultscope_lab::{code_setting, linearizability};
 use faultscope_practice::text::Localize;
+use faultscope_program_check::{
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Remark, Shrinking, Situations,
+    Violation, trials,
+};
 use faultscope_sim::ScheduledAction;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 

@@ -1,18 +1,19 @@
 //! `faultscope run`: simulates one run and prints it in the requested format.
 
 use faultscope_catalogue::{self as catalogue, LABS};
+use faultscope_export::{AnimationOptions, ENCODED_DIAGRAM_SIZE, GIF_FRAME_MS, Timeline};
 use faultscope_framework::analysis::check::Trial;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
-use faultscope_framework::render::export::{AnimationOptions, ENCODED_DIAGRAM_SIZE, GIF_FRAME_MS, Timeline};
+use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
-use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::step_range::StepRange;
-use faultscope_framework::run::{end_time, import, link};
+use faultscope_framework::run::{end_time, link};
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::i18n::excerpt;
 use faultscope_lab::units::format_seconds;
 use faultscope_lab::{Variant, config_builder};
+use faultscope_lesson::import;
 use faultscope_raster::Rasterizer;
 use faultscope_sim::MAX_SPEC_BYTES;
 
@@ -52,10 +53,10 @@ pub(crate) fn execute(args: &RunArgs, out: &mut dyn Write) -> Result<CliOutcome,
     let lang = args.lang.into();
     let cursor = spec.cursor.filter(|_| args.until.is_none());
     match args.format {
-        RunFormat::Events => export::events(&session, span, out)?,
-        RunFormat::States => export::states(&session, span, out)?,
-        RunFormat::History => export::history(&session, span, out)?,
-        RunFormat::Shiviz => export::shiviz(&session, span, lang, out)?,
+        RunFormat::Events => faultscope_export::events(&session, span, out)?,
+        RunFormat::States => faultscope_export::states(&session, span, out)?,
+        RunFormat::History => faultscope_export::history(&session, span, out)?,
+        RunFormat::Shiviz => faultscope_export::shiviz(&session, span, lang, out)?,
         RunFormat::Mermaid => print_mermaid(&session, span, lang, out)?,
         RunFormat::Svg => out.write_all(render_diagram(&mut session, cursor, until_us, args).as_bytes())?,
         RunFormat::Png => {
@@ -66,7 +67,7 @@ pub(crate) fn execute(args: &RunArgs, out: &mut dyn Write) -> Result<CliOutcome,
         RunFormat::Animation => out.write_all(render_animation(&session, until_us, args)?.as_bytes())?,
         RunFormat::Gif => out.write_all(&render_gif(&session, until_us, args)?)?,
         RunFormat::Link => writeln!(out, "#{}", session.link())?,
-        RunFormat::Run => out.write_all(export::run_file(&session).as_bytes())?,
+        RunFormat::Run => out.write_all(faultscope_export::run_file(&session).as_bytes())?,
         RunFormat::Summary if print_summary(&session, last, args, out)? == CliOutcome::Failed => {
             return Ok(CliOutcome::Failed);
         }
@@ -115,9 +116,9 @@ fn print_mermaid(
     lang: Lang,
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
-    let written = export::mermaid(session, span, lang, out)?;
+    let written = faultscope_export::mermaid(session, span, lang, out)?;
     if written < span.last {
-        let ending = export::mermaid_ending(written, span.last, lang);
+        let ending = faultscope_export::mermaid_ending(written, span.last, lang);
         eprintln!("faultscope: {ending}; select a shorter time range with --from and --until");
     }
     Ok(())
@@ -146,7 +147,7 @@ fn render_spacetime(session: &Session, until_us: u64, args: &RunArgs) -> Result<
         let mut frontier = spacetime::CutFrontier::at_time(session, at_us);
         args.cut.iter().for_each(|&(node, at_us)| frontier.set_time(&[node], at_us));
         eprintln!("{}", frontier.evaluate(session).describe(session, lang));
-        return export::spacetime_with_cut(
+        return faultscope_export::spacetime_with_cut(
             session,
             window,
             &options,
@@ -156,13 +157,13 @@ fn render_spacetime(session: &Session, until_us: u64, args: &RunArgs) -> Result<
         )
         .map_err(|too_many| CliError::Input(too_many.message(lang)));
     }
-    export::spacetime(session, window, &options, args.theme.into(), args.base_url.as_deref())
+    faultscope_export::spacetime(session, window, &options, args.theme.into(), args.base_url.as_deref())
         .map_err(|too_many| CliError::Input(too_many.message(lang)))
 }
 
 fn render_animation(session: &Session, until_us: u64, args: &RunArgs) -> Result<String, CliError> {
     let options = AnimationOptions { window: window(session, until_us, args), frames: args.frames };
-    export::animation(
+    faultscope_export::animation(
         session,
         &options,
         &render_options(args.size, args.lang.into()),
@@ -185,7 +186,7 @@ fn print_summary(
     args: &RunArgs,
     out: &mut dyn Write,
 ) -> Result<CliOutcome, CliError> {
-    let summary = export::summary(session, last);
+    let summary = faultscope_export::summary(session, last);
     if args.json {
         writeln!(out, "{}", summary.to_json())?;
     } else {
@@ -389,7 +390,7 @@ fn render_diagram(session: &mut Session, cursor: Option<u64>, until_us: u64, arg
         is_paused: true,
         ..render_options(args.size, args.lang.into())
     };
-    export::titled_diagram_svg(session, &options, args.theme.into(), args.base_url.as_deref())
+    faultscope_export::titled_diagram_svg(session, &options, args.theme.into(), args.base_url.as_deref())
 }
 
 /// Returns the options for a diagram of the given size in pixels, or of the default size.

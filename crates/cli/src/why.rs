@@ -1,18 +1,17 @@
 //! `faultscope why`: finds the counterfactual causes of a violated or unmet property.
 
+use faultscope_export::property_kind_name;
 use faultscope_framework::analysis::explain::{
     Cause, CauseSearch, CounterfactualEdit, Explanation, MAX_REPLAYS,
 };
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::render::export::property_kind_name;
 use faultscope_lab::failure_trace::TracedStep;
 use faultscope_lab::i18n::unknown_name_message;
 use faultscope_lab::units::format_seconds;
 
 use crate::arguments::WhyArgs;
 use crate::prelude::*;
-use crate::strings;
-use crate::{progress, run};
+use crate::{progress, run, strings};
 
 /// The number of replays between progress updates.
 const BATCH_SIZE: u32 = 4;
@@ -108,7 +107,7 @@ fn write_report(
         "{title}{step_label}: {}",
         search.session().exported_text(&search.describe_violation(lang), lang)
     )?;
-    for step in search.traced_steps(lang).unwrap_or_default() {
+    for step in faultscope_program_check::traced_steps(search, lang).unwrap_or_default() {
         writeln!(out, "   [{}] {}", step.number, step.label())?;
     }
     for (number, cause) in (1..).zip(&explanation.causes) {
@@ -139,7 +138,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
         "replays": explanation.replays,
         "complete": !explanation.hit_replay_limit,
     });
-    if let Some(steps) = search.traced_steps(lang) {
+    if let Some(steps) = faultscope_program_check::traced_steps(search, lang) {
         report["steps"] = steps.iter().map(TracedStep::to_json).collect();
     }
     report

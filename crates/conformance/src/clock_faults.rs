@@ -1,6 +1,5 @@
 //! Tests that every lab handles clocks that are set back to before the start of the run.
 
-use faultscope_framework::render::export;
 use faultscope_scene::Theme;
 
 use crate::prelude::*;
@@ -58,8 +57,8 @@ pub fn clocks_can_be_set_back_by_a_day(lab: &'static Lab) {
             assert_eq!(server.clock.wall_us(now_us), now_us.cast_signed() - DAY_US, "{spec}");
         }
         let options = RenderOptions { width: 760.0, height: 520.0, now_us, ..RenderOptions::default() };
-        let mut text = export::diagram_svg(&session, &options, Theme::Light);
-        text += &export::summary(&session, u64::MAX).format(Lang::En);
+        let mut text = faultscope_export::diagram_svg(&session, &options, Theme::Light);
+        text += &faultscope_export::summary(&session, u64::MAX).format(Lang::En);
         text.extend(session.rows(1, session.len(), Lang::En).into_iter().map(|row| row.description + "\n"));
         for node in session.world().nodes() {
             text += &Value::Object(variant.state(node)).to_string();

@@ -1,10 +1,10 @@
 //! Tests that parse each export as its consumer would, and that round-trip runs through files.
 
-use faultscope_framework::render::export::{AnimationOptions, SHIVIZ_EXPRESSION};
+use faultscope_export::{AnimationOptions, SHIVIZ_EXPRESSION};
+use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{MessageOutcome, TimeWindow};
-use faultscope_framework::render::{export, spacetime};
-use faultscope_framework::run::import;
 use faultscope_framework::run::step_range::StepRange;
+use faultscope_lesson::import;
 use faultscope_scene::{HitTarget, Layer, Theme, out_of_view, overlaps};
 
 use super::is_reference;
@@ -93,7 +93,7 @@ pub fn shiviz_export_parses_and_validates(lab: &'static Lab) {
         let halves =
             [StepRange::from(session.len()), StepRange { first: session.len() / 2, last: session.len() }];
         for span in halves {
-            let text = capture_output(|out| export::shiviz(&session, span, Lang::En, out));
+            let text = capture_output(|out| faultscope_export::shiviz(&session, span, Lang::En, out));
             let events = parse_shiviz_log(&text);
             let mut expected = 0;
             session.run().replay(span.first, span.last, |_, step| {
@@ -134,13 +134,13 @@ pub fn mermaid_export_respects_length_limit(lab: &'static Lab) {
         for lang in Lang::ALL {
             let mut last = 0;
             let text = capture_output(|out| {
-                last = export::mermaid(&session, session.len(), lang, out)?;
+                last = faultscope_export::mermaid(&session, session.len(), lang, out)?;
                 Ok(())
             });
-            assert!(text.encode_utf16().count() <= export::MAX_MERMAID_LEN);
+            assert!(text.encode_utf16().count() <= faultscope_export::MAX_MERMAID_LEN);
             assert_eq!(
                 last < session.len(),
-                text.contains(&export::mermaid_ending(last, session.len(), lang))
+                text.contains(&faultscope_export::mermaid_ending(last, session.len(), lang))
             );
             for line in text.lines().skip(1) {
                 let is_known = line.starts_with("participant ")
@@ -158,7 +158,7 @@ pub fn mermaid_export_respects_length_limit(lab: &'static Lab) {
 pub fn run_file_round_trips(lab: &'static Lab) {
     for mut session in sessions(lab, 9) {
         session.seek_step(session.len() / 2);
-        let file = export::run_file(&session);
+        let file = faultscope_export::run_file(&session);
         let text = import::spec_from_bytes(file.as_bytes()).expect("the file should contain a run spec");
         let reopened = open_link(lab, &text).expect("the run spec should open");
         assert_eq!((reopened.spec(), reopened.step()), (session.spec(), session.step()));
@@ -364,9 +364,9 @@ pub fn animation_has_expected_frames_and_size(lab: &'static Lab) {
             frames: Some(24),
             ..AnimationOptions::new(TimeWindow { from_us: 100_000, until_us: 250_000 })
         };
-        let text = export::animation(&session, &options, &frame, Theme::Light, None)
+        let text = faultscope_export::animation(&session, &options, &frame, Theme::Light, None)
             .expect("the animation should be within the size limit");
-        assert!(text.len() <= export::MAX_ANIMATION_BYTES && text.ends_with("</svg>\n"));
+        assert!(text.len() <= faultscope_export::MAX_ANIMATION_BYTES && text.ends_with("</svg>\n"));
         assert!(text.contains("prefers-reduced-motion:reduce"));
         let spans: BTreeSet<(&str, &str)> = text
             .split("--k:k")
@@ -392,7 +392,7 @@ pub fn animation_has_expected_frames_and_size(lab: &'static Lab) {
 pub fn event_span_export_is_slice_of_full_export(lab: &'static Lab) {
     for session in sessions(lab, 3) {
         let lines = |span: StepRange| -> Vec<Value> {
-            let text = capture_output(|out| export::events(&session, span, out));
+            let text = capture_output(|out| faultscope_export::events(&session, span, out));
             text.lines()
                 .skip(1)
                 .map(|line| serde_json::from_str(line).expect("each line should be JSON"))

@@ -1,6 +1,7 @@
 //! Fuzz tests of a lab's run specs and lessons, and of the work needed to open a link.
 
-use faultscope_framework::run::{import, link};
+use faultscope_framework::run::link;
+use faultscope_lesson::import;
 use faultscope_sim::KeyedRandom;
 use faultscope_testing::proptest_config;
 use proptest::collection::vec;

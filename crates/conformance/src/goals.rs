@@ -1,9 +1,9 @@
 //! Tests that grading accepts the solutions of lessons and the flaws of naive variants, but no shortcuts.
 
-use faultscope_framework::analysis::counterexample_lessons::{CHALLENGE_LESSON, lesson_text};
-use faultscope_framework::analysis::grade::{Assignment, Grade};
 use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::run::link;
+use faultscope_lesson::counterexample_lessons::{CHALLENGE_LESSON, lesson_text};
+use faultscope_lesson::grade::{Assignment, Grade};
 use faultscope_sim::{ActionTime, ScheduledAction};
 
 use crate::prelude::*;

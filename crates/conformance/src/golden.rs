@@ -12,8 +12,7 @@
 
 use std::fs;
 
-use faultscope_framework::render::export;
-use faultscope_framework::render::export::{format_fingerprint, states};
+use faultscope_export::{format_fingerprint, states};
 use faultscope_scene::Theme;
 use faultscope_sim::StableHasher;
 
@@ -93,7 +92,7 @@ fn render_diagrams(session: &mut Session) -> String {
             is_paused: true,
             ..RenderOptions::default()
         };
-        svg += &export::diagram_svg(session, &frame, Theme::Light);
+        svg += &faultscope_export::diagram_svg(session, &frame, Theme::Light);
     }
     svg
 }

@@ -3,12 +3,11 @@
 use std::fs;
 
 use faultscope_framework::render::diagram::render;
-use faultscope_framework::render::{export, lesson_review};
-use faultscope_framework::run::lesson::{LessonErrorKind, PlayedBeat, unchecked_numerals};
 use faultscope_framework::run::predicate::RenamedField;
 use faultscope_framework::run::session::PredicateError;
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::LocalizedText;
+use faultscope_lesson::{LessonErrorKind, PlayedBeat, review, unchecked_numerals};
 
 use super::has_workload;
 use super::layout::layout_problems;
@@ -33,7 +32,9 @@ pub fn authors_names_appear_in_text_and_diagram(lab: &'static Lab) {
         for (width, height) in [(700.0, 380.0), (760.0, 520.0)] {
             let options =
                 RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
-            if !export::diagram_svg(&session, &options, faultscope_scene::Theme::Light).contains(">Oslo") {
+            if !faultscope_export::diagram_svg(&session, &options, faultscope_scene::Theme::Light)
+                .contains(">Oslo")
+            {
                 missing.push((source.id, width));
             }
         }
@@ -58,7 +59,13 @@ pub fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
     for (source, lesson) in lessons(lab) {
         for lang in Lang::ALL {
             let options = RenderOptions { lang, ..RenderOptions::default() };
-            let html = export::lesson_handout(lab, &lesson, &options, export::Answers::Included, None);
+            let html = faultscope_export::lesson_handout(
+                lab,
+                &lesson,
+                &options,
+                faultscope_export::Answers::Included,
+                None,
+            );
             let html = html.unwrap_or_else(|error| panic!("{}: {error}", source.id));
             let texts = ["<p", "<li>", "<small>"];
             let mut lines = html.lines().filter(|line| texts.iter().any(|tag| line.starts_with(tag)));
@@ -97,7 +104,7 @@ fn verify_lesson(
     id: &str,
     lesson: &Lesson,
     problems: &mut Vec<String>,
-) -> Result<(), faultscope_framework::run::lesson::LessonError> {
+) -> Result<(), faultscope_lesson::LessonError> {
     assert_eq!((lesson.id.as_str(), lesson.run.lab.as_str()), (id, lab.id));
     if lesson.steps.last().is_none_or(|step| step.goal.is_none()) {
         problems.push(format!("{}/{id} does not end with a goal", lab.id));
@@ -107,7 +114,7 @@ fn verify_lesson(
     let mut positions = vec![(session.step(), session.world().fingerprint())];
     while player.next(&mut session)? {
         player.verify_goal(&session)?;
-        let warnings = lesson_review::warnings(&player, &session);
+        let warnings = review::warnings(&player, &session);
         problems
             .extend(warnings.iter().map(|warning| format!("{}/{id}: {}", lab.id, warning.message(Lang::En))));
         let mut shown = session.fork();
@@ -349,11 +356,11 @@ pub fn event_export_is_complete_and_causal(lab: &'static Lab) {
         let text = trial(lab, variant, 6, UNTIL_US).spec();
         let session = play(lab, &text);
         let last = session.run().steps_until(UNTIL_US);
-        let lines = capture_json_lines(|out| export::events(&session, last, out));
+        let lines = capture_json_lines(|out| faultscope_export::events(&session, last, out));
         let header = &lines[0];
         assert_eq!(header["run"], text.to_string());
         let fingerprint = session.run().state_after(last).world.fingerprint();
-        assert_eq!(header["fingerprint"], export::format_fingerprint(fingerprint));
+        assert_eq!(header["fingerprint"], faultscope_export::format_fingerprint(fingerprint));
         assert_eq!(header["steps"], last);
         assert_eq!(lines.len() as u64, last + 1, "{text}");
         let clock_of = |line: &Value| -> BTreeMap<String, u64> {
@@ -417,7 +424,7 @@ pub fn state_and_history_exports_are_consistent(lab: &'static Lab) {
         let session = play(lab, &text);
         let last = session.len();
         let mut known: BTreeMap<String, Value> = BTreeMap::new();
-        for line in capture_json_lines(|out| export::states(&session, last, out)) {
+        for line in capture_json_lines(|out| faultscope_export::states(&session, last, out)) {
             let node = line["node"].as_str().expect("node should be a string").to_owned();
             assert!(
                 ["up", "paused", "down"]
@@ -432,7 +439,7 @@ pub fn state_and_history_exports_are_consistent(lab: &'static Lab) {
         let ids: BTreeSet<String> = session.world().nodes().map(|node| node.id.to_string()).collect();
         assert_eq!(known.into_keys().collect::<BTreeSet<_>>(), ids, "{text}");
         let mut answered = 0;
-        for line in capture_json_lines(|out| export::history(&session, last, out)) {
+        for line in capture_json_lines(|out| faultscope_export::history(&session, last, out)) {
             let call_us = line["call_us"].as_u64().expect("call_us should be an integer");
             let status = line["status"].as_str().expect("status should be a string");
             match line["return_us"].as_u64() {
@@ -447,7 +454,7 @@ pub fn state_and_history_exports_are_consistent(lab: &'static Lab) {
             }
             assert!(["ok", "fail", "info"].contains(&status) && line["op"].is_string(), "{line}");
         }
-        let summed: u64 = export::summary(&session, last).replies.values().sum();
+        let summed: u64 = faultscope_export::summary(&session, last).replies.values().sum();
         assert_eq!(answered, summed, "{text}");
         assert!(answered > 0 || !has_workload(session.variant()), "{text}");
     }

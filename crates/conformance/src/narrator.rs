@@ -1,7 +1,7 @@
 //! Tests of each lab's narrator and challenges.
 
-use faultscope_framework::run::lesson::block::Block;
-use faultscope_framework::run::lesson::narrator::{Remark, RemarkKind, Script, check};
+use faultscope_lesson::block::Block;
+use faultscope_lesson::narrator::{Remark, RemarkKind, Script, check};
 
 use crate::prelude::*;
 

@@ -4,12 +4,12 @@ pub use std::collections::{BTreeMap, BTreeSet};
 
 pub use faultscope_core::NodeId;
 pub use faultscope_framework::analysis::check::{FaultPlan, Trial};
-pub use faultscope_framework::run::lesson::{Lesson, Player};
 pub use faultscope_framework::run::session::Session;
 pub use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 pub use faultscope_lab::i18n::Lang;
 pub use faultscope_lab::schema::{SettingKind, SettingValue, Settings};
 pub use faultscope_lab::{Correctness, Lab, Variant};
+pub use faultscope_lesson::{Lesson, Player};
 pub use faultscope_scene::Shape;
 pub use faultscope_sim::{Action, RunSpec, StepKind};
 pub use faultscope_testing::by_tier;

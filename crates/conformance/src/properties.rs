@@ -7,9 +7,10 @@ use faultscope_framework::analysis::check::TrialResult;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
-use faultscope_framework::analysis::{assumptions, counterexample_lessons, verdict};
+use faultscope_framework::analysis::{assumptions, counterexample, verdict};
 use faultscope_lab::config_builder::build_config;
 use faultscope_lab::liveness_timeout_us;
+use faultscope_lesson::counterexample_lessons;
 use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run};
 
 use super::{has_workload, is_reference};
@@ -308,7 +309,7 @@ pub fn liveness_is_decided_only_after_healing(lab: &'static Lab) {
 pub fn search_finds_violations_of_naive_variants(lab: &'static Lab) {
     let mut count = 0;
     for variant in variants(lab) {
-        let Some(spec) = counterexample_lessons::run_before_violation(lab, variant) else { continue };
+        let Some(spec) = counterexample::run_before_violation(lab, variant) else { continue };
         let session = Session::open(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         // The web app's default bounds.
         let bounds = Bounds { crashes: Some(1), timers: Some(6), ..Bounds::default() };

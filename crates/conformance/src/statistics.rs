@@ -1,7 +1,6 @@
 //! Checks run statistics against an independent count over the exported events.
 
 use faultscope_framework::analysis::statistics::Statistics;
-use faultscope_framework::render::export;
 use faultscope_sim::WINDOW_US;
 
 use super::is_reference;
@@ -18,7 +17,7 @@ fn play(lab: &'static Lab, spec: &RunSpec) -> Session {
 /// Returns the `--format events` records of the whole run, without the header.
 fn exported_events(session: &Session) -> Vec<Value> {
     let mut bytes = Vec::new();
-    export::events(session, session.len(), &mut bytes).expect("writing to memory cannot fail");
+    faultscope_export::events(session, session.len(), &mut bytes).expect("writing to memory cannot fail");
     let text = String::from_utf8(bytes).expect("the export should be UTF-8");
     text.lines().skip(1).map(|event| serde_json::from_str(event).expect("each line should be JSON")).collect()
 }

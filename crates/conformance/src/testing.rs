@@ -9,7 +9,6 @@ use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict::{self, PropertyVerdict};
 use faultscope_framework::render::diagram::{hotspots, render};
-use faultscope_framework::render::export;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::cli_tool::{Host, ToolError};
@@ -253,7 +252,7 @@ pub fn violates(session: &Session, id: &str) -> bool {
 pub fn summarize_run(lab: &'static Lab, spec: &str) -> (Session, String) {
     let mut session = open_at_start(lab, spec).expect(spec);
     session.advance(5_000_000, u64::MAX);
-    let summary = export::summary(&session, u64::MAX).format(Lang::En);
+    let summary = faultscope_export::summary(&session, u64::MAX).format(Lang::En);
     (session, summary)
 }
 

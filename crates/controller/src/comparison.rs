@@ -2,10 +2,10 @@
 //! follows the main cursor.
 
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::lesson::narrator::Script;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::open_error::OpenError;
+use faultscope_lesson::narrator::Script;
 use faultscope_sim::{Action, ScheduledAction};
 
 use crate::reopen::ReopenedRun;

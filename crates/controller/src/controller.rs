@@ -26,9 +26,9 @@ use std::cell::Ref;
 use beat_clip::BeatClip;
 use embed::Clip;
 use faultscope_core::NodeId;
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
+use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::RunSpec;
 use figure::FigureState;
 use lesson_code::{LESSONS, LessonCode, NO_LESSONS};
@@ -46,10 +46,9 @@ use crate::layout::Layout;
 use crate::lesson::{LessonOrigin, LessonState, RECORDER_PARAM};
 use crate::live_region::LiveRegion;
 use crate::notice::Notice;
-use crate::panel_params;
 use crate::session_handle::SessionHandle;
-use crate::strings;
 use crate::url::HistoryEntry;
+use crate::{panel_params, strings};
 
 /// The state of the lab page.
 pub struct Controller {

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lesson::progress::LessonProgress;
 
 use crate::session_handle::SessionHandle;
 use crate::strings;

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::run::lesson::LessonError;
-use faultscope_framework::run::lesson::narrator::{Remark, Script, Story, StoryKey, Traffic};
 use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::VariantInfo;
 use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lesson::LessonError;
+use faultscope_lesson::narrator::{Remark, Script, Story, StoryKey, Traffic};
 
 use crate::notice::{NoticeAction, counterexample_actions};
 use crate::progress::CompletedLessons;

@@ -1,8 +1,8 @@
 //! The notice at the top of the page, with actions that suggest a next step.
 
-use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lesson::counterexample_lessons;
 use faultscope_sim::Action;
 
 use crate::intent::{Intent, LessonIntent, Overlay};

@@ -5,12 +5,12 @@ pub mod bug_search;
 pub mod efficiency;
 pub mod failure;
 
-use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::code_setting;
 use faultscope_lab::coding_task::HandlerCall;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::open_error::OpenError;
+use faultscope_program_check::CheckPlan;
 use faultscope_sim::{RunSpec, StepKind};
 
 use crate::reopen::remove_stale_actions;

@@ -3,12 +3,12 @@
 use std::mem::discriminant;
 
 use faultscope_core::NodeId;
-use faultscope_framework::run::lesson::narrator::{Script, retargeted_spec};
 use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
 use faultscope_framework::run::{link_recovery, opening};
 use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
+use faultscope_lesson::narrator::{Script, retargeted_spec};
 use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 use crate::strings;

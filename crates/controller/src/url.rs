@@ -1,9 +1,9 @@
 //! URLs and history entries. The fragment holds the displayed run's spec, and an empty one means the home page.
 
 use faultscope_catalogue::OPENINGS;
-use faultscope_framework::run::import::percent_decode;
 use faultscope_framework::run::session::{SavedBranch, Session};
 use faultscope_lab::Lab;
+use faultscope_lesson::import::percent_decode;
 
 use crate::intent::{Overlay, Tab};
 use crate::panel_params;

@@ -4,9 +4,9 @@ mod related;
 
 use std::cmp::Reverse;
 
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::{GlossaryEntry, Lab, LessonSource};
+use faultscope_lesson::Lesson;
 use faultscope_search::{count_mentions, is_han};
 
 use crate::error::GlossaryError;

@@ -1,6 +1,5 @@
 //! Checks the values of attributes.
 
-use faultscope_framework::run::lesson;
 use faultscope_lab::cli_tool::unknown_name_message;
 use faultscope_lab::units::{parse_duration_us, parse_scaled};
 use faultscope_practice::PracticeLink;
@@ -27,7 +26,10 @@ pub(crate) fn check_value(key: &str, value: &str) -> Result<(), String> {
         }
         "start" | "end" if parse_time_us(value).is_none() => ("time", "one like 350ms or 1.5s"),
         "speed" if parse_scaled(value, 6).is_none_or(|speed| speed == 0) => ("speed", "a number such as 0.1"),
-        "clip" if value != "false" && lesson::LessonClip::parse_steps(value, usize::MAX).is_none() => {
+        "clip"
+            if value != "false"
+                && faultscope_lesson::LessonClip::parse_steps(value, usize::MAX).is_none() =>
+        {
             ("clip", "steps such as 3 or 2-4, or nothing")
         }
         "height" if !is_height(value) => ("height", "a number of pixels such as 400"),

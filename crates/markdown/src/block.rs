@@ -7,14 +7,13 @@ use std::rc::Rc;
 
 use faultscope_catalogue as catalogue;
 use faultscope_framework::analysis::experiment::ExperimentRun;
-use faultscope_framework::run::import;
-use faultscope_framework::run::lesson::block::{
-    Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, Embed, ExperimentPlan, Figure, RUN_ATTRIBUTES, exercise_step,
-};
-use faultscope_framework::run::lesson::{self, Lesson, LessonClip};
 use faultscope_lab::Lab;
 use faultscope_lab::cli_tool::unknown_name_message;
 use faultscope_lab::i18n::Lang;
+use faultscope_lesson::block::{
+    Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, Embed, ExperimentPlan, Figure, RUN_ATTRIBUTES, exercise_step,
+};
+use faultscope_lesson::{Lesson, LessonClip, import};
 use faultscope_practice::PracticeLink;
 use faultscope_sim::RunSpec;
 
@@ -73,7 +72,7 @@ impl FencedBlock {
     ) -> Result<Self, String> {
         let text = "\n".repeat(fence_line) + text;
         let source = without_lines(&text, &[CHECK_KEYWORD]);
-        let has_steps = lesson::is_lesson(&source);
+        let has_steps = faultscope_lesson::is_lesson(&source);
         for (text, line) in source.lines().zip(1..) {
             let (key, value) = split_attribute(if has_steps { text } else { text.trim() });
             check_value(key, value).map_err(|what| format!("{file}: line {line}: {what}"))?;

@@ -2,13 +2,12 @@
 
 use faultscope_catalogue as catalogue;
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun, Report, chart};
-use faultscope_framework::render::export;
-use faultscope_framework::run::lesson::block::ExperimentPlan;
-use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
 use faultscope_framework::run::opening;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::{FigurePhase, RenderOptions, ScreenClass};
 use faultscope_lab::i18n::Lang;
+use faultscope_lesson::block::ExperimentPlan;
+use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_practice::PracticeLink;
 use faultscope_scene::Scene;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
@@ -40,7 +39,7 @@ impl FencedBlock {
         let options = RenderOptions { width, height, class, lang, ..RenderOptions::default() };
         let draw = |session: &Session, figure| {
             let options = RenderOptions { now_us: session.now_us(), figure, ..options.clone() };
-            with_text_view(export::run_still(session, &options), session, options)
+            with_text_view(faultscope_export::run_still(session, &options), session, options)
         };
         Ok(match &self.content {
             BlockContent::Run(link) => {
@@ -55,7 +54,7 @@ impl FencedBlock {
                 if let Some(first) = player.beats().first().filter(|_| self.attribute("exercise").is_none()) {
                     first.show(&mut session, first.start);
                 }
-                let scene = export::lesson_still(&session, &player, &options);
+                let scene = faultscope_export::lesson_still(&session, &player, &options);
                 let is_dashboard = player.step().is_some_and(|step| step.hides_diagram);
                 with_text_view(
                     scene,
@@ -107,7 +106,7 @@ fn with_description(mut scene: Scene, description: &str) -> Scene {
 }
 
 fn with_text_view(scene: Scene, session: &Session, options: RenderOptions) -> Scene {
-    let description = export::describe_still(session, &scene, options);
+    let description = faultscope_export::describe_still(session, &scene, options);
     with_description(scene, &description)
 }
 

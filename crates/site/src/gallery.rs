@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Error, Result, bail};
 use askama::Template;
-use faultscope_framework::run::lesson::block::Embed;
+use faultscope_lesson::block::Embed;
 use fs_err as fs;
 
 use crate::labs::SiteLab;

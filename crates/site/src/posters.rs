@@ -1,7 +1,6 @@
 //! Draws each lab's preview as a still, which the course page and embeds show.
 
 use anyhow::Result;
-use faultscope_framework::render::export;
 use faultscope_framework::run::{comparison, end_time};
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
@@ -47,8 +46,11 @@ pub(crate) fn render(lab: &Lab) -> Result<String> {
         None => session.seek_time(end_us),
     }
     let line = |poster: Poster| {
-        let svg =
-            export::diagram_svg(&session, &paused_options(&session, SIZE_PX, poster.lang), poster.theme);
+        let svg = faultscope_export::diagram_svg(
+            &session,
+            &paused_options(&session, SIZE_PX, poster.lang),
+            poster.theme,
+        );
         format!("{} {}\n", poster.path(lab.id), svg.trim_end().replace('\n', " "))
     };
     Ok(ALL.map(line).concat())

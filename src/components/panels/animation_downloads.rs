@@ -1,7 +1,7 @@
 //! The row that downloads an animation as a GIF, a video or an SVG, with its progress.
 
 use faultscope_controller::view::panels::downloads::EncodedFormat;
-use faultscope_framework::render::export::Timeline;
+use faultscope_export::Timeline;
 
 use super::animation_files::{Job, encode_gif, encode_video};
 use crate::platform::files;

@@ -4,7 +4,7 @@
 //! browsers delay in a hidden tab.
 
 use faultscope_catalogue::ChunkLoadError;
-use faultscope_framework::render::export::{AnimationError, GifEncoder, Timeline};
+use faultscope_export::{AnimationError, GifEncoder, Timeline};
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::Clamped;
 use wasm_bindgen::prelude::*;

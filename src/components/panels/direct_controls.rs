@@ -1,10 +1,10 @@
 //! A lab's direct controls: the buttons, sliders, switches and text fields next to its diagram.
 
-use faultscope_framework::run::lesson::block::ShownControl;
 use faultscope_lab::control::{Control, ControlKind, SwitchOption};
 use faultscope_lab::schema::{SettingValue, Unit};
 use faultscope_lab::text_setting::on_one_line;
 use faultscope_lab::units::format_scaled;
+use faultscope_lesson::block::ShownControl;
 
 use super::PanelProps;
 use crate::prelude::*;

@@ -4,8 +4,8 @@ use faultscope_controller::view::panels::downloads::{
     EncodedFormat, ExportFormat, ExportOptions, LessonFormat, generate, parse_window,
 };
 use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_lab::units::format_scaled;
+use faultscope_lesson::Lesson;
 
 use super::PanelProps;
 use super::animation_downloads::AnimationDownloads;

@@ -6,13 +6,12 @@ use std::cmp::Ordering;
 use faultscope_controller::intent::{LessonIntent, Tool};
 use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
 use faultscope_controller::view::panels::exercise::ExerciseView;
-use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::run::lesson::Question;
-use faultscope_framework::run::lesson::sentence::Sentence;
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::LessonSource;
 use faultscope_lab::experiment::Experiment;
 use faultscope_lab::i18n::LocalizedString;
+use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::sentence::Sentence;
+use faultscope_lesson::{Question, counterexample_lessons};
 
 use super::about::About;
 use super::course_links::chapter_link;
@@ -269,7 +268,7 @@ fn question_view(
 ) -> Html {
     let lang = cx.lang;
     let localize = |text: &LocalizedString| unbroken(&lesson.interpolate(text, lang));
-    let option = |(index, choice): (usize, &faultscope_framework::run::lesson::Choice)| {
+    let option = |(index, choice): (usize, &faultscope_lesson::Choice)| {
         let is_chosen = lesson.choice() == Some(index);
         let onclick = cx.on_click(LessonIntent::Choose(index));
         let is_explained = lesson.is_revealed() && (is_chosen || choice.is_correct);

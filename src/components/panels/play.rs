@@ -2,7 +2,7 @@
 
 use faultscope_controller::narrator::{Advice, NarratorView};
 use faultscope_controller::url;
-use faultscope_framework::run::lesson::narrator::{Remark, Traffic};
+use faultscope_lesson::narrator::{Remark, Traffic};
 
 use super::PanelProps;
 use super::copy_field::copy_to_clipboard;

@@ -3,8 +3,8 @@
 //! Each lab has one draft, which is stored on the device after every change.
 
 use faultscope_controller::url;
-use faultscope_framework::run::lesson::{Caption, Draft, Lesson};
 use faultscope_framework::run::lesson_link;
+use faultscope_lesson::{Caption, Draft, Lesson};
 
 use super::PanelProps;
 use super::copy_field::CopyField;

@@ -5,7 +5,7 @@ use faultscope_controller::view::panels::search_form::{
     BOUNDS, Bound, BoundInputs, default_inputs, open_request, widened,
 };
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::analysis::counterexample_lessons;
+use faultscope_framework::analysis::counterexample;
 use faultscope_lab::Correctness;
 use faultscope_sim::DiskModel;
 use serde_json::Value;
@@ -64,7 +64,7 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let (lab, variant) = (session.lab(), session.variant());
     let scenario = variant.search_scenario();
     let has_preset = *use_memo(variant.info().id, |_| {
-        scenario.is_some() || counterexample_lessons::run_before_violation(lab, variant).is_some()
+        scenario.is_some() || counterexample::run_before_violation(lab, variant).is_some()
     });
     // If a naive variant's run has no actions yet, start where its flaw can be found.
     let is_naive = variant.info().correctness != Correctness::Correct;

@@ -3,9 +3,9 @@
 use faultscope_controller::url;
 use faultscope_controller::view::panels::share::{block_text, clip, element_snippet, iframe_snippet};
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::run::lesson::block::write_figure;
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
 use faultscope_lab::i18n::LocalizedString;
+use faultscope_lesson::block::write_figure;
 
 use super::copy_field::CopyField;
 use super::downloads::{Downloads, LessonDownloads};

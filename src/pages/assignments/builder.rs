@@ -2,7 +2,7 @@
 
 use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskList, assignable_items};
 use faultscope_catalogue::{self as catalogue, LAB_SUMMARIES};
-use faultscope_framework::analysis::program::FaultLevel;
+use faultscope_program_check::FaultLevel;
 
 use super::content::{lesson_text, use_labs, use_task_list};
 use super::widgets::{alert, button, filter_map};

@@ -3,7 +3,7 @@
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::url::experiment_link;
 use faultscope_controller::worker::request::{ExperimentOptions, Request};
-use faultscope_framework::run::lesson::block::{Block, BlockError, ExperimentPlan};
+use faultscope_lesson::block::{Block, BlockError, ExperimentPlan};
 use gloo::events::EventListener;
 use serde_json::Value;
 use wasm_split_helpers::wasm_split;

@@ -6,8 +6,8 @@ use faultscope_controller::view::diagram::geometry::selection_of;
 use faultscope_controller::view::diagram::surface::SurfaceEvent;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Controller, Input};
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::interaction::Hotspot;
+use faultscope_lesson::progress::LessonProgress;
 use faultscope_scene::HitTarget;
 use yew::Context;
 

@@ -1,7 +1,7 @@
 //! The markup of a figure: the picture, the author's controls and one sentence.
 
 use faultscope_controller::{Controller, Effect, Input};
-use faultscope_framework::run::lesson::block::Figure;
+use faultscope_lesson::block::Figure;
 
 use super::embedded::full_page_link;
 use super::{LabPage, Msg, PageKind};

@@ -11,8 +11,8 @@ use faultscope_controller::notice::Notice;
 use faultscope_controller::panes::Pane;
 use faultscope_controller::view::violations::{self, ViolationLine};
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::appearance::ScreenClass;
+use faultscope_lesson::progress::LessonProgress;
 
 use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};

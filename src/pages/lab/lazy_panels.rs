@@ -4,7 +4,7 @@ use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::intent::Tab;
 use faultscope_controller::panes::Pane;
-use faultscope_framework::run::lesson::sentence::Sentence;
+use faultscope_lesson::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
 
 use crate::components::binary_card::{BinaryCard, BinaryProps};

@@ -4,8 +4,9 @@ use faultscope_catalogue as catalogue;
 use faultscope_controller::url::HistoryEntry;
 use faultscope_controller::view::import::missing_binary;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::run::import::ImportError;
-use faultscope_framework::run::{import, lesson, link};
+use faultscope_framework::run::link;
+use faultscope_lesson::import;
+use faultscope_lesson::import::ImportError;
 use gloo::timers::future::TimeoutFuture;
 
 use crate::components::binary_card::BinaryProps;
@@ -54,7 +55,9 @@ impl RunLoader for Loader {
                 Ok(SessionHandle::new(session).into())
             }
             // Report the error against the lesson, which adds a line number.
-            Err(error) if let Some(Ok(lesson)) = user_lesson.as_deref().map(lesson::Lesson::parse) => {
+            Err(error)
+                if let Some(Ok(lesson)) = user_lesson.as_deref().map(faultscope_lesson::Lesson::parse) =>
+            {
                 Err(import_error(ImportError::Lesson(lesson.run_error(error))))
             }
             Err(error) => {

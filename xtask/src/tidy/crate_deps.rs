@@ -15,7 +15,10 @@ struct CrateRule {
 const LAB_FOLDER: &str = "labs/*/";
 /// The lab that new labs are copied from, which has the same rule as they do.
 const EXAMPLE_DIR: &str = "examples/ball/";
-/// The only crate that may depend on labs. The framework's tests may use the example.
+/// The crates whose tests may use the example.
+const EXAMPLE_USERS: [&str; 4] =
+    ["crates/export/", "crates/framework/", "crates/lesson/", "crates/program-check/"];
+/// The only crate that may depend on labs.
 const CATALOGUE_DIR: &str = "crates/catalogue/";
 
 const RULES: &[CrateRule] = &[
@@ -52,23 +55,53 @@ const RULES: &[CrateRule] = &[
         ],
     },
     CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "lab", "scene", "sim"] },
+    CrateRule { folder: "crates/lesson/", allowed: &["core", "framework", "i18n", "lab", "scene", "sim"] },
+    CrateRule {
+        folder: "crates/export/",
+        allowed: &["core", "framework", "i18n", "lab", "lesson", "scene", "sim"],
+    },
+    CrateRule { folder: "crates/program-check/", allowed: &["core", "framework", "i18n", "lab", "sim"] },
     CrateRule { folder: "crates/history-view/", allowed: &["framework", "history", "i18n", "lab", "scene"] },
     CrateRule {
         folder: "crates/conformance/",
-        allowed: &["core", "framework", "lab", "practice", "protocol", "scene", "sim"],
+        allowed: &["core", "export", "framework", "lab", "lesson", "practice", "protocol", "scene", "sim"],
     },
     CrateRule {
         folder: "crates/catalogue/",
-        allowed: &["core", "framework", "i18n", "lab", "practice", "protocol", "sandbox", "scene", "sim"],
+        allowed: &[
+            "core",
+            "framework",
+            "i18n",
+            "lab",
+            "lesson",
+            "practice",
+            "protocol",
+            "sandbox",
+            "scene",
+            "sim",
+        ],
     },
     CrateRule {
         folder: "crates/assignment/",
-        allowed: &["catalogue", "framework", "i18n", "lab", "practice", "scene", "sim"],
+        allowed: &[
+            "catalogue",
+            "framework",
+            "i18n",
+            "lab",
+            "lesson",
+            "practice",
+            "program-check",
+            "scene",
+            "sim",
+        ],
     },
-    CrateRule { folder: "crates/glossary/", allowed: &["catalogue", "framework", "i18n", "lab", "search"] },
+    CrateRule {
+        folder: "crates/glossary/",
+        allowed: &["catalogue", "framework", "i18n", "lab", "lesson", "search"],
+    },
     CrateRule {
         folder: "crates/markdown/",
-        allowed: &["catalogue", "framework", "lab", "practice", "scene", "sim"],
+        allowed: &["catalogue", "export", "framework", "lab", "lesson", "practice", "scene", "sim"],
     },
     CrateRule { folder: "crates/raster/", allowed: &[] },
     CrateRule { folder: "crates/site-shared/", allowed: &["i18n"] },
@@ -77,10 +110,12 @@ const RULES: &[CrateRule] = &[
         allowed: &[
             "catalogue",
             "core",
+            "export",
             "framework",
             "glossary",
             "i18n",
             "lab",
+            "lesson",
             "markdown",
             "practice",
             "raster",
@@ -97,14 +132,17 @@ const RULES: &[CrateRule] = &[
             "catalogue",
             "controller",
             "core",
+            "export",
             "framework",
             "glossary",
             "history",
             "history-view",
             "i18n",
             "lab",
+            "lesson",
             "markdown",
             "practice",
+            "program-check",
             "raster",
             "scene",
             "search",
@@ -114,7 +152,20 @@ const RULES: &[CrateRule] = &[
     },
     CrateRule {
         folder: "crates/controller/",
-        allowed: &["catalogue", "core", "framework", "i18n", "lab", "practice", "scene", "search", "sim"],
+        allowed: &[
+            "catalogue",
+            "core",
+            "export",
+            "framework",
+            "i18n",
+            "lab",
+            "lesson",
+            "practice",
+            "program-check",
+            "scene",
+            "search",
+            "sim",
+        ],
     },
     CrateRule {
         folder: "",
@@ -123,12 +174,15 @@ const RULES: &[CrateRule] = &[
             "catalogue",
             "controller",
             "core",
+            "export",
             "framework",
             "history",
             "history-view",
             "i18n",
             "lab",
+            "lesson",
             "practice",
+            "program-check",
             "scene",
             "search",
             "sim",
@@ -141,9 +195,12 @@ const RULES: &[CrateRule] = &[
             "catalogue",
             "core",
             "devserver",
+            "export",
             "framework",
             "lab",
+            "lesson",
             "practice",
+            "program-check",
             "scene",
             "sim",
         ],
@@ -210,7 +267,7 @@ fn check_manifest(tree: &SourceTree, path: &str, rule: &CrateRule) -> Vec<Findin
             findings.push(Finding::new(path, index + 1, rule.violation_message(name)));
         }
         let uses_example =
-            is_for_tests && rule.folder == "crates/framework/" && line.starts_with("lab-ball.");
+            is_for_tests && EXAMPLE_USERS.contains(&rule.folder) && line.starts_with("lab-ball.");
         if in_dependencies
             && rule.folder != CATALOGUE_DIR
             && !uses_example
@@ -248,7 +305,9 @@ impl CrateRule {
     /// and any crate may use the test utilities. Only the tests of a lab may use the framework.
     fn allows(&self, name: &str, is_for_tests: bool) -> bool {
         let runs_labs = self.folder == LAB_FOLDER || self.allowed.contains(&"framework");
-        (is_for_tests && runs_labs && matches!(name, "conformance" | "framework"))
+        (is_for_tests
+            && runs_labs
+            && matches!(name, "conformance" | "export" | "framework" | "lesson" | "program-check"))
             || self.allowed.contains(&name)
             || name == "testing"
             || self.folder == format!("crates/{name}/")

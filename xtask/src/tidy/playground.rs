@@ -11,7 +11,7 @@ const ALLOWED_PATHS: [&str; 14] = [
     "crates/assignment/src/program",
     "crates/cli/src/program",
     "crates/controller/src/program",
-    "crates/framework/src/analysis/program",
+    "crates/program-check/",
     "crates/lab/src/code_setting.rs",
     "crates/lab/src/coding_task.rs",
     "crates/catalogue/src/binary.rs",

@@ -1,11 +1,11 @@
 //! Lessons, exercises and challenges, played as on the lab page.
 
 use faultscope_assignment::{Answer, ItemKind, Scorecard, Status, Visit, assignable_items};
-use faultscope_framework::run::attempt::AttemptState;
-use faultscope_framework::run::lesson::Player;
-use faultscope_framework::run::lesson_progress::{LessonProgress, requested_lesson};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
+use faultscope_lesson::Player;
+use faultscope_lesson::attempt::AttemptState;
+use faultscope_lesson::progress::{LessonProgress, requested_lesson};
 use faultscope_sim::RunSpec;
 
 use crate::{grade, notes, start, tasks, totals};

@@ -1,8 +1,8 @@
 //! The handouts of built-in lessons.
 
-use faultscope_framework::render::export::{Answers, lesson_handout};
-use faultscope_framework::run::lesson::Lesson;
+use faultscope_export::{Answers, lesson_handout};
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_lesson::Lesson;
 
 #[test]
 fn frame_states_only_the_violations_that_its_step_is_about() {

@@ -2,10 +2,10 @@
 
 use faultscope_conformance::lesson_runs::{parse, played_runs};
 use faultscope_conformance::prelude::*;
-use faultscope_framework::analysis::grade::{Assignment, Grade};
-use faultscope_framework::render::export::Timeline;
-use faultscope_framework::run::lesson::{LessonClip, LessonErrorKind, unchecked_numerals};
-use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_export::Timeline;
+use faultscope_lesson::grade::{Assignment, Grade};
+use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::{LessonClip, LessonErrorKind, unchecked_numerals};
 
 use crate::reference_lab;
 

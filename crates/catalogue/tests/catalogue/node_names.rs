@@ -3,14 +3,13 @@
 use faultscope_catalogue::all_labs;
 use faultscope_conformance::prelude::*;
 use faultscope_framework::render::diagram::{self, TextView};
-use faultscope_framework::render::export;
 use faultscope_framework::render::spacetime::{self, SpacetimeOptions, TimeWindow};
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::lesson::narrator::{Remark, Script, Story};
 use faultscope_framework::run::move_log::{MoveKind, MoveLog};
 use faultscope_framework::run::session::{MAX_NODE_NAME_CHARS, exported_text, set_node_names};
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::narrator::{Remark, Script, Story};
 use faultscope_scene::{HitTarget, Mark};
 
 /// The sizes of a figure's picture in a column and on a phone.
@@ -118,7 +117,7 @@ fn history_texts(session: &Session, lang: Lang) -> Vec<String> {
     let scene = spacetime::render(session, TimeWindow::fitting_steps(session, 20), &options);
     texts.extend(scene.expect("the window should be small").marks().filter_map(text_of));
     let mut mermaid = Vec::new();
-    export::mermaid(session, StepRange { first, last }, lang, &mut mermaid)
+    faultscope_export::mermaid(session, StepRange { first, last }, lang, &mut mermaid)
         .expect("memory should be writable");
     for line in String::from_utf8_lossy(&mermaid).lines() {
         let shown = line.split_once(": ").or_else(|| line.split_once(" as "));

@@ -3,10 +3,10 @@
 use faultscope_conformance::pacing::{FRAME_US, SHOWN_REPEATS, lesson_faults, record, record_transition};
 use faultscope_conformance::pacing_recording::{Event, MAX_PLAYING_US};
 use faultscope_conformance::prelude::*;
-use faultscope_framework::render::export::{self, AnimationOptions};
+use faultscope_export::AnimationOptions;
 use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::playback::{CursorTransition, Pace, PlaybackTarget};
+use faultscope_lesson::LessonError;
 use faultscope_scene::Theme;
 
 use crate::reference_lab;
@@ -31,7 +31,7 @@ fn exported_animation_can_be_followed() {
         "raft:basic;r1;s1;servers=3;clients=1;think_us=150000-250000;@600000crash.n1;@1200000restart.n1";
     let mut session = faultscope_catalogue::open(spec).expect("the run should open");
     let window = AnimationOptions::new(TimeWindow { from_us: 0, until_us: 1_500_000 });
-    let svg = export::animation(&session, &window, &RenderOptions::default(), Theme::Light, None)
+    let svg = faultscope_export::animation(&session, &window, &RenderOptions::default(), Theme::Light, None)
         .expect("the animation should be within the size limit");
     session.advance(window.window.until_us, u64::MAX);
     let end = session.cursor_position();

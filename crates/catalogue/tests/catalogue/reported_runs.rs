@@ -2,7 +2,6 @@
 
 use faultscope_conformance::prelude::*;
 use faultscope_framework::analysis::{assumptions, verdict};
-use faultscope_framework::render::export;
 use faultscope_lab::schema::MAX_DURATION_US;
 use faultscope_sim::ScheduledAction;
 
@@ -111,14 +110,14 @@ fn summary_reports_impact() {
     let summarize = |spec: &str, seconds: u64| {
         let mut session = faultscope_catalogue::open(spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
         session.advance(seconds * 1_000_000, 1_000_000);
-        export::summary(&session, u64::MAX)
+        faultscope_export::summary(&session, u64::MAX)
     };
-    let figure = |summary: &export::RunSummary, id: &str| {
+    let figure = |summary: &faultscope_export::RunSummary, id: &str| {
         let figure =
             summary.impact.iter().find(|figure| figure.id == id).expect("the figure should be reported");
         (figure.count, figure.total)
     };
-    let is_satisfied = |summary: &export::RunSummary, id: &str| {
+    let is_satisfied = |summary: &faultscope_export::RunSummary, id: &str| {
         summary.verdicts.iter().any(|result| result.id == id && result.verdict.is_satisfied())
     };
 

@@ -7,7 +7,7 @@ mod marks;
 mod setup;
 mod subject;
 
-use faultscope_framework::run::lesson::block::CHECK_KEYWORD;
+use faultscope_lesson::block::CHECK_KEYWORD;
 use faultscope_markdown::{BlockContent, FencedBlock, split_attribute};
 
 use self::experiment::ChartPage;

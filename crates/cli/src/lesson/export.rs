@@ -3,9 +3,9 @@
 use std::ops::RangeInclusive;
 
 use faultscope_catalogue as catalogue;
-use faultscope_framework::render::export::{self, AnimationError, Answers, Timeline};
-use faultscope_framework::run::lesson::{Lesson, LessonClip, LessonError, Player};
+use faultscope_export::{AnimationError, Answers, Timeline};
 use faultscope_framework::run::lesson_link;
+use faultscope_lesson::{Lesson, LessonClip, LessonError, Player};
 use faultscope_markdown::{BlockContent, FencedBlock, play_to};
 use faultscope_scene::{Scene, SvgOptions, svg};
 
@@ -65,33 +65,42 @@ fn print_lesson(
         Some(text) => select_steps(name, lesson.steps.len(), text, args)?,
         None => block.steps(&lesson).map_err(CliError::Input)?,
     };
-    let size = args.size.or((args.format == LessonFormat::Gif).then_some(export::ENCODED_DIAGRAM_SIZE));
+    let size =
+        args.size.or((args.format == LessonFormat::Gif).then_some(faultscope_export::ENCODED_DIAGRAM_SIZE));
     let (options, theme, site_url) =
         (render_options(size, args.lang.into()), args.theme.into(), args.base_url.as_deref());
     let text = match args.format {
         LessonFormat::Gif => {
-            let timeline =
-                Timeline::of_lesson(lab, &lesson, &steps, &options, export::GIF_FRAME_MS, site_url);
+            let timeline = Timeline::of_lesson(
+                lab,
+                &lesson,
+                &steps,
+                &options,
+                faultscope_export::GIF_FRAME_MS,
+                site_url,
+            );
             out.write_all(&gif_export::encode(timeline.map_err(animation_error)?, theme)?)?;
             return Ok(CliOutcome::Passed);
         }
-        LessonFormat::Animation => export::lesson_animation(lab, &lesson, &steps, &options, theme, site_url)
-            .map_err(animation_error)?,
+        LessonFormat::Animation => {
+            faultscope_export::lesson_animation(lab, &lesson, &steps, &options, theme, site_url)
+                .map_err(animation_error)?
+        }
         LessonFormat::Handout => {
             let answers = if args.answers { Answers::Included } else { Answers::Omitted };
-            export::lesson_handout(lab, &lesson, &options, answers, site_url).map_err(to_error)?
+            faultscope_export::lesson_handout(lab, &lesson, &options, answers, site_url).map_err(to_error)?
         }
         LessonFormat::Svg if args.step.is_none() => first_frame(block, args)?,
         LessonFormat::Svg => {
             let (session, player) = play_to(&lesson, *steps.start()).map_err(to_error)?;
-            to_svg(&export::lesson_still(&session, &player, &options), args)
+            to_svg(&faultscope_export::lesson_still(&session, &player, &options), args)
         }
         LessonFormat::FilmStrip if args.step.is_some() => {
             let (mut session, player) = play_to(&lesson, *steps.start()).map_err(to_error)?;
-            export::film_strip(&mut session, &player, &options, theme)
+            faultscope_export::film_strip(&mut session, &player, &options, theme)
         }
         LessonFormat::FilmStrip => {
-            export::lesson_film_strip(lab, &lesson, &options, theme).map_err(to_error)?
+            faultscope_export::lesson_film_strip(lab, &lesson, &options, theme).map_err(to_error)?
         }
         LessonFormat::Link | LessonFormat::Text => {
             format!("#{}\n", lesson_link::join(&lesson.run.to_string(), source.trim_start()))

@@ -4,8 +4,8 @@
 
 use faultscope_catalogue as catalogue;
 use faultscope_core::NodeId;
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_lab::schema::CommandTarget;
+use faultscope_lesson::Lesson;
 use faultscope_markdown::BlockContent;
 use faultscope_sim::Action;
 

@@ -1,8 +1,9 @@
 //! Reads a user's program from a file: JavaScript, or a binary.
 
 use faultscope_catalogue::binary;
-use faultscope_framework::run::{import, link};
+use faultscope_framework::run::link;
 use faultscope_lab::code_setting;
+use faultscope_lesson::import;
 
 use crate::input::{decode_utf8, read_bytes};
 use crate::prelude::*;

@@ -4,10 +4,10 @@
 //! leaves it for an ordinary run, until the scrubber or a restart leads back.
 
 use faultscope_framework::run::focus::Focus;
-use faultscope_framework::run::lesson::LessonClip;
-use faultscope_framework::run::lesson::sentence::{Sentence, Span, SpanKind};
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
 use faultscope_lab::i18n::{LocalizedString, fill};
+use faultscope_lesson::LessonClip;
+use faultscope_lesson::sentence::{Sentence, Span, SpanKind};
 
 use super::Controller;
 use crate::lesson::LessonState;

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::run::attempt::{Attempt, AttemptState};
-use faultscope_framework::run::lesson::Exercise;
-use faultscope_framework::run::lesson::narrator::{Remark, RemarkKind, Story, StoryKey};
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::attempt::{Attempt, AttemptState};
+use faultscope_lesson::exercise::Exercise;
+use faultscope_lesson::narrator::{Remark, RemarkKind, Story, StoryKey};
+use faultscope_lesson::progress::LessonProgress;
 use faultscope_scene::HitTarget;
 use faultscope_sim::Action;
 

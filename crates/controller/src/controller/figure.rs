@@ -6,14 +6,14 @@
 use std::rc::Rc;
 
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::lesson::block::{Figure, PlannedMove, ShownControl};
-use faultscope_framework::run::lesson::narrator::{Story, StoryKey};
 use faultscope_framework::run::move_log::{MoveKind, MoveLog};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::appearance::FigurePhase;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lab::open_error::OpenError;
+use faultscope_lesson::block::{Figure, PlannedMove, ShownControl};
+use faultscope_lesson::narrator::{Story, StoryKey};
 use faultscope_sim::ScheduledAction;
 
 use super::Controller;

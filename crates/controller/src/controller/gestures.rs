@@ -2,12 +2,12 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::TextView;
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::diagram::MAX_SIZE;
 use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::Action;
 
 use super::Controller;

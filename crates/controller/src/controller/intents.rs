@@ -1,8 +1,8 @@
 //! Dispatches intents, and handles those that move the cursor or change the view.
 
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::Session;
+use faultscope_lesson::progress::LessonProgress;
 
 use super::Controller;
 use crate::effect::Effect;

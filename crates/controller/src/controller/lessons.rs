@@ -3,15 +3,14 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::run::focus::Focus;
-use faultscope_framework::run::lesson::LessonError;
-use faultscope_framework::run::lesson::block::exercise_step;
-use faultscope_framework::run::lesson_progress::{self, LessonProgress};
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
 use faultscope_framework::run::session::{CursorPosition, Session, SessionEvent};
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::{LocalizedText, fill, unknown_name_message};
+use faultscope_lesson::block::exercise_step;
+use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::{LessonError, counterexample_lessons, progress};
 use faultscope_sim::RunSpec;
 
 use super::Controller;
@@ -254,10 +253,9 @@ impl Controller {
         let panels = self.run.read().panels().to_vec();
         let user_lesson = self.run.read().user_lesson().cloned();
         if let Some(text) = user_lesson {
-            return self
-                .load_user_lesson(text, lesson_progress::requested_lesson(&panels).map(|(_, step)| step));
+            return self.load_user_lesson(text, progress::requested_lesson(&panels).map(|(_, step)| step));
         }
-        if let Some((id, step)) = lesson_progress::requested_lesson(&panels)
+        if let Some((id, step)) = progress::requested_lesson(&panels)
             && let Some(source) = self.find_lesson(id)
         {
             // If the lesson was merged into another, the link's run and step do not apply, so start from the
@@ -265,7 +263,7 @@ impl Controller {
             let is_same_lesson = source.id == self.run.read().lab().current_lesson_id(id);
             return self.load_lesson(source, is_same_lesson.then_some(step));
         }
-        if let Some(param) = lesson_progress::find_link_token(&panels) {
+        if let Some(param) = progress::find_link_token(&panels) {
             self.notice = Some(SessionEvent::FieldsDropped(vec![param.clone()]).message(lang).into());
         }
         let Some(id) = requested else { return };

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::lesson::narrator::Script;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
 use faultscope_framework::run::pacing::{CursorTransition, FastForward};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
+use faultscope_lesson::narrator::Script;
 use faultscope_sim::RunSpec;
 
 use super::figure::{FigureState, MoveProgress};

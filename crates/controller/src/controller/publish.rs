@@ -1,8 +1,8 @@
 //! Derives panel refreshes, URL updates, renders and frame requests from the change that an input made.
 
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::CursorPosition;
+use faultscope_lesson::progress::LessonProgress;
 
 use super::Controller;
 use crate::effect::Effect;

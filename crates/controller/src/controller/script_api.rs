@@ -3,11 +3,11 @@
 //! A command is a verb and its arguments, separated by spaces. Times are microseconds. `static/js/fault-scope.js`
 //! presents commands as methods and derives its events from changes of the state.
 
+use faultscope_export::property_kind_name;
 use faultscope_framework::analysis::verdict::PropertyResult;
-use faultscope_framework::render::export::property_kind_name;
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, describe_syntax_error_kind, fill};
+use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::{Action, Property};
 use serde_json::{Value, json};
 

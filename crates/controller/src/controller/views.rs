@@ -1,7 +1,7 @@
 //! Decides what surrounds the diagram: the view mode, the *Inspect* drawer and *Tools*.
 
-use faultscope_framework::run::lesson_progress;
 use faultscope_framework::run::session::Session;
+use faultscope_lesson::progress;
 use faultscope_sim::RunSpec;
 
 use super::Controller;
@@ -18,9 +18,8 @@ use crate::view_mode::ViewMode;
 /// lesson. Otherwise a lesson or an unmodified lab opens in *Learn*, and any other run in *Play*.
 pub(super) fn initial_mode(session: &Session, requests_lesson: bool, environment: &Environment) -> ViewMode {
     let panels = session.panels();
-    let is_lesson = requests_lesson
-        || lesson_progress::find_link_token(panels).is_some()
-        || session.user_lesson().is_some();
+    let is_lesson =
+        requests_lesson || progress::find_link_token(panels).is_some() || session.user_lesson().is_some();
     if names_panels(session) || session.comparison().is_some() || (environment.prefers_inspect && !is_lesson)
     {
         return ViewMode::Inspect;
@@ -44,7 +43,7 @@ pub(super) fn is_default_run(session: &Session) -> bool {
 
 /// Returns whether a run's link names a panel other than the lesson and the recorder.
 fn names_panels(session: &Session) -> bool {
-    let lesson_token = lesson_progress::find_link_token(session.panels());
+    let lesson_token = progress::find_link_token(session.panels());
     session.panels().iter().any(|panel| Some(panel) != lesson_token && panel != RECORDER_PARAM)
 }
 

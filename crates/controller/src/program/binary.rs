@@ -3,9 +3,10 @@
 //! A parameter `code` is the program as a value of the code setting.
 
 use faultscope_catalogue::binary::is_maelstrom_program;
-use faultscope_framework::run::{comparison, import};
+use faultscope_framework::run::comparison;
 pub use faultscope_lab::code_setting::encode_binary;
 use faultscope_lab::{Lab, code_setting};
+use faultscope_lesson::import;
 use faultscope_sim::RunSpec;
 
 /// The command that builds a Go program for the page.

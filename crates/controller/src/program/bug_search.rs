@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use faultscope_framework::analysis::program::{CheckPlan, Situations};
 use faultscope_lab::code_setting;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::operation_cost::OperationCost;
+use faultscope_program_check::{CheckPlan, Situations};
 use faultscope_sim::RunSpec;
 use serde_json::Value;
 

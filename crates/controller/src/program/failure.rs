@@ -1,9 +1,9 @@
 //! A failure that *Find a bug* has found, and the navigation to the steps that led to it.
 
-use faultscope_framework::analysis::program::FailureReport;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::failure_trace::TracedStep;
 use faultscope_lab::i18n::Lang;
+use faultscope_program_check::FailureReport;
 use faultscope_sim::{Property, RunSpec};
 use serde_json::Value;
 

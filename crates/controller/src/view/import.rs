@@ -1,7 +1,7 @@
 //! The validation of an imported run.
 
 use faultscope_catalogue::binary;
-use faultscope_framework::run::import::{ImportError, resolve_link};
+use faultscope_lesson::import::{ImportError, resolve_link};
 
 /// Returns whether a file looks like a history, judging by its name and first bytes.
 pub fn is_history(name: &str, start: &[u8]) -> bool {
@@ -37,8 +37,8 @@ pub fn validate_spec(text: String) -> Result<String, ImportError> {
 #[cfg(test)]
 mod tests {
     use faultscope_catalogue::LABS;
-    use faultscope_framework::run::import;
     use faultscope_lab::i18n::Lang;
+    use faultscope_lesson::import;
 
     use super::*;
 

@@ -1,12 +1,12 @@
 //! Steps that are written as beats: their timing, their focus, and the question that follows them.
 
 use faultscope_controller::{Effect, script_api};
+use faultscope_export::Timeline;
 use faultscope_framework::render::diagram::render;
-use faultscope_framework::render::export::Timeline;
 use faultscope_framework::run::focus::Focus;
-use faultscope_framework::run::import;
-use faultscope_framework::run::lesson::sentence::{Sentence, SpanKind};
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_lesson::import;
+use faultscope_lesson::sentence::{Sentence, SpanKind};
 use faultscope_scene::HitTarget;
 
 use crate::prelude::*;

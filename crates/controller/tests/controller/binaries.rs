@@ -12,8 +12,8 @@ use faultscope_controller::view::import::{is_binary, validate_spec};
 use faultscope_controller::view::violations;
 use faultscope_controller::worker::handlers::{handle_request, load_and_handle};
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_lab::code_setting;
+use faultscope_program_check::CheckPlan;
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::{Value, json};
 

@@ -1,9 +1,9 @@
 //! Blocks that describe their run line by line. In this file, `|` separates their lines.
 
 use faultscope_catalogue::{all_labs, narrator_text, open_block};
-use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::lesson::block::{Embed, write_figure};
-use faultscope_framework::run::lesson::narrator::Script;
+use faultscope_lesson::Lesson;
+use faultscope_lesson::block::{Embed, write_figure};
+use faultscope_lesson::narrator::Script;
 
 use crate::prelude::*;
 

@@ -7,12 +7,10 @@ use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::shortcuts::{self, Modifiers};
 use faultscope_controller::url::{self, HistoryEntry, Route};
 use faultscope_controller::{Controller, Effect};
-use faultscope_framework::render::export;
-use faultscope_framework::run::import;
-use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::lesson::block::Embed;
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_lesson::block::Embed;
+use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::{Lesson, import};
 use faultscope_scene::Theme;
 
 use crate::prelude::*;
@@ -277,7 +275,7 @@ impl Page {
             now_us: session.now_us(),
             ..RenderOptions::default()
         };
-        export::diagram_svg(&session, &options, Theme::Light)
+        faultscope_export::diagram_svg(&session, &options, Theme::Light)
     }
 
     /// Returns the open lesson.

@@ -2,10 +2,10 @@
 
 use faultscope_controller::intent::Tool;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
-use faultscope_framework::analysis::exercise_trials::{self, ExerciseFlaw, Trial, Trials};
-use faultscope_framework::run::attempt::AttemptState;
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_lab::appearance::NodeAppearance;
+use faultscope_lesson::attempt::AttemptState;
+use faultscope_lesson::exercise_trials::{ExerciseFlaw, Trial, Trials};
+use faultscope_lesson::{Lesson, exercise_trials};
 use faultscope_sim::StepKind;
 use faultscope_testing::by_tier;
 

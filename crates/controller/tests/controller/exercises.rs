@@ -4,10 +4,10 @@ use faultscope_controller::intent::Overlay;
 use faultscope_controller::view::panels::context_actions::node_actions;
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_framework::analysis::counterexample_lessons::{CHALLENGE_LESSON, lesson_text};
-use faultscope_framework::run::attempt::AttemptState;
-use faultscope_framework::run::lesson::{GoalStatus, Lesson};
 use faultscope_framework::run::lesson_link;
+use faultscope_lesson::attempt::AttemptState;
+use faultscope_lesson::counterexample_lessons::{CHALLENGE_LESSON, lesson_text};
+use faultscope_lesson::{GoalStatus, Lesson};
 use faultscope_scene::HitTarget;
 use faultscope_testing::by_tier;
 

@@ -4,11 +4,11 @@ use faultscope_catalogue::{all_labs, narrator_text, open_block};
 use faultscope_controller::figure::FigureView;
 use faultscope_controller::view::panels::context_actions::NodeMenu;
 use faultscope_framework::render::diagram;
-use faultscope_framework::run::lesson::block::size_setting;
-use faultscope_framework::run::lesson::narrator::{Script, check};
 use faultscope_lab::appearance::{FigurePhase, RenderOptions};
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::block::size_setting;
+use faultscope_lesson::narrator::{Script, check};
 use faultscope_scene::{ColorToken, Scene, Shape, Style};
 
 use crate::prelude::*;

@@ -6,8 +6,8 @@ use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
 use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_controller::view::violations;
-use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::playback::Pace;
+use faultscope_lesson::Player;
 use faultscope_testing::by_tier;
 
 use crate::prelude::*;

@@ -4,9 +4,9 @@ use faultscope_controller::Effect;
 use faultscope_controller::narrator::Advice;
 use faultscope_controller::view::panels::context_actions::node_actions;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_framework::run::lesson::narrator::{Remark, RemarkKind, retargeted_spec};
 use faultscope_lab::Correctness;
 use faultscope_lab::control::ControlKind;
+use faultscope_lesson::narrator::{Remark, RemarkKind, retargeted_spec};
 use faultscope_sim::{Property, StepKind};
 
 use crate::prelude::*;

@@ -2,7 +2,7 @@
 
 use faultscope_controller::lesson::{LessonOrigin, LessonState};
 use faultscope_controller::script_api;
-use faultscope_framework::run::import;
+use faultscope_lesson::import;
 use serde_json::Value;
 
 use crate::prelude::*;

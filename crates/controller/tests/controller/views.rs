@@ -86,7 +86,7 @@ fn projector_view_keeps_the_side_panel() {
 fn users_lesson_is_not_hidden_by_play() {
     let mut page = Page::open("raft:forget-vote");
     let lesson = "run raft:basic;r1;s1\nstep\n  text: Five servers.\n";
-    page.navigate(&faultscope_framework::run::import::link_for_lesson(lesson).unwrap());
+    page.navigate(&faultscope_lesson::import::link_for_lesson(lesson).unwrap());
     assert!(page.has_lesson() && mode(&page) == Learn);
 }
 

@@ -165,7 +165,7 @@ impl Trial {
 
     /// Continues `execution` as [`Trial::evaluate_until_decided`] does, but not for the claims that `violated`
     /// excuses.
-    pub(super) fn finish(
+    pub fn finish(
         mut self,
         mut execution: RunningTrial,
         violated: &[AssumptionViolation],
@@ -182,7 +182,7 @@ impl Trial {
     }
 
     /// Returns whether a longer run could decide a claim that `violated` does not excuse.
-    pub(super) fn is_pending(&self, execution: &RunningTrial, violated: &[AssumptionViolation]) -> bool {
+    pub fn is_pending(&self, execution: &RunningTrial, violated: &[AssumptionViolation]) -> bool {
         self.evaluate_properties(&execution.run).iter().any(|result| {
             is_required(result, violated)
                 && matches!(result.verdict, PropertyVerdict::Inconclusive(_))
@@ -192,7 +192,7 @@ impl Trial {
 
     /// Executes up to `max_steps` steps of a finite workload whose faults are repaired. Returns whether the run is over:
     /// a claimed invariant is violated, or a claimed liveness property has waited too long, or none is still waiting.
-    pub(super) fn play_finite(
+    pub fn play_finite(
         &self,
         execution: &mut RunningTrial,
         max_steps: u64,
@@ -267,7 +267,8 @@ impl Trial {
         self.result(execution)
     }
 
-    pub(super) fn result(
+    /// Evaluates every property of a trial that has been played.
+    pub fn result(
         &self,
         RunningTrial { spec, run, replies, cost, max_steps, .. }: RunningTrial,
     ) -> TrialResult {
@@ -283,7 +284,8 @@ impl Trial {
         }
     }
 
-    pub(super) fn evaluate_properties(&self, run: &Run) -> Vec<PropertyResult> {
+    /// Evaluates every property at the end of a completed run.
+    pub fn evaluate_properties(&self, run: &Run) -> Vec<PropertyResult> {
         run.head().properties.iter().map(|property| self.evaluate_property(run, property)).collect()
     }
 
@@ -300,21 +302,24 @@ impl Trial {
 type StepObserver = Box<dyn FnMut(&World, &Step)>;
 
 /// A trial in progress.
-pub(super) struct RunningTrial {
+pub struct RunningTrial {
     variant: &'static dyn Variant,
     spec: RunSpec,
-    pub(super) run: Run,
+    /// The steps so far.
+    pub run: Run,
     /// The step limit.
-    pub(super) max_steps: u64,
+    pub max_steps: u64,
     /// The number of replies by outcome, as in [`TrialResult::replies`].
     replies: [u64; 3],
-    pub(super) cost: OperationCost,
+    /// The cost of the operations so far.
+    pub cost: OperationCost,
     /// An observer of every step, whoever plays it.
-    pub(super) on_step: Option<StepObserver>,
+    pub on_step: Option<StepObserver>,
 }
 
 impl RunningTrial {
-    pub(super) fn new(trial: &Trial) -> Self {
+    /// Starts a trial, without playing any step.
+    pub fn new(trial: &Trial) -> Self {
         let spec = trial.spec();
         let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));
         Self {
@@ -330,17 +335,17 @@ impl RunningTrial {
 
     /// Executes at most `max_steps` steps up to `until_us` and the step limit. Returns whether any step was
     /// executed.
-    pub(super) fn play(&mut self, until_us: u64, max_steps: u64) -> bool {
+    pub fn play(&mut self, until_us: u64, max_steps: u64) -> bool {
         self.observe(until_us, max_steps, &mut |_| {})
     }
 
     /// Returns whether a claimed invariant has been violated.
-    pub(super) fn has_violation(&self) -> bool {
+    pub fn has_violation(&self) -> bool {
         self.run.head().properties.iter().any(|it| it.is_violated() && self.variant.claims(it.id))
     }
 
     /// Replaces the actions that have yet to be applied.
-    pub(super) fn schedule(&mut self, actions: Vec<ScheduledAction>) {
+    pub fn schedule(&mut self, actions: Vec<ScheduledAction>) {
         self.run.schedule_actions(actions);
         let applied = self.run.head().actions_applied();
         self.spec.actions.truncate(applied);
@@ -348,7 +353,7 @@ impl RunningTrial {
     }
 
     /// Like [`RunningTrial::play`], but calls `observer` with each step.
-    pub(super) fn observe(&mut self, until_us: u64, max_steps: u64, observer: &mut dyn FnMut(&Step)) -> bool {
+    pub fn observe(&mut self, until_us: u64, max_steps: u64, observer: &mut dyn FnMut(&Step)) -> bool {
         let max_steps = max_steps.min(self.max_steps - self.run.len());
         let played = self.run.play_with_observer(until_us, max_steps, |state, step| {
             observer(step);

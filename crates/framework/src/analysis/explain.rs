@@ -486,13 +486,13 @@ fn find_correct_alternatives(session: &Session, spec: &RunSpec, until_us: u64) -
 }
 
 /// Returns the ids of the correct variants that tolerate the faults of a naive variant's run, closest first.
-pub(super) fn closest_correct_variants(session: &Session, until_us: u64) -> Vec<&'static str> {
+pub fn closest_correct_variants(session: &Session, until_us: u64) -> Vec<&'static str> {
     let alternatives = find_correct_alternatives(session, &session.spec_without_cursor(), until_us);
     alternatives.iter().map(|alternative| alternative.variant).collect()
 }
 
 /// Returns the same run under another of the lab's variants, or `None` if there is no such variant.
-pub(super) fn with_variant(lab: &Lab, spec: &RunSpec, variant: &'static str) -> Option<RunSpec> {
+pub fn with_variant(lab: &Lab, spec: &RunSpec, variant: &'static str) -> Option<RunSpec> {
     apply_changes(lab, spec, &[CounterfactualEdit::SwitchVariant(variant)])
 }
 

@@ -10,7 +10,7 @@ use faultscope_sim::{
     Symmetry, SymmetryOffReason,
 };
 
-use crate::analysis::counterexample_lessons::{KnownViolation, known_violation};
+use crate::analysis::counterexample::{KnownViolation, known_violation};
 use crate::run::session::{Session, exported_text};
 use crate::strings;
 

@@ -1,17 +1,13 @@
 //! Analysis of runs: verdicts, randomised checks, search, shrinking, explanations and experiments.
 
+pub mod ablation;
 pub mod assumptions;
 pub mod check;
-pub mod counterexample_lessons;
+pub mod counterexample;
 pub mod csv;
-
-pub mod ablation;
-pub mod exercise_trials;
 pub mod experiment;
 pub mod explain;
 pub mod explore;
-pub mod grade;
-pub mod program;
 pub mod shrink;
 pub mod statistics;
 pub mod swarm;

@@ -157,11 +157,11 @@ enum Stage {
 }
 
 /// A counterexample that is being shrunk, a few replays at a time.
-pub(super) struct Shrinker {
+pub struct Shrinker {
     trial: Trial,
     mode: PropertyKind,
     /// The shortest run so far.
-    pub(super) best: ShrunkRun,
+    pub best: ShrunkRun,
     /// The replay of `best`, with only the monitor of the violated property.
     best_replay: Run,
     /// The time in microseconds at which `best` violates a safety property or last satisfies a liveness property.
@@ -172,11 +172,12 @@ pub(super) struct Shrinker {
     /// Whether `best` has changed since the latest pass over single actions began.
     is_changed: bool,
     /// The number of steps that have been simulated.
-    pub(super) steps: u64,
+    pub steps: u64,
 }
 
 impl Shrinker {
-    pub(super) fn new(trial: &Trial, trial_result: &TrialResult, result: &PropertyResult) -> Self {
+    /// Starts from the run of `trial_result`, in which the property of `result` is violated.
+    pub fn new(trial: &Trial, trial_result: &TrialResult, result: &PropertyResult) -> Self {
         let mut config = build_config(trial.variant, &trial.settings, trial.seed, false);
         config.properties.retain(|property| property.id == result.id);
         Self {
@@ -193,7 +194,7 @@ impl Shrinker {
     }
 
     /// Tries the next candidates. Returns `false` if none is left, or no replay.
-    pub(super) fn advance(&mut self) -> bool {
+    pub fn advance(&mut self) -> bool {
         let mut actions = self.best.run.actions.clone();
         let mut groups = pair_with_repairs(&actions);
         let halve =

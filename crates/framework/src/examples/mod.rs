@@ -2,10 +2,6 @@
 
 pub mod benchmark;
 
-/// A lesson of the example lab in `examples/ball`, with a question and a goal but no beats.
-#[cfg(test)]
-pub(crate) const LESSON: &str = include_str!("lost-ball.lesson");
-
 /// Opens a link to the example lab, including any comparison.
 #[cfg(test)]
 pub(crate) fn open(

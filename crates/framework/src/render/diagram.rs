@@ -69,7 +69,7 @@ impl<'a> From<&'a Session> for Frame<'a> {
 }
 
 /// The size at which a preview is laid out before it is scaled down.
-pub(super) const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
+pub const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
 
 /// The factor that enlarges the smallest font to 13 px.
 const LEGIBLE_ZOOM: f64 = 1.182;

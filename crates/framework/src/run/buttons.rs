@@ -28,7 +28,7 @@ pub fn ready_position(session: &Session, index: usize) -> Option<CursorPosition>
 }
 
 /// Like [`ready_position`], for any condition. That is tested at the cursor, without a step, and then after every step.
-pub(crate) fn first_position(
+pub fn first_position(
     session: &Session,
     is_ready: &mut dyn FnMut(&SimState, Option<&Step>) -> bool,
 ) -> Option<CursorPosition> {

@@ -145,7 +145,7 @@ impl Focus {
 }
 
 /// Returns whether `text` spells out the message type `name`, as in the protocol or in capitals.
-pub(crate) fn spells_type(text: &str, name: &str) -> bool {
+pub fn spells_type(text: &str, name: &str) -> bool {
     // A name such as `Read` is an ordinary word at the start of a sentence.
     let is_ordinary_word = !name.chars().skip(1).any(|ch| ch.is_ascii_uppercase() || ch.is_ascii_digit());
     let is_word_at = |start: usize, word: &str| {

@@ -26,7 +26,7 @@ pub fn encode(text: &str) -> String {
 }
 
 /// Splits a link into its run, which may be empty, and its encoded lesson.
-pub(crate) fn split(link: &str) -> (&str, Option<&str>) {
+pub fn split(link: &str) -> (&str, Option<&str>) {
     let parts = link.strip_prefix(KEY).map(|encoded| ("", encoded)).or_else(|| link.split_once(SEPARATOR));
     parts.map_or((link, None), |(run, encoded)| (run, Some(encoded)))
 }

@@ -2,15 +2,11 @@
 //!
 //! This layer does no rendering and no catalogue lookup. The caller supplies the lab.
 
-pub mod attempt;
 pub mod buttons;
 pub mod comparison;
 pub mod end_time;
 pub mod focus;
-pub mod import;
-pub mod lesson;
 pub mod lesson_link;
-pub mod lesson_progress;
 pub mod link;
 pub mod link_recovery;
 pub mod move_log;
@@ -18,7 +14,7 @@ pub mod opening;
 pub mod pacing;
 pub mod playback;
 pub mod predicate;
-pub(crate) mod renaming;
+pub mod renaming;
 pub mod session;
 pub mod step_range;
 pub mod vector_clock;

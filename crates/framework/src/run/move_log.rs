@@ -1,4 +1,4 @@
-//! The moves that the user has made on the page, which the [narrator](super::lesson::narrator) describes.
+//! The moves that the user has made on the page, which the narrator describes.
 //!
 //! A run lists its actions, but not who chose them, which of them one click made, or what else the user has changed.
 //! Each move remembers the actions that had been applied when it was complete. It counts only while the run still starts
@@ -19,22 +19,22 @@ const COMPARED_STEPS: u64 = 5_000;
 
 /// A command among a run's actions, and how it ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Request {
+pub struct Request {
     action: Action,
     at_us: u64,
     /// The number of equal commands before it at the same time.
     ordinal: usize,
     op: u64,
     /// The step that issued it.
-    pub(crate) step: u64,
+    pub step: u64,
     /// The step that answered it, if any.
-    pub(crate) reply_step: Option<u64>,
+    pub reply_step: Option<u64>,
     outcome: Option<&'static str>,
 }
 
 impl Request {
     /// Returns the recent requests before the session's cursor, apart from its first `skipped` actions.
-    pub(crate) fn recent(session: &Session, skipped: usize) -> Vec<Self> {
+    pub fn recent(session: &Session, skipped: usize) -> Vec<Self> {
         let is_command = |action: &Action| matches!(action, Action::Command { .. });
         let (applied, mut requests) = (applied_actions(session), Vec::<Self>::new());
         let first = (skipped..applied.len()).find(|&index| is_command(&applied[index].action));
@@ -69,7 +69,7 @@ impl Request {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Baseline {
     /// The ids of the violated properties.
-    pub(crate) violated: Vec<&'static str>,
+    pub violated: Vec<&'static str>,
     answered: Vec<Request>,
 }
 
@@ -81,7 +81,7 @@ impl Baseline {
     }
 
     /// Returns whether a replayed request had another outcome.
-    pub(crate) fn differs_from(&self, request: &Request) -> bool {
+    pub fn differs_from(&self, request: &Request) -> bool {
         self.outcomes(request).any(|outcome| outcome != request.outcome)
     }
 
@@ -144,24 +144,25 @@ impl MoveKind {
     }
 
     /// Returns whether the move has effects to follow, and so can meet a challenge.
-    pub(crate) const fn has_effects(&self) -> bool {
+    pub const fn has_effects(&self) -> bool {
         matches!(self, Self::Actions(..) | Self::Change(..))
     }
 }
 
 /// One move.
 #[derive(Clone, Debug)]
-pub(crate) struct Move {
-    pub(crate) kind: MoveKind,
+pub struct Move {
+    /// What the user did.
+    pub kind: MoveKind,
     /// The cursor's virtual time when it was made, in microseconds.
-    pub(crate) at_us: u64,
+    pub at_us: u64,
     /// The actions that had been applied when it was complete.
-    pub(crate) history: Vec<ScheduledAction>,
+    pub history: Vec<ScheduledAction>,
 }
 
 impl Move {
     /// Returns the actions that the move applied.
-    pub(crate) fn actions(&self) -> &[ScheduledAction] {
+    pub fn actions(&self) -> &[ScheduledAction] {
         match &self.kind {
             MoveKind::Actions(actions, _) => actions,
             _ => &[],
@@ -223,7 +224,7 @@ impl MoveLog {
 
     /// Returns the moves that lead to the cursor, latest first. There are none if an action that is not the user's, such
     /// as one from a link, has followed the latest.
-    pub(crate) fn leading_to(&self, session: &Session) -> Vec<&Move> {
+    pub fn leading_to(&self, session: &Session) -> Vec<&Move> {
         let mut moves: Vec<&Move> =
             self.moves.iter().rev().filter(|it| it.is_behind_cursor(session)).collect();
         let is_latest = |it: &&Move| {
@@ -237,7 +238,7 @@ impl MoveLog {
 }
 
 /// Returns the actions before the cursor.
-pub(crate) fn applied_actions(session: &Session) -> &[ScheduledAction] {
+pub fn applied_actions(session: &Session) -> &[ScheduledAction] {
     let actions = session.run().actions();
     actions.get(..session.state().actions_applied()).unwrap_or(actions)
 }

@@ -39,8 +39,7 @@ mod transition;
 pub use lookahead::last_effect;
 pub(super) use lookahead::next_passage;
 pub use schedule::Subject;
-pub(crate) use transition::BeatPlan;
-pub use transition::{BeatTiming, CursorTransition, FastForward};
+pub use transition::{BeatPlan, BeatTiming, CursorTransition, FastForward};
 
 /// The least real time for which a foreground message is in flight or a visible change stays, in microseconds.
 pub const MIN_CUE_US: u64 = 700_000;

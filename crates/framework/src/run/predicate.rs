@@ -44,7 +44,7 @@ use faultscope_sim::{MonitorStatus, Node, Payload, PropertyKind, SimState, Statu
 use serde_json::{Map, Value};
 
 use self::node_fault::NodeFault;
-pub(crate) use self::query::{BodyTest, Query};
+pub use self::query::{BodyTest, Query};
 use crate::strings;
 
 /// The word that selects the lab's summary instead of a node.
@@ -216,13 +216,13 @@ impl Condition {
 
 impl Predicate {
     /// Returns whether a condition tests the property with this id.
-    pub(crate) fn tests_property(&self, property: &str) -> bool {
+    pub fn tests_property(&self, property: &str) -> bool {
         let is_test = |condition: &Condition| matches!(&condition.kind, ConditionKind::Property { id, .. } if id == property);
         self.conditions.iter().any(is_test)
     }
 
     /// Returns whether every condition tests a step, such as a note, and so none needs a state.
-    pub(crate) fn tests_only_steps(&self) -> bool {
+    pub fn tests_only_steps(&self) -> bool {
         use ConditionKind::{Event, Message, Note, Reply};
         self.conditions
             .iter()
@@ -309,7 +309,7 @@ impl Predicate {
     }
 
     /// Returns the top-level key of each figure of the lab's summary that the predicate tests.
-    pub(crate) fn summary_keys(&self) -> impl Iterator<Item = &str> {
+    pub fn summary_keys(&self) -> impl Iterator<Item = &str> {
         self.conditions.iter().filter_map(|condition| match &condition.kind {
             ConditionKind::Summary(field) => field.path.first().map(String::as_str),
             _ => None,
@@ -317,7 +317,7 @@ impl Predicate {
     }
 
     /// Returns the first key or value in the predicate that `lab` has renamed.
-    pub(crate) fn renamed_field(&self, lab: &Lab) -> Option<RenamedField> {
+    pub fn renamed_field(&self, lab: &Lab) -> Option<RenamedField> {
         self.field_tests().find_map(|field| {
             let &(old, new) = lab.renamed_fields.iter().find(|(old, _)| field.uses(old))?;
             Some(RenamedField { old, new })
@@ -629,7 +629,7 @@ fn setting_value(settings: &Settings, path: &[String]) -> Option<Value> {
 }
 
 /// Resolves a path of keys, indices, `last` and `len` in a node's state.
-pub(crate) fn value_at(state: &Map<String, Value>, path: &[String]) -> Option<Value> {
+pub fn value_at(state: &Map<String, Value>, path: &[String]) -> Option<Value> {
     let (first, rest) = path.split_first()?;
     let mut value = state.get(first)?;
     for key in rest {

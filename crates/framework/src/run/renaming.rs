@@ -139,7 +139,7 @@ fn separate_scripts(text: &mut String, next: &str) {
 
 /// Appends a node's name to `text` and returns `rest`, the text that follows. Chinese has spaces around an id, but
 /// not between two Chinese words, so those are removed.
-pub(crate) fn push_name<'a>(text: &mut String, name: &str, rest: &'a str) -> &'a str {
+pub fn push_name<'a>(text: &mut String, name: &str, rest: &'a str) -> &'a str {
     let is_han = |ch: char| ch >= '\u{2E80}';
     if name.starts_with(is_han) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_han)) {
         text.pop();

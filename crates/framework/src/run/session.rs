@@ -33,7 +33,7 @@ use faultscope_lab::{Lab, SLOW_STEP_COST, Variant, VariantTraits};
 use faultscope_sim::{
     MAX_PANELS, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
-pub(crate) use moves::join_moves;
+pub use moves::join_moves;
 pub use node_names::{MAX_NODE_NAME_CHARS, NodeName, exported_text, set_node_names};
 pub use node_roles::NodeRoles;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
@@ -347,7 +347,7 @@ impl Session {
 
     /// Returns the fingerprint of this session's link without loading it. `run` must have the same execution,
     /// but may omit the monitors.
-    pub(crate) fn link_fingerprint_from(&self, run: &Run) -> u64 {
+    pub fn link_fingerprint_from(&self, run: &Run) -> u64 {
         let end = run.state_at(self.initial_span_end_us(&self.active), MAX_LOOKAHEAD_STEPS).world;
         match self.link_cursor() {
             cursor if cursor <= end.steps() => end.fingerprint(),
@@ -507,7 +507,7 @@ impl Session {
     }
 
     /// Returns the keys of the settings that the run spec gave, even if it gave their default values.
-    pub(crate) fn given_keys(&self) -> &[String] {
+    pub fn given_keys(&self) -> &[String] {
         &self.given_keys
     }
 
@@ -579,7 +579,7 @@ impl Session {
     }
 
     /// Returns the position just after a simulated step.
-    pub(crate) fn position_after(&self, step: u64) -> CursorPosition {
+    pub fn position_after(&self, step: u64) -> CursorPosition {
         let entry = (step as usize).checked_sub(1).and_then(|index| self.run().index().get(index));
         CursorPosition { step, now_us: entry.map_or(0, |entry| entry.at_us) }
     }
@@ -709,7 +709,8 @@ impl Session {
         self.variant.with_own_words(self.variant.describe_message(body, verbose), &self.settings)
     }
 
-    pub(crate) fn describe_note(&self, note: &faultscope_sim::Payload, lang: Lang) -> String {
+    /// Describes a node's note, as the event log does.
+    pub fn describe_note(&self, note: &faultscope_sim::Payload, lang: Lang) -> String {
         self.variant.with_own_words(self.variant.describe_note(note, lang), &self.settings)
     }
 

@@ -19,7 +19,7 @@ impl StepRange {
     }
 
     /// Clamps the range to the simulated steps.
-    pub(crate) fn clamp_to(self, session: &Session) -> Self {
+    pub fn clamp_to(self, session: &Session) -> Self {
         Self { first: self.first.max(1), last: self.last.min(session.len()) }
     }
 }

@@ -3,8 +3,8 @@
 //! The element shows a frame as an image, which works from any origin and cannot run code in the embedding page. An
 //! image cannot use that page's CSS variables, so it defines its own: those of the dark theme if its URL ends in `#dark`.
 
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_lab::i18n::Lang;
+use faultscope_lesson::progress::LessonProgress;
 use serde_json::{Value, json};
 
 use crate::pictures::{DarkWhen, with_variables};

@@ -1,7 +1,7 @@
 //! Tests of what *Play* says.
 
-use faultscope_framework::run::lesson::narrator::{Remark, Script, check};
 use faultscope_lab::i18n::Lang;
+use faultscope_lesson::narrator::{Remark, Script, check};
 use lab_byzantine::LAB;
 
 fn script() -> Script {

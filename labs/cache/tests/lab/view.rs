@@ -1,10 +1,10 @@
 //! Tests of stepping within the diagram.
 
 use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, render_options};
+use faultscope_export::Answers;
 use faultscope_framework::render::diagram::TextView;
-use faultscope_framework::render::export::{self, Answers};
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_lesson::Lesson;
 use lab_cache::LAB;
 
 use super::{is_stale, stepped, summary};
@@ -63,7 +63,7 @@ fn handout_shows_the_stale_order_only_among_its_answers() {
     let lesson = Lesson::parse(LAB.lesson("write-then-delete").unwrap().text).unwrap();
     let options = RenderOptions { width: 760.0, height: 520.0, ..RenderOptions::default() };
     for (answers, is_shown) in [(Answers::Omitted, false), (Answers::Included, true)] {
-        let html = export::lesson_handout(&LAB, &lesson, &options, answers, None).unwrap();
+        let html = faultscope_export::lesson_handout(&LAB, &lesson, &options, answers, None).unwrap();
         assert_eq!(html.contains("1 of the 10 possible orders"), is_shown);
     }
 }
@@ -72,7 +72,8 @@ fn handout_shows_the_stale_order_only_among_its_answers() {
 fn handout_lists_no_violation_below_an_earlier_beat() {
     let lesson = Lesson::parse(LAB.lesson("cache-aside").unwrap().text).unwrap();
     let html =
-        export::lesson_handout(&LAB, &lesson, &RenderOptions::default(), Answers::Included, None).unwrap();
+        faultscope_export::lesson_handout(&LAB, &lesson, &RenderOptions::default(), Answers::Included, None)
+            .unwrap();
     assert_eq!(html.matches("class=\"violation\"").count(), 1);
 }
 

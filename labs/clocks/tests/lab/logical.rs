@@ -1,7 +1,6 @@
 //! Tests of logical clocks against published examples, and of the comparison of timestamps.
 
 use faultscope_conformance::testing::{observe, play};
-use faultscope_framework::render::export;
 use faultscope_lab::i18n::Lang;
 use faultscope_protocol::clocks::logical::{Comparison, Note, Timestamp, Vector};
 use lab_clocks::LAB;
@@ -102,7 +101,7 @@ fn an_event_an_hour_ahead_causes_errors_for_55_minutes() {
 fn a_clock_that_is_an_hour_behind_refuses_a_correct_message() {
     let run = "clocks:hybrid;r1;s1;automatic=off;future=refuse;max_offset_us=300000000;\
         @1000000step.n1.-3600000000;@1100000do.n2.send.n1";
-    let summary = export::summary(&play(&LAB, run, 3_000_000), u64::MAX).format(Lang::En);
+    let summary = faultscope_export::summary(&play(&LAB, run, 3_000_000), u64::MAX).format(Lang::En);
     assert!(summary.contains("\nevents refused: 1 of 2\n"), "{summary}");
     for step in ["step.n1.-3600000000", "step.n2.3600000000"] {
         let lines = timelines("hybrid", ";future=refuse", &format!("{step} do.n2.send.n1"));
@@ -124,8 +123,9 @@ fn timestamps_continue_below_zero() {
 
 #[test]
 fn summary_reports_the_distance_from_true_time() {
-    let summarize =
-        |actions| export::summary(&play(&LAB, &format!("clocks:hybrid;r1;s1{actions}"), 3_000_000), u64::MAX);
+    let summarize = |actions| {
+        faultscope_export::summary(&play(&LAB, &format!("clocks:hybrid;r1;s1{actions}"), 3_000_000), u64::MAX)
+    };
     let spread = summarize(";@500000step.n1.600000000;@600000step.n1.-600000000");
     let (text, json) = (spread.format(Lang::En), spread.to_json());
     for node in ["n1", "n2", "n3"] {
@@ -139,7 +139,7 @@ fn summary_reports_the_distance_from_true_time() {
 fn summary_says_why_ntp_leaves_a_clock_wrong() {
     for (step_s, is_refused) in [(-7_200, true), (-60, false)] {
         let session = play(&LAB, &format!("clocks:ntp;r1;s7;@1000000step.n2.{step_s}000000"), 3_000_000);
-        let text = export::summary(&session, u64::MAX).format(Lang::En);
+        let text = faultscope_export::summary(&session, u64::MAX).format(Lang::En);
         assert_eq!(text.contains("corrections refused at the panic threshold"), is_refused, "{text}");
     }
 }

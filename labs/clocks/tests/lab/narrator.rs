@@ -1,6 +1,6 @@
 //! Tests of how *Play* starts.
 
-use faultscope_framework::run::lesson::narrator::Script;
+use faultscope_lesson::narrator::Script;
 use lab_clocks::LAB;
 
 #[test]

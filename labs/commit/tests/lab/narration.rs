@@ -2,10 +2,10 @@
 
 use faultscope_conformance::testing::node_labels;
 use faultscope_core::NodeId;
-use faultscope_framework::run::lesson::narrator::{RemarkKind, Script, Story, retargeted_spec};
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
+use faultscope_lesson::narrator::{RemarkKind, Script, Story, retargeted_spec};
 use faultscope_sim::{Action, KeyedRandom};
 use lab_commit::LAB;
 

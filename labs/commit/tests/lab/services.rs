@@ -9,13 +9,12 @@ use faultscope_conformance::testing::{
 };
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{TextView, hotspots, legend, render};
-use faultscope_framework::render::export;
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::lesson::narrator::{Remark, Script, check};
 use faultscope_framework::run::session::{Session, set_node_names};
 use faultscope_lab::Correctness;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::Lang;
+use faultscope_lesson::narrator::{Remark, Script, check};
 use faultscope_sim::KeyedRandom;
 use lab_commit::LAB;
 
@@ -79,10 +78,12 @@ fn read_run(session: &Session, lang: Lang, texts: &mut Texts) {
     for property in session.properties().iter().filter_map(|it| LAB.property(it.id)) {
         add("verdicts", property.description.get(lang));
     }
-    add("verdicts", &export::summary(session, u64::MAX).format(lang));
+    add("verdicts", &faultscope_export::summary(session, u64::MAX).format(lang));
     let mut bytes = Vec::new();
-    export::mermaid(session, session.len(), lang, &mut bytes).expect("writing to memory cannot fail");
-    export::shiviz(session, session.len(), lang, &mut bytes).expect("writing to memory cannot fail");
+    faultscope_export::mermaid(session, session.len(), lang, &mut bytes)
+        .expect("writing to memory cannot fail");
+    faultscope_export::shiviz(session, session.len(), lang, &mut bytes)
+        .expect("writing to memory cannot fail");
     add("exports", &String::from_utf8_lossy(&bytes));
 }
 

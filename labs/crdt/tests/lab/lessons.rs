@@ -1,9 +1,9 @@
 //! Tests that a switch which a lesson hands over has the effect that its text announces.
 
 use faultscope_conformance::testing::{machine_of, session_at, violations_of};
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::{Lesson, Player};
 use faultscope_protocol::crdt::{Item, REPLICAS, Replica, Value};
 use lab_crdt::LAB;
 

@@ -2,8 +2,8 @@
 //!
 //! `tests/data/recordings/record-crdt.cjs` made the recordings, and describes their notation.
 
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_lab::i18n::Lang;
+use faultscope_lesson::Lesson;
 use faultscope_protocol::crdt::{Command, DataType, Item, Params, REPLICAS, Replica, Value};
 
 const YJS: usize = 0;

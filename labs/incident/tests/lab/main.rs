@@ -11,9 +11,9 @@ use faultscope_conformance::testing::{
     session_at, trial_values, violated_properties,
 };
 use faultscope_core::NodeId;
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lesson::{Lesson, Player};
 use faultscope_protocol::incident::{
     Console, ConsoleEvent, Customer, IncidentNode, MONITOR_ID, OperatorAction, Reply, Service, hosts,
 };
@@ -278,7 +278,7 @@ fn diagram_shows_monitor_role_and_detection_time() {
     let render = |run: &str, until_us, (class, width, height)| {
         let session = session_at(&LAB, run, until_us);
         let frame = RenderOptions { class, ..render_options(&session, (width, height)) };
-        faultscope_framework::render::export::diagram_svg(&session, &frame, Theme::Light)
+        faultscope_export::diagram_svg(&session, &frame, Theme::Light)
     };
     assert!(render("incident:whole;r1;s1", 600_000, (ScreenClass::Phone, 390.0, 300.0)).contains("Monitor"));
     let incident =

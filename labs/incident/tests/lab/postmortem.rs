@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, body_of, observe, render_options, step_notes};
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::units::format_duration;
+use faultscope_lesson::{Lesson, Player};
 use faultscope_protocol::incident::{Note, Reply};
 use faultscope_scene::out_of_view;
 use faultscope_sim::StepKind;

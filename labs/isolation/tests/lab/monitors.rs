@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use faultscope_conformance::testing::{
     observe, oracle_seeds, random_trial, session_at, step_notes, violated_properties,
 };
-use faultscope_framework::render::export;
 use faultscope_lab::i18n::Lang;
 use faultscope_protocol::isolation::{Note, TxnId};
 use faultscope_sim::{MonitorStatus, SimState, Step};
@@ -158,6 +157,6 @@ fn an_exhausted_monitor_is_undecided() {
         spec += &format!(";@{0}000do.c2.abort;@{0}500do.c2.retry", 30 * round);
     }
     let session = session_at(&LAB, &spec, 7_000_000);
-    let summary = export::summary(&session, session.run().head().world.steps()).format(Lang::En);
+    let summary = faultscope_export::summary(&session, session.run().head().world.steps()).format(Lang::En);
     assert!(summary.contains("not yet decided: serializable"), "{summary}");
 }

@@ -1,7 +1,6 @@
 //! Operates the diagram through its buttons, and reads the result from its text.
 
 use faultscope_conformance::testing::{LAPTOP_SCREEN, Page};
-use faultscope_framework::render::export;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::Interaction;
@@ -147,6 +146,8 @@ fn diagram_and_summary_locate_the_error_in_a_schedule() {
     assert_shows(&page, "position 10");
     assert_shows(&page, "Clear the schedule");
     assert!(
-        export::summary(&page.session, page.session.boot_steps()).format(Lang::En).contains("position 10")
+        faultscope_export::summary(&page.session, page.session.boot_steps())
+            .format(Lang::En)
+            .contains("position 10")
     );
 }

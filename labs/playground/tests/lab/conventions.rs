@@ -1,13 +1,12 @@
 //! Tests Maelstrom's conventions: what is valid in the original challenges passes, and real bugs are found.
 
-use faultscope_conformance::open_at_start;
-use faultscope_conformance::open_link;
-use faultscope_framework::analysis::program::FaultLevel::{self, Crashes, Loss, Partitions};
-use faultscope_framework::analysis::program::{
-    CheckPlan, DEFAULT_DURATION_US, FailureReport, Measurement, Violation, trials,
-};
+use faultscope_conformance::{open_at_start, open_link};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
+use faultscope_program_check::FaultLevel::{Crashes, Loss, Partitions};
+use faultscope_program_check::{
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, Violation, trials,
+};
 use faultscope_sim::StepKind;
 use faultscope_testing::by_tier;
 use lab_playground::LAB;

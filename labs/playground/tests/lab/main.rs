@@ -21,15 +21,12 @@ use std::task::{Context, Poll, Waker};
 
 use faultscope_conformance::open_link;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::program::{
-    self, DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun,
-};
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::run::session::Session;
-use faultscope_lab::Variant;
-use faultscope_lab::code_setting;
 use faultscope_lab::coding_task::CodingTask;
 use faultscope_lab::i18n::Lang;
+use faultscope_lab::{Variant, code_setting};
+use faultscope_program_check::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun};
 use faultscope_sim::{MonitorStatus, RunSpec};
 use faultscope_testing::by_tier;
 use lab_playground::LAB;
@@ -56,13 +53,18 @@ fn spec(id: &str, source: &str) -> RunSpec {
 
 fn check(id: &str, source: &str, level: FaultLevel, seed: u64) -> LevelRun {
     let session = Session::at_start(&LAB, &spec(id, source)).expect("the run should open");
-    level.check(program::trials(&session, DEFAULT_DURATION_US)(level, seed))
+    level.check(faultscope_program_check::trials(&session, DEFAULT_DURATION_US)(level, seed))
 }
 
 /// Asserts that the default seeds of a level find a violation of `property`, which may list alternatives as
 /// `a|b`, and returns its run.
 #[track_caller]
-fn assert_fails(id: &str, source: &str, level: FaultLevel, property: &str) -> program::Violation {
+fn assert_fails(
+    id: &str,
+    source: &str,
+    level: FaultLevel,
+    property: &str,
+) -> faultscope_program_check::Violation {
     let violation = (0..DEFAULT_SEEDS).find_map(|seed| check(id, source, level, seed).violation);
     let violation = violation.unwrap_or_else(|| panic!("{id} should violate {property} at {level:?}"));
     let found = violation.property_id();
@@ -123,7 +125,7 @@ fn starters_fail_at_their_level() {
 #[ignore = "slow"]
 fn shrunk_failure_replays_from_its_link_and_names_the_lost_message() {
     let shrunk = assert_fails("broadcast", task("broadcast").starter, FaultLevel::Loss, "delivered").shrink();
-    let message = program::describe_failure(&LAB, "delivered", &shrunk, Lang::En);
+    let message = faultscope_program_check::describe_failure(&LAB, "delivered", &shrunk, Lang::En);
     assert!(message.contains("has not returned message"), "{message}");
     let session = open_link(&LAB, &faultscope_framework::run::link::encode_link(&shrunk.run)).unwrap();
     let delivered = session.properties().iter().find(|property| property.id == "delivered").unwrap();
@@ -201,7 +203,7 @@ fn errors_name_node_line_and_step() {
         ),
     ] {
         let shrunk = assert_fails("echo", source, FaultLevel::None, "no-errors").shrink();
-        let message = program::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
+        let message = faultscope_program_check::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
         assert!(message.contains(expected), "{message}");
     }
 }
@@ -210,7 +212,10 @@ fn errors_name_node_line_and_step() {
 fn error_in_the_topology_handler_is_not_blamed_on_init() {
     let source = "export function onMessage(node, msg) { msg.body.missing.n1; }";
     let shrunk = assert_fails("broadcast", source, FaultLevel::None, "no-errors").shrink();
-    assert!(program::describe_failure(&LAB, "no-errors", &shrunk, Lang::En).contains("in onMessage"));
+    assert!(
+        faultscope_program_check::describe_failure(&LAB, "no-errors", &shrunk, Lang::En)
+            .contains("in onMessage")
+    );
 }
 
 #[test]

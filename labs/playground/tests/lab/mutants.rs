@@ -1,10 +1,10 @@
 //! Tests that the fault levels find classic bugs and shortcuts, and accept slow but correct programs.
 
 use faultscope_conformance::open_link;
-use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
-use faultscope_framework::analysis::program::{CheckPlan, DEFAULT_SEEDS, FaultLevel, Situations};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
+use faultscope_program_check::FaultLevel::{Crashes, Loss, Partitions};
+use faultscope_program_check::{CheckPlan, DEFAULT_SEEDS, FaultLevel, Situations};
 use faultscope_testing::by_tier;
 use lab_playground::LAB;
 

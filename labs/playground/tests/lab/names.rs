@@ -3,10 +3,10 @@
 use faultscope_conformance::open_link;
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::explain::CauseSearch;
-use faultscope_framework::analysis::program::FailureReport;
+use faultscope_framework::render::diagram;
 use faultscope_framework::render::spacetime::{self, SpacetimeOptions, TimeWindow};
-use faultscope_framework::render::{diagram, export};
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_program_check::FailureReport;
 use faultscope_scene::{Scene, Shape};
 use faultscope_testing::modules::{self, Behavior};
 use lab_playground::LAB;
@@ -64,8 +64,8 @@ fn every_output_uses_the_programs_ids() {
         for text in [
             diagram_text(session, lang),
             scene_text(&spacetime::render(session, window, &options).unwrap()),
-            written(|out| export::mermaid(session, last, lang, out)),
-            written(|out| export::shiviz(session, last, lang, out)),
+            written(|out| faultscope_export::mermaid(session, last, lang, out)),
+            written(|out| faultscope_export::shiviz(session, last, lang, out)),
             session.world().nodes().map(|node| session.node_name(node.id, lang) + " ").collect(),
         ] {
             assert!(ids(&text) == [0, 1, 2] && text.contains("seq-kv"), "{text}");
@@ -76,7 +76,7 @@ fn every_output_uses_the_programs_ids() {
                 log += &(session.describe_step(step, lang) + "\n");
             }
         });
-        let summary = export::summary(failed, failed.len()).format(lang);
+        let summary = faultscope_export::summary(failed, failed.len()).format(lang);
         let why: String = causes.iter().map(|cause| search.describe_cause(cause, lang)).collect();
         let chart = spacetime::chart(session, window, lang).unwrap();
         for text in [
@@ -92,7 +92,7 @@ fn every_output_uses_the_programs_ids() {
         assert_eq!(ids(&Vec::from_iter(controls.iter().map(|it| it.label.get(lang))).join(" ")), [0]);
     }
     assert_eq!(ids(&session.link()), [3, 4]);
-    assert!(written(|out| export::events(session, last, out)).contains(r#""node":"n6""#));
+    assert!(written(|out| faultscope_export::events(session, last, out)).contains(r#""node":"n6""#));
 }
 
 #[test]
@@ -120,7 +120,7 @@ fn what_the_program_wrote_is_not_renamed() {
         export function init(node) { node.log('n2 c1'); node.send('lin-kv', { type: 'read', key: 'n2' }); }";
     let mut session = open_link(&LAB, &format!("{};servers=1", spec("g-counter", source))).unwrap();
     session.advance(UNTIL_US, 100);
-    let log = written(|out| export::shiviz(&session, session.len(), Lang::En, out));
+    let log = written(|out| faultscope_export::shiviz(&session, session.len(), Lang::En, out));
     for part in ["“n2 c1”", r#""key":"n2""#, "from lin-kv"] {
         assert!(log.contains(part), "{part} in {log}");
     }

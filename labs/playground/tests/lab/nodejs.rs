@@ -1,8 +1,8 @@
 //! Tests Maelstrom programs for Node.js.
 
-use faultscope_framework::analysis::program::{CheckPlan, FaultLevel, describe_failure};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
+use faultscope_program_check::{CheckPlan, FaultLevel, describe_failure};
 use faultscope_sandbox::{BootParams, Effect, Event, Process, Program, WAKE_TIMER};
 use faultscope_testing::by_tier;
 use lab_playground::LAB;

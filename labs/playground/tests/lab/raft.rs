@@ -1,13 +1,13 @@
 //! Tests the Raft challenge with the JavaScript solution and its mutants.
 
 use faultscope_conformance::open_link;
-use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
-use faultscope_framework::analysis::program::{
-    CheckPlan, DEFAULT_DURATION_US, DEFAULT_SEEDS, FailureReport, FaultLevel, trials,
-};
 use faultscope_framework::run::link::encode_link;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
+use faultscope_program_check::FaultLevel::{Crashes, Loss, Partitions};
+use faultscope_program_check::{
+    CheckPlan, DEFAULT_DURATION_US, DEFAULT_SEEDS, FailureReport, FaultLevel, trials,
+};
 use faultscope_testing::by_tier;
 use lab_playground::LAB;
 

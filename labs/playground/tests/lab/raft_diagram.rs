@@ -6,7 +6,6 @@ use faultscope_conformance::testing::{
 };
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::legend;
-use faultscope_framework::render::export;
 use faultscope_lab::diagram::Tint;
 use faultscope_lab::schema::Settings;
 use faultscope_scene::{ColorToken, Shape};
@@ -164,7 +163,7 @@ fn rpcs_have_their_own_names_and_hide_fields_with_an_underscore() {
     assert!(any_contains(&texts, "AskVoteReply") && any_contains(&texts, "granted"), "{texts:?}");
     let session = session_at(&LAB, &scripted(body), 50_000);
     let mut events = Vec::new();
-    export::events(&session, session.step(), &mut events).unwrap();
+    faultscope_export::events(&session, session.step(), &mut events).unwrap();
     let mut shown = String::from_utf8(events).unwrap();
     session.run().replay(1, session.step(), |state, step| {
         shown += &session.describe_step(step, Lang::En);

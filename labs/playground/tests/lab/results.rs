@@ -1,10 +1,8 @@
 //! Tests that a failure is shrunk to a short run, and that a pass names the situations that it missed.
 
 use faultscope_conformance::open_link;
-use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
-use faultscope_framework::analysis::program::{
-    DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, Shrinking, trials,
-};
+use faultscope_program_check::FaultLevel::{Crashes, Loss, Partitions};
+use faultscope_program_check::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, Shrinking, trials};
 use faultscope_sim::RunSpec;
 use faultscope_testing::by_tier;
 use lab_playground::LAB;

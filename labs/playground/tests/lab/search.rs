@@ -1,11 +1,11 @@
 //! Tests that the search varies what it may, and finds bugs in programs that differ from the solutions.
 
 use faultscope_conformance::open_link;
-use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
-use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, trials};
 use faultscope_framework::run::link::encode_link;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::code_setting;
+use faultscope_program_check::FaultLevel::{Crashes, Loss, Partitions};
+use faultscope_program_check::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, trials};
 use faultscope_testing::by_tier;
 use lab_playground::LAB;
 

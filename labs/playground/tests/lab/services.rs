@@ -2,7 +2,7 @@
 
 use faultscope_conformance::open_link;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::analysis::program::FailureReport;
+use faultscope_program_check::FailureReport;
 use lab_playground::LAB;
 
 use super::names::diagram_text;
@@ -111,7 +111,7 @@ fn addressing_a_missing_service_is_an_error() {
     let computed = COUNTER.replace("'lin-kv'", "'lin' + '-kv'");
     for (id, source, advice) in [("lin-kv", COUNTER, "g-counter"), ("g-counter", &computed, "quotes")] {
         let shrunk = assert_fails(id, source, FaultLevel::None, "no-errors").shrink();
-        let message = program::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
+        let message = faultscope_program_check::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
         assert!(message.contains("lin-kv") && message.contains(advice), "{message}");
     }
 }

@@ -1,9 +1,9 @@
 //! Tests the requests that a compiled program gets first, and what happens if it does not answer them.
 
 use faultscope_conformance::open_at_start;
-use faultscope_framework::analysis::program::{FaultLevel, describe_failure};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
+use faultscope_program_check::{FaultLevel, describe_failure};
 use faultscope_testing::modules;
 use lab_playground::LAB;
 

@@ -2,9 +2,9 @@
 
 use faultscope_conformance::open_at_start;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, FaultLevel};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
+use faultscope_program_check::{DEFAULT_DURATION_US, FaultLevel};
 use faultscope_sim::MonitorStatus;
 use faultscope_testing::by_tier;
 use lab_playground::LAB;

@@ -290,7 +290,7 @@ fn exported_states_never_revert_committed_entries() {
         let trial = random_trial(&LAB, variant, &overrides, seed, 6_000_000);
         let session = play(&LAB, &trial.spec().to_string(), 6_000_000);
         let mut out = Vec::new();
-        faultscope_framework::render::export::states(&session, session.len(), &mut out).expect("bytes");
+        faultscope_export::states(&session, session.len(), &mut out).expect("bytes");
         let (mut entries, mut commits) = (BTreeMap::new(), BTreeMap::<String, u64>::new());
         for line in String::from_utf8(out).expect("text").lines() {
             let state: serde_json::Value = serde_json::from_str(line).expect("JSON");

@@ -3,7 +3,6 @@
 use faultscope_conformance::testing::{observe, play, render_options, session_at, texts_at, texts_of};
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
-use faultscope_framework::render::export;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
@@ -504,7 +503,7 @@ fn event_log_and_export_name_the_users_own_words() {
     observe(&LAB, spec, 2_000_000, |_, step| log += &session.describe_step(step, Lang::En));
     assert!(log.contains("Get bob") && !log.contains('#'), "{log}");
     let (session, mut bytes) = (play(&LAB, spec, 2_000_000), Vec::new());
-    export::mermaid(&session, session.len(), Lang::En, &mut bytes).unwrap();
+    faultscope_export::mermaid(&session, session.len(), Lang::En, &mut bytes).unwrap();
     assert!(String::from_utf8(bytes).unwrap().contains("Get bob"));
 }
 

@@ -19,9 +19,9 @@ use faultscope_conformance::testing::{
 };
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Correctness;
+use faultscope_lesson::{Lesson, Player};
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Params, Phase, Reply, Stable, StableStore, Version, View};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};

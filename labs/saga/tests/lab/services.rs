@@ -7,14 +7,13 @@ use faultscope_conformance::testing::{
     DESKTOP, count_notes, counterexample, render_options, session_at, texts_at, texts_of,
 };
 use faultscope_framework::render::diagram::{TextView, legend, render};
-use faultscope_framework::render::export;
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::lesson::narrator::{Script, check};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Correctness;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::text_setting::encode;
+use faultscope_lesson::narrator::{Script, check};
 use lab_saga::LAB;
 
 const TRAVEL_WORDS: &str = "trip travel book hotel room airline seat money coin balance pay paid fund charge dollar stock $ \
@@ -66,7 +65,7 @@ fn all_texts(look: &str, id: &str, lang: Lang) -> Texts {
         add("legend", legend(&LAB, variant, settings, lang).into_iter().map(|it| it.description).collect());
         add("menus", variant.commands().iter().map(|it| it.title.get(lang).to_owned()).collect());
         add("event log", session.rows(1, session.len(), lang).into_iter().map(|it| it.description).collect());
-        let summary = export::summary(&session, u64::MAX).format(lang);
+        let summary = faultscope_export::summary(&session, u64::MAX).format(lang);
         add("verdicts", summary.lines().filter(|it| !it.contains(";r1;")).map(str::to_owned).collect());
     }
     texts

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use faultscope_catalogue::{LABS, open_at_start};
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::counterexample_lessons::known_violation;
+use faultscope_framework::analysis::counterexample::known_violation;
 use faultscope_lab::schema::Settings;
 use faultscope_lab::{Correctness, Lab, Variant};
 use faultscope_sim::{

@@ -2,7 +2,7 @@
 
 use faultscope_controller::strings::shared::MEASURE_AGAIN;
 use faultscope_framework::analysis::experiment::{Report, chart};
-use faultscope_framework::run::lesson::block::ExperimentPlan;
+use faultscope_lesson::block::ExperimentPlan;
 
 use super::subject::{PICTURE_SIZE, Subject, View, choose};
 use crate::prelude::*;

@@ -9,12 +9,12 @@ use faultscope_controller::view::diagram::surface::{Pointer, Surface, SurfaceEve
 use faultscope_controller::view::panels::context_actions::{NodeMenu, message_actions};
 use faultscope_controller::{Controller, Effect, Environment, Input};
 use faultscope_framework::render::diagram;
-use faultscope_framework::run::lesson::block::Figure;
 use faultscope_framework::run::session::CursorPosition;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::describe_syntax_error_kind;
 use faultscope_lab::units::parse_duration_us;
+use faultscope_lesson::block::Figure;
 use faultscope_scene::{HitTarget, Point, Scene, Shape};
 use faultscope_sim::Action;
 

@@ -1,8 +1,8 @@
 //! Reads the end of a lesson or of a part of it, or the task of an exercise.
 
-use faultscope_framework::render::export::lesson_still;
-use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
+use faultscope_export::lesson_still;
 use faultscope_framework::run::session::CursorPosition;
+use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_markdown::{FencedBlock, play_to};
 
 use super::subject::{PICTURE_SIZE, Subject, View, holds_in};

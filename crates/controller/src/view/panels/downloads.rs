@@ -2,14 +2,14 @@
 
 use std::io;
 
-use faultscope_framework::render::export::{AnimationOptions, Answers, Timeline};
+use faultscope_export::{AnimationOptions, Answers, Timeline};
+use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::render::{export, spacetime};
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lesson::Lesson;
 use faultscope_scene::Theme;
 
 use crate::strings;
@@ -157,12 +157,19 @@ impl LessonFormat {
         let frame = diagram_frame(lang);
         match self {
             Self::Source => Ok(source.to_owned()),
-            Self::Animation => {
-                export::lesson_animation(lab, lesson, &(1..=lesson.steps.len()), &frame, theme, site_url)
+            Self::Animation => faultscope_export::lesson_animation(
+                lab,
+                lesson,
+                &(1..=lesson.steps.len()),
+                &frame,
+                theme,
+                site_url,
+            )
+            .map_err(|error| error.message(lang)),
+            Self::Handout(answers) => {
+                faultscope_export::lesson_handout(lab, lesson, &frame, answers, site_url)
                     .map_err(|error| error.message(lang))
             }
-            Self::Handout(answers) => export::lesson_handout(lab, lesson, &frame, answers, site_url)
-                .map_err(|error| error.message(lang)),
         }
     }
 }
@@ -240,7 +247,7 @@ impl EncodedFormat {
 
     const fn frame_ms(self) -> u32 {
         match self {
-            Self::Gif => export::GIF_FRAME_MS,
+            Self::Gif => faultscope_export::GIF_FRAME_MS,
             Self::Video => VIDEO_FRAME_MS,
         }
     }
@@ -275,11 +282,11 @@ pub fn generate(
     let ExportOptions { window, lang, theme } = options;
     let mut warning = None;
     let text = match export {
-        ExportFormat::Run => export::run_file(session),
+        ExportFormat::Run => faultscope_export::run_file(session),
         // The browser rasterises the PNG from the same SVG.
         ExportFormat::Svg | ExportFormat::Png => {
             let frame = RenderOptions { now_us: session.now_us(), is_paused: true, ..diagram_frame(lang) };
-            export::titled_diagram_svg(session, &frame, theme, site_url)
+            faultscope_export::titled_diagram_svg(session, &frame, theme, site_url)
         }
         ExportFormat::Spacetime => {
             let frame = spacetime::SpacetimeOptions {
@@ -288,21 +295,34 @@ pub fn generate(
                 playhead_us: Some(session.now_us()),
                 cone_step: None,
             };
-            export::spacetime(session, window, &frame, theme, site_url)
+            faultscope_export::spacetime(session, window, &frame, theme, site_url)
                 .map_err(|error| error.message(lang))?
         }
-        ExportFormat::Animation => {
-            export::animation(session, &AnimationOptions::new(window), &diagram_frame(lang), theme, site_url)
-                .map_err(|error| error.message(lang))?
+        ExportFormat::Animation => faultscope_export::animation(
+            session,
+            &AnimationOptions::new(window),
+            &diagram_frame(lang),
+            theme,
+            site_url,
+        )
+        .map_err(|error| error.message(lang))?,
+        ExportFormat::Events => {
+            write_to_string(|out| faultscope_export::events(session, session.len(), out))?
         }
-        ExportFormat::Events => write_to_string(|out| export::events(session, session.len(), out))?,
-        ExportFormat::States => write_to_string(|out| export::states(session, session.len(), out))?,
-        ExportFormat::History => write_to_string(|out| export::history(session, session.len(), out))?,
-        ExportFormat::Shiviz => write_to_string(|out| export::shiviz(session, session.len(), lang, out))?,
+        ExportFormat::States => {
+            write_to_string(|out| faultscope_export::states(session, session.len(), out))?
+        }
+        ExportFormat::History => {
+            write_to_string(|out| faultscope_export::history(session, session.len(), out))?
+        }
+        ExportFormat::Shiviz => {
+            write_to_string(|out| faultscope_export::shiviz(session, session.len(), lang, out))?
+        }
         ExportFormat::Mermaid => write_to_string(|out| {
             let span = StepRange::from_times(session, window.from_us, window.until_us);
-            let written = export::mermaid(session, span, lang, out)?;
-            warning = (written < span.last).then(|| export::mermaid_ending(written, span.last, lang));
+            let written = faultscope_export::mermaid(session, span, lang, out)?;
+            warning =
+                (written < span.last).then(|| faultscope_export::mermaid_ending(written, span.last, lang));
             Ok(())
         })?,
     };
@@ -317,7 +337,7 @@ fn diagram_frame(lang: Lang) -> RenderOptions {
 
 /// Returns the size and language of the diagram in a GIF or video.
 fn encoded_frame(lang: Lang) -> RenderOptions {
-    let (width, height) = export::ENCODED_DIAGRAM_SIZE;
+    let (width, height) = faultscope_export::ENCODED_DIAGRAM_SIZE;
     RenderOptions { width: f64::from(width), height: f64::from(height), ..diagram_frame(lang) }
 }
 
@@ -383,7 +403,7 @@ mod tests {
                     | ExportFormat::Animation => "<svg ",
                     ExportFormat::Events | ExportFormat::States => "{",
                     ExportFormat::History => "",
-                    ExportFormat::Shiviz => export::SHIVIZ_EXPRESSION,
+                    ExportFormat::Shiviz => faultscope_export::SHIVIZ_EXPRESSION,
                     ExportFormat::Mermaid => "sequenceDiagram\n",
                 };
                 assert!(output.text.starts_with(start), "{} {export:?}", lab.id);

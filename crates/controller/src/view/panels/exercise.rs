@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::run::attempt::{Attempt, AttemptState, Report};
-use faultscope_framework::run::lesson::{ButtonGroup, Exercise};
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_lab::units::format_duration;
+use faultscope_lesson::attempt::{Attempt, AttemptState, Report};
+use faultscope_lesson::exercise::{ButtonGroup, Exercise};
+use faultscope_lesson::progress::LessonProgress;
 use faultscope_scene::HitTarget;
 use faultscope_sim::{Action, ActiveFault};
 

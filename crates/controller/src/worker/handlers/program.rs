@@ -3,11 +3,9 @@
 use std::cell::RefCell;
 
 use faultscope_catalogue as catalogue;
-use faultscope_framework::analysis::program::{
-    DEFAULT_DURATION_US, FaultLevel, Measurement, Shrinking, trials,
-};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::operation_cost::OperationCost;
+use faultscope_program_check::{DEFAULT_DURATION_US, FaultLevel, Measurement, Shrinking, trials};
 use serde_json::{Value, json};
 
 /// The progress of shrinking in one request, in percent. Describing each shorter run takes further replays.

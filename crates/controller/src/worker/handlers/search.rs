@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use faultscope_framework::analysis::counterexample_lessons;
+use faultscope_framework::analysis::counterexample;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, seek_scenario_start};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, fill};
@@ -43,7 +43,7 @@ pub(super) fn open(options: &SearchOptions) -> Result<Value, String> {
 fn open_preset(current: &Session) -> Result<Session, String> {
     let (lab, variant) = (current.lab(), current.variant());
     let Some(scenario) = variant.search_scenario() else {
-        let start = counterexample_lessons::run_before_violation(lab, variant);
+        let start = counterexample::run_before_violation(lab, variant);
         return super::open(&start.ok_or("this variant has no stored counterexample")?.to_string());
     };
     let spec = scenario.spec(lab.id, variant.info().id).map_err(|error| error.to_string())?;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use faultscope_controller::narrator::{Advice, NarratorView};
 use faultscope_framework::render::diagram::render;
-use faultscope_framework::run::lesson::narrator::{Remark, RemarkKind, Script};
+use faultscope_lesson::narrator::{Remark, RemarkKind, Script};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_sim::StepKind;
 

@@ -4,9 +4,8 @@ mod beats;
 
 use std::borrow::Cow;
 
-pub(crate) use beats::BeatPlan;
-pub use beats::BeatTiming;
 use beats::Beats;
+pub use beats::{BeatPlan, BeatTiming};
 use faultscope_lab::i18n::Lang;
 use faultscope_sim::{IndexEntry, Run, RunStats, StepKind};
 
@@ -75,7 +74,7 @@ impl CursorTransition {
     }
 
     /// Like [`CursorTransition::new`], but spends no time on an action at `from`, which has already been shown.
-    pub(crate) fn continuing(
+    pub fn continuing(
         session: &Session,
         from: CursorPosition,
         waypoints: &[CursorPosition],
@@ -102,7 +101,7 @@ impl CursorTransition {
 
     /// Plans a transition from the cursor to the last effect up to `limit`: a cue, a note or a reply. That effect
     /// is never accelerated. Without one, the transition ends at the cursor.
-    pub(crate) fn to_last_effect(session: &Session, limit: CursorPosition) -> Self {
+    pub fn to_last_effect(session: &Session, limit: CursorPosition) -> Self {
         let (from, run) = (session.cursor_position(), simulated_up_to(session, limit));
         let source = Source { variant: session.variant(), focus: session.focus(), run: &run };
         let cues = find_cues_with_action(source, from, limit);
@@ -119,12 +118,7 @@ impl CursorTransition {
     }
 
     /// Plans a transition for a viewer who sees only the on-call dashboard.
-    pub(crate) fn on_dashboard(
-        session: &Session,
-        from: CursorPosition,
-        end: CursorPosition,
-        pace: Pace,
-    ) -> Self {
+    pub fn on_dashboard(session: &Session, from: CursorPosition, end: CursorPosition, pace: Pace) -> Self {
         if pace == Pace::Instant || end <= from {
             return Self::new(session, from, &[end], pace);
         }
@@ -252,7 +246,7 @@ impl CursorTransition {
 
     /// Replaces the pause at the end by a movement on to `to` that takes `real_us` of real time.
     #[must_use]
-    pub(crate) fn with_tail(mut self, to: CursorPosition, real_us: u64) -> Self {
+    pub fn with_tail(mut self, to: CursorPosition, real_us: u64) -> Self {
         let from = std::mem::replace(&mut self.end, to);
         self.segments.truncate(self.segments.partition_point(|segment| segment.from < from));
         self.segments.push(Segment { to, ..Segment::hold(from, real_us, Subject::Idle) });
@@ -261,7 +255,7 @@ impl CursorTransition {
 
     /// Jumps on to a later position once the movement has finished.
     #[must_use]
-    pub(crate) const fn ending_at(mut self, end: CursorPosition) -> Self {
+    pub const fn ending_at(mut self, end: CursorPosition) -> Self {
         self.end = end;
         self
     }

@@ -14,7 +14,7 @@ use super::{
 /// A value of a run's state: `time`, `n1.log.len`, `run.missing_keys`, `setting.servers`, `count role = leader` or
 /// `which role = leader`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Query(QueryKind);
+pub struct Query(QueryKind);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum QueryKind {
@@ -29,7 +29,7 @@ enum QueryKind {
 
 impl Query {
     /// Parses a query. `resolve` returns the node that a name stands for. Returns `None` for any other text.
-    pub(crate) fn parse(text: &str, resolve: &dyn Fn(&str) -> Option<NodeId>) -> Option<Self> {
+    pub fn parse(text: &str, resolve: &dyn Fn(&str) -> Option<NodeId>) -> Option<Self> {
         Some(Self(match &tokenize(text).ok()?[..] {
             [time] if time.is("time") => QueryKind::Time,
             [count, path, op, value] if count.is("count") => {
@@ -48,7 +48,7 @@ impl Query {
     }
 
     /// Returns whether the value is a time in microseconds, which the name of its field shows.
-    pub(crate) fn is_time(&self) -> bool {
+    pub fn is_time(&self) -> bool {
         match &self.0 {
             QueryKind::Time => true,
             QueryKind::Field(_, path) | QueryKind::Summary(path) | QueryKind::Setting(path) => {
@@ -59,18 +59,13 @@ impl Query {
     }
 
     /// Returns the node that the query reads, if it is down or has not started, and so lacks some of its state.
-    pub(crate) fn stopped_node(&self, state: &SimState) -> Option<NodeId> {
+    pub fn stopped_node(&self, state: &SimState) -> Option<NodeId> {
         let QueryKind::Field(id, _) = self.0 else { return None };
         matches!(state.world.node(id)?.status, Status::Down | Status::Absent).then_some(id)
     }
 
     /// Returns the value in `state`, or `None` if there is no such node or field.
-    pub(crate) fn value(
-        &self,
-        variant: &dyn Variant,
-        settings: &Settings,
-        state: &SimState,
-    ) -> Option<Value> {
+    pub fn value(&self, variant: &dyn Variant, settings: &Settings, state: &SimState) -> Option<Value> {
         let field = |id: NodeId, path: &[String]| {
             let node = state.world.node(id)?;
             if path == ["status"] {
@@ -95,11 +90,11 @@ impl Query {
 }
 
 /// A comparison of one field of a note, message, command or reply, such as `term >= 2`.
-pub(crate) struct BodyTest(FieldTest);
+pub struct BodyTest(FieldTest);
 
 impl BodyTest {
     /// Parses a path, an operator and a value.
-    pub(crate) fn parse(text: &str) -> Result<Self, ParsePredicateError> {
+    pub fn parse(text: &str) -> Result<Self, ParsePredicateError> {
         match &tokenize(text)?[..] {
             [path, op, value] => field_test(&path.text, op, value).map(Self),
             _ => Err(ParsePredicateError::new(text, "body.FIELD = VALUE")),
@@ -107,7 +102,7 @@ impl BodyTest {
     }
 
     /// Returns whether the field exists and compares so.
-    pub(crate) fn holds(&self, fields: &Map<String, Value>) -> bool {
+    pub fn holds(&self, fields: &Map<String, Value>) -> bool {
         value_at(fields, &self.0.path).is_some_and(|value| self.0.matches(&value))
     }
 }

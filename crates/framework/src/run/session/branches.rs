@@ -299,7 +299,7 @@ impl Session {
 
     /// Switches to the branch with exactly these actions. If none exists, creates one when `keep_current` is set
     /// and otherwise overwrites the current branch. In both of those cases the cursor moves to the start.
-    pub(crate) fn switch_to_actions(&mut self, actions: &[ScheduledAction], keep_current: bool) {
+    pub fn switch_to_actions(&mut self, actions: &[ScheduledAction], keep_current: bool) {
         self.loading = None;
         let has_actions = |branch: &&Branch| self.branch_state(branch).run.actions() == actions;
         if let Some(id) = self.tree.branches.iter().find(has_actions).map(|branch| branch.id) {

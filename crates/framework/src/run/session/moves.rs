@@ -26,7 +26,7 @@ impl Session {
     }
 
     /// Like [`Session::describe_move`], but names the message or timer that the action finds in `world`.
-    pub(crate) fn describe_move_in(&self, world: &World, action: &Action, lang: Lang) -> String {
+    pub fn describe_move_in(&self, world: &World, action: &Action, lang: Lang) -> String {
         let name = match action {
             Action::Drop(id)
             | Action::Hold(id)
@@ -89,12 +89,12 @@ impl Session {
     }
 
     /// Parses the words of a command, as in a link.
-    pub(crate) fn parse_command(&self, tokens: &[String]) -> Option<Payload> {
+    pub fn parse_command(&self, tokens: &[String]) -> Option<Payload> {
         self.run().config().factory.parse_command(&Vec::from_iter(tokens.iter().map(String::as_str))).ok()
     }
 
     /// Returns the lab's reason why `action` would do nothing at the cursor, if it is a command.
-    pub(crate) fn command_obstacle(&self, action: &Action) -> Option<LocalizedText> {
+    pub fn command_obstacle(&self, action: &Action) -> Option<LocalizedText> {
         let Action::Command { node, tokens } = action else { return None };
         let node = self.world().node(*node).filter(|node| node.status == Status::Up)?;
         self.variant.command_obstacle(self.world(), node, &self.parse_command(tokens)?)
@@ -102,7 +102,7 @@ impl Session {
 }
 
 /// Joins descriptions of moves: "a, b, then c".
-pub(crate) fn join_moves(moves: &[String], lang: Lang) -> String {
+pub fn join_moves(moves: &[String], lang: Lang) -> String {
     match moves {
         [earlier @ .., last] if !earlier.is_empty() => {
             earlier.join(strings::MOVE_SEPARATOR.get(lang)) + strings::LAST_MOVE_SEPARATOR.get(lang) + last

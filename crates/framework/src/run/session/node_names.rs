@@ -55,7 +55,7 @@ pub struct NodeName {
     /// The name that replaces the lab's own.
     pub name: LocalizedString,
     /// The one-based line of the lesson file that gives the name, or 0 if there is no file.
-    pub(crate) line: usize,
+    pub line: usize,
 }
 
 /// What a session calls its nodes, apart from the lab's own names.
@@ -90,7 +90,7 @@ impl Session {
     }
 
     /// Calls every node by its placeholder, such as `{n1}`, from now on.
-    pub(crate) fn name_nodes_by_placeholders(&mut self) {
+    pub fn name_nodes_by_placeholders(&mut self) {
         self.names.custom.clear();
         self.names.are_placeholders = true;
     }
@@ -102,7 +102,7 @@ impl Session {
     }
 
     /// Like [`Session::with_custom_names`], but writes whatever `replacement` returns for a name.
-    pub(crate) fn replace_named_nodes(
+    pub fn replace_named_nodes(
         &self,
         text: &str,
         lang: Lang,
@@ -148,7 +148,7 @@ impl Session {
     }
 
     /// Like [`Session::with_node_names`], but puts each id in braces, so that a sentence can give its name a colour.
-    pub(crate) fn with_node_placeholders(&self, text: &str) -> String {
+    pub fn with_node_placeholders(&self, text: &str) -> String {
         replace_ids(text, self.traits().has_display_ids, &|id| format!("{{{id}}}"))
     }
 

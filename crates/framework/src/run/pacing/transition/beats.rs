@@ -27,18 +27,22 @@ const HOLD_US: u64 = 600_000;
 const LONG_HOLD_US: u64 = 1_200_000;
 
 /// A beat that is to be planned.
-pub(crate) struct BeatPlan<'a> {
-    pub(crate) start: CursorPosition,
-    pub(crate) end: CursorPosition,
+pub struct BeatPlan<'a> {
+    /// The position before the event.
+    pub start: CursorPosition,
+    /// The position after the event.
+    pub end: CursorPosition,
     /// The positions that the beat waits for, which are never accelerated.
-    pub(crate) waypoints: &'a [CursorPosition],
-    pub(crate) focus: &'a Focus,
+    pub waypoints: &'a [CursorPosition],
+    /// What stays lit.
+    pub focus: &'a Focus,
     /// The reading time in microseconds, in the order of [`Lang::ALL`]. A beat with neither that nor an event takes no
     /// time at all.
-    pub(crate) reading_us: [u64; 2],
-    pub(crate) has_long_hold: bool,
+    pub reading_us: [u64; 2],
+    /// Whether the pause after the event is lengthened.
+    pub has_long_hold: bool,
     /// Whether the text is read before the event, as that of a step without beats is.
-    pub(crate) is_text_first: bool,
+    pub is_text_first: bool,
 }
 
 /// The real time of the phases of a beat, in microseconds.
@@ -65,7 +69,7 @@ pub(super) struct Beats {
 
 impl CursorTransition {
     /// Plans beats, without time for reading. Playing them sets the session's focus, which ends as `end_focus`.
-    pub(crate) fn of_beats(
+    pub fn of_beats(
         session: &Session,
         plans: &[BeatPlan<'_>],
         end_focus: &Focus,

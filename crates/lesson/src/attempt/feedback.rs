@@ -1,0 +1,294 @@
+//! Puts an attempt into words: where the goal stands, what the learner did, what followed and why it failed.
+
+use faultscope_core::NodeId;
+use faultscope_framework::phrases;
+use faultscope_framework::run::session::{Session, join_moves};
+use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_list};
+use faultscope_lab::units::format_duration;
+use faultscope_sim::{Action, IndexEntry, ScheduledAction, Status, World};
+
+use super::forecast::{Outcome, Plan};
+use super::{Attempt, AttemptState};
+use crate::exercise::Exercise;
+use crate::strings;
+
+/// The maximum number of moves that a summary names. It names the latest.
+const MAX_MOVES: usize = 6;
+/// The maximum number of changes of role that a summary names.
+const MAX_CHANGES: usize = 3;
+
+/// The texts about one stop of an attempt. A text that does not apply is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Feedback {
+    progress: LocalizedString,
+    summary: LocalizedString,
+    reason: LocalizedString,
+}
+
+/// The statement that the learner sees. A text that does not apply is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Report {
+    /// The state or verdict, in one line.
+    pub headline: String,
+    /// The learner's moves and their main effects.
+    pub summary: String,
+    /// Why the attempt failed or succeeded, or what the learner can do next.
+    pub reason: String,
+    /// Where the goal stands at the cursor, while the attempt is undecided.
+    pub progress: String,
+}
+
+impl Attempt {
+    /// Returns the statement for `state`, which [`Attempt::state`] returned for this session.
+    pub fn report(&self, state: AttemptState, session: &Session, lang: Lang) -> Report {
+        let (exercise, none) = (&*self.exercise, Feedback::default());
+        // Playback dwells on its stop for a moment, during which the feedback is already known.
+        let is_playing = matches!(state, AttemptState::Playing | AttemptState::Waiting(..));
+        let feedback = self.feedback.as_ref().filter(|_| !is_playing).unwrap_or(&none);
+        let text = |text: LocalizedText| text.get(lang).to_owned();
+        let [mut summary, mut reason] =
+            [&feedback.summary, &feedback.reason].map(|it| it.get(lang).to_owned());
+        let headline = match state {
+            AttemptState::Ready => text(strings::ATTEMPT_READY),
+            AttemptState::Playing | AttemptState::Waiting(..) => {
+                if let AttemptState::Waiting(node, timer) = state {
+                    reason = describe_wait(node, timer, session, lang);
+                }
+                match &self.moves[self.moves.len().saturating_sub(1)..] {
+                    [] => text(strings::ATTEMPT_TIME_PASSES),
+                    latest => fill!(
+                        phrases::YOUR_MOVES,
+                        lang,
+                        moves = describe_moves(exercise, latest, session, lang)
+                    ),
+                }
+            }
+            AttemptState::Paused => {
+                (summary, reason) = (String::new(), text(strings::ATTEMPT_PAUSED_HELP));
+                text(strings::ATTEMPT_PAUSED)
+            }
+            AttemptState::Turn => text(strings::ATTEMPT_TURN),
+            AttemptState::Settled => text(strings::ATTEMPT_SETTLED),
+            AttemptState::Missed => match feedback.progress.get(lang) {
+                "" => text(strings::ATTEMPT_MISSED),
+                progress => fill!(strings::ATTEMPT_MISSED_WITH_PROGRESS, lang, progress),
+            },
+            AttemptState::Solved => text(strings::ATTEMPT_SOLVED),
+            AttemptState::SolutionShown => {
+                let moves = describe_moves(exercise, &self.moves, session, lang);
+                summary = fill!(strings::SOLUTION_MOVES, lang, moves);
+                text(strings::ATTEMPT_SOLUTION_SHOWN)
+            }
+        };
+        let is_decided =
+            matches!(state, AttemptState::Missed | AttemptState::Solved | AttemptState::SolutionShown);
+        let progress = if is_decided { String::new() } else { describe_progress(exercise, session, lang) };
+        Report { headline, summary, reason, progress }
+    }
+}
+
+impl Feedback {
+    /// Creates feedback that consists only of the reason for a miss.
+    pub(super) fn from_reason(reason: LocalizedString) -> Self {
+        Self { reason, ..Self::default() }
+    }
+
+    /// Describes the attempt at the session's cursor, where playback has stopped as planned. Only the effects
+    /// since the last move, or since the learner let time pass after `waited_step`, are named.
+    pub(super) fn new(exercise: &Exercise, plan: &Plan, waited_step: u64, session: &Session) -> Self {
+        let (moves, run, outcome) = (exercise.moves(session), session.run(), plan.outcome);
+        let has_summary = !matches!(outcome, Outcome::Ready | Outcome::Solved | Outcome::Invalid);
+        // A lesson's own `miss` says what happened, and an operator sees only the dashboard.
+        let miss = match outcome {
+            Outcome::Missed | Outcome::Expired => exercise.explain_miss(session, true),
+            Outcome::Settled if plan.is_undecided => exercise.explain_miss(session, false),
+            _ => None,
+        };
+        let is_move = |step: &u64| run.index().get(*step as usize - 1).is_some_and(IndexEntry::is_action);
+        let moved_step =
+            (exercise.start.step + 1..=session.step()).rfind(is_move).unwrap_or(exercise.start.step);
+        let before = (has_summary && miss.is_none() && !exercise.hides_diagram)
+            .then(|| run.state_after(moved_step.max(waited_step)).world);
+        let is_pending = outcome == Outcome::Turn
+            && moves.last().is_some_and(|last| {
+                matches!(last.action, Action::Command { .. })
+                    && session.now_us()
+                        < last.time.at_us + session.world().network().latency.range_us.start.max(1)
+            });
+        let summarize = |lang: Lang| {
+            let mut summary = match moves {
+                [] => phrases::NO_MOVES.get(lang).to_owned(),
+                _ => fill!(phrases::YOUR_MOVES, lang, moves = describe_moves(exercise, moves, session, lang)),
+            };
+            let changes = before.as_ref().map(|before| describe_changes(before, session, lang));
+            if let Some(changes) = changes.filter(|changes| !changes.is_empty()) {
+                let has_waited = moves.is_empty() || waited_step >= moved_step;
+                let template = if has_waited { strings::EFFECTS_OF_WAITING } else { strings::EFFECTS };
+                summary.push_str(sentence_gap(lang));
+                summary.push_str(&fill!(template, lang, effects = changes));
+            }
+            if is_pending {
+                summary.push_str(sentence_gap(lang));
+                summary.push_str(strings::MOVE_PENDING.get(lang));
+            }
+            summary
+        };
+        Self {
+            progress: LocalizedString::from_fn(&|lang| describe_progress(exercise, session, lang)),
+            summary: if has_summary {
+                LocalizedString::from_fn(&summarize)
+            } else {
+                LocalizedString::default()
+            },
+            reason: LocalizedString::from_fn(&|lang| {
+                describe_reason(exercise, outcome, miss.as_ref(), session, lang)
+            }),
+        }
+    }
+}
+
+/// Says what playback is waiting for. Only timeouts are named, since other timers are details of a protocol.
+fn describe_wait(node: NodeId, timer: &'static str, session: &Session, lang: Lang) -> String {
+    let label = |lang| session.lab().timer_label(timer, lang);
+    let is_timeout = label(Lang::En).ends_with("timeout");
+    let text = if is_timeout { strings::WAITING_FOR_TIMEOUT } else { strings::WAITING_FOR_NODE };
+    fill!(text, lang, node = session.node_name(node, lang), timer = label(lang))
+}
+
+const fn sentence_gap(lang: Lang) -> &'static str {
+    match lang {
+        Lang::En => " ",
+        Lang::Zh => "",
+    }
+}
+
+fn describe_reason(
+    exercise: &Exercise,
+    outcome: Outcome,
+    miss: Option<&LocalizedString>,
+    session: &Session,
+    lang: Lang,
+) -> String {
+    let moves = exercise.moves(session);
+    let verdict = match outcome {
+        Outcome::Ready => return String::new(),
+        Outcome::Solved => {
+            let explanation = exercise.goal.explanation.as_ref();
+            return explanation
+                .map(|text| exercise.player.fill(text, lang, session, &[]))
+                .unwrap_or_default();
+        }
+        Outcome::Turn | Outcome::Settled => exercise.advice(session, lang),
+        Outcome::Invalid => strings::INVALID_ATTEMPT.get(lang).to_owned(),
+        Outcome::Expired => {
+            fill!(strings::TIME_IS_UP, lang, time = format_duration(exercise.goal.within_us))
+        }
+        Outcome::Missed => match miss {
+            _ if moves.is_empty() => strings::MOMENT_HAS_PASSED,
+            _ if exercise.has_budget(moves, session.world()) => strings::NO_USEFUL_MOVE_LEFT,
+            Some(miss) => return miss.get(lang).to_owned(),
+            None => strings::NO_MOVE_LEFT,
+        }
+        .get(lang)
+        .to_owned(),
+    };
+    match miss {
+        Some(miss) => [miss.get(lang), &verdict].join(sentence_gap(lang)),
+        None => verdict,
+    }
+}
+
+/// Returns the lesson's `progress` clause, or else compares a node's field with what the goal requires of it.
+fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> String {
+    if let Some(progress) = &exercise.goal.progress {
+        return exercise.fill_completely(progress, session, lang).unwrap_or_default();
+    }
+    let Some([field, requirement]) = exercise.unmet_field(session).filter(|_| !exercise.hides_diagram) else {
+        return String::new();
+    };
+    let (node, path) = field.split_once('.').unwrap_or_default();
+    let (node, value, path) = (format!("{{{node}}}"), format!("{{{field}}}"), path.replace('_', " "));
+    let (operator, target) = requirement.split_once(' ').unwrap_or_default();
+    let relation = match operator {
+        ">=" => strings::MUST_BE_AT_LEAST,
+        ">" => strings::MUST_BE_MORE,
+        "<=" => strings::MUST_BE_AT_MOST,
+        "<" => strings::MUST_BE_LESS,
+        "!=" => strings::MUST_CHANGE,
+        _ => strings::MUST_BE,
+    };
+    let text = LocalizedString::from_fn(&|lang| {
+        fill!(
+            strings::UNMET_FIELD,
+            lang,
+            node,
+            field = path,
+            value,
+            requirement = fill!(relation, lang, target)
+        )
+    });
+    exercise.fill_completely(&text, session, lang).unwrap_or_default()
+}
+
+/// Describes moves in the past tense, without their subject. Equal moves in a row are counted, and buttons in a row
+/// share their verb.
+fn describe_moves(exercise: &Exercise, moves: &[ScheduledAction], session: &Session, lang: Lang) -> String {
+    let series = Vec::from_iter(moves.chunk_by(|one, next| one.action == next.action));
+    let skipped = series.len().saturating_sub(MAX_MOVES);
+    let (mut phrases, mut follows_button) = (Vec::new(), false);
+    for equal in &series[skipped..] {
+        let title = button_title(exercise, &equal[0].action, session, lang);
+        let phrase = match &title {
+            Some(text) if follows_button => fill!(phrases::IN_QUOTES, lang, text),
+            Some(label) => fill!(strings::MOVE_BUTTON, lang, label),
+            None => session.describe_move(&equal[0].action, lang),
+        };
+        follows_button = title.is_some();
+        phrases.push(match equal.len() {
+            1 => phrase,
+            2 => fill!(strings::MOVE_TWICE, lang, phrase),
+            count => fill!(strings::MOVE_REPEATED, lang, phrase, count),
+        });
+    }
+    String::from(if skipped > 0 { "… " } else { "" }) + &join_moves(&phrases, lang)
+}
+
+/// Returns the title of a move's button, which says what it means in the lesson, unless that is obvious.
+fn button_title(exercise: &Exercise, action: &Action, session: &Session, lang: Lang) -> Option<String> {
+    let is_plain = matches!(
+        action,
+        Action::Crash { .. } | Action::Restart(_) | Action::Pause(_) | Action::Resume(_) | Action::Heal
+    );
+    let (group, button) = exercise.button(action).filter(|_| !is_plain)?;
+    Some(exercise.title(group, button, session, lang))
+}
+
+/// Names the running nodes whose role at the cursor differs from that in `before`.
+///
+/// Roles are the words that the picture shows. The protocol's notes and replies are not used, because they contain
+/// identifiers and terms that a lesson need not have introduced.
+fn describe_changes(before: &World, session: &Session, lang: Lang) -> String {
+    let (variant, world) = (session.variant(), session.world());
+    let mut changes: Vec<(String, Vec<String>)> = Vec::new();
+    for node in world.nodes().filter(|node| node.status == Status::Up) {
+        let role = variant.appearance(world, node, lang).role;
+        let old_role = before.node(node.id).map(|old| variant.appearance(before, old, lang).role);
+        if role.is_empty() || old_role.as_ref() == Some(&role) {
+            continue;
+        }
+        let name = session.node_name(node.id, lang);
+        match changes.iter_mut().find(|(other, _)| *other == role) {
+            Some((_, names)) => names.push(name),
+            None => changes.push((role, vec![name])),
+        }
+    }
+    let describe = |(role, names): &(String, Vec<String>)| {
+        // A role is capitalised as a label. An abbreviation stays so within a sentence.
+        let is_word = !role.chars().skip(1).any(char::is_uppercase);
+        let role = if is_word { role.to_ascii_lowercase() } else { role.clone() };
+        let text = if names.len() == 1 { strings::ROLE_CHANGE } else { strings::ROLE_CHANGES };
+        fill!(text, lang, nodes = format_list(names, lang), role)
+    };
+    let clauses: Vec<String> = changes.iter().take(MAX_CHANGES).map(describe).collect();
+    clauses.join(phrases::CLAUSE_SEPARATOR.get(lang))
+}

@@ -1,0 +1,85 @@
+//! Fenced blocks that describe their run line by line, rather than by a run spec.
+//!
+//! ```text
+//! lab ring
+//! names store-a, store-b, store-c, store-d
+//! set positions 10, 40, 75
+//! control add-server
+//! ```
+//!
+//! A block with controls is a [`Figure`], and changes the quiet start of *Play*. Any other is a clip or a lesson, and changes
+//! the lab's opening scenario, unless it has a `setup` or an `experiment` line.
+//! `docs/reference/embeds.md` describes the lines.
+
+mod error;
+mod exercise;
+mod experiment;
+mod figure;
+mod lines;
+mod plan;
+mod run;
+mod sequence;
+mod values;
+mod writer;
+
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::move_log::MoveLog;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::Lab;
+
+pub use self::error::BlockError;
+pub use self::exercise::exercise_step;
+pub use self::experiment::ExperimentPlan;
+pub use self::figure::{Figure, ShownControl};
+pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
+pub use self::plan::PlannedMove;
+pub use self::run::size_setting;
+pub use self::writer::write_figure;
+use super::narrator::{Script, Story};
+use super::player::execute_directive;
+
+/// What a block shows.
+pub enum Embed {
+    /// A run at its first frame. If the block has steps, they are the run's [lesson](Session::user_lesson).
+    Run(Box<Session>),
+    /// A run with controls.
+    Figure(Box<Figure>),
+}
+
+impl Block<'_> {
+    /// Opens the block, given the lab that it [names](Self::lab_id). Only a figure uses the lab's `script`.
+    ///
+    /// # Errors
+    /// Returns the first line that the lab refuses.
+    pub fn open(&self, lab: &'static Lab, script: Script) -> Result<Embed, BlockError> {
+        let mut session = run::open(self, lab, &script)?;
+        let mut bindings = Vec::new();
+        for line in self.scene_lines() {
+            let directive = sequence::directive(line);
+            if line.keyword == "do" {
+                session
+                    .apply_action(directive.action(&bindings)?)
+                    .map_err(|error| line.open_error(&error))?;
+            } else {
+                execute_directive(&directive, &mut session, &mut bindings)?;
+                let position = session.cursor_position();
+                plan::go_past(&mut session, position);
+                session.discard_future();
+            }
+        }
+        if let [_, second] = self.variants(lab)?[..] {
+            session.set_comparison(Some(ComparisonSpec::Variant(second.id.to_owned())));
+        }
+        if !self.is_figure() {
+            session.set_user_lesson(self.lesson_text(&session.spec_without_cursor()).map(Into::into));
+            return Ok(Embed::Run(Box::new(session)));
+        }
+        // The author's actions set the scene, so the reader starts where their effects end.
+        let ends_with_action = self.scene_lines().last().is_some_and(|line| line.keyword == "do");
+        let story = Story::new(&script, &MoveLog::default(), &session, &|_| true);
+        while let Some(stop) = story.next_stop(&session).filter(|_| ends_with_action) {
+            session.go_to(stop, u64::MAX);
+        }
+        Ok(Embed::Figure(Box::new(Figure::new(self, session, script)?)))
+    }
+}

@@ -1,0 +1,85 @@
+//! Blocks that show an experiment's chart.
+
+use faultscope_framework::analysis::experiment::ExperimentError;
+use faultscope_lab::Lab;
+use faultscope_lab::experiment::Experiment;
+use faultscope_lab::i18n::SYNTAX_DUPLICATE;
+
+use super::error::{BlockError, Line};
+use super::lines::Block;
+use super::run::SEED_KEY;
+use super::values::{self, short_key};
+use crate::strings;
+
+const TRIALS_KEY: &str = "trials";
+/// The most trials per series that a block may ask of its reader's device.
+const MAX_TRIALS: u64 = 100_000;
+
+/// What an `experiment` block measures.
+#[derive(Clone)]
+pub struct ExperimentPlan {
+    /// The experiment.
+    pub experiment: &'static Experiment,
+    /// The settings that the author gave, as a run spec writes them.
+    pub settings: Vec<(String, String)>,
+    /// The number of trials per series.
+    pub trials: u64,
+    /// The seed from which those of the trials are derived.
+    pub seed: u64,
+}
+
+impl Block<'_> {
+    /// Reads an `experiment` block.
+    ///
+    /// # Errors
+    /// Returns the first line with an unknown experiment, or an unknown, repeated or invalid setting.
+    pub fn experiment_plan(&self, lab: &Lab) -> Result<ExperimentPlan, BlockError> {
+        let line = self.line("experiment").unwrap_or(self.source);
+        let known = Vec::from_iter(lab.experiments.iter().map(|it| it.id));
+        let experiment = match lab.experiments.iter().find(|it| it.id == line.value) {
+            Some(experiment) => *experiment,
+            None if known.is_empty() => return Err(line.refusal(strings::BLOCK_NO_EXPERIMENTS, lab.id)),
+            None => return Err(line.unknown(strings::BLOCK_EXPERIMENT, line.value, known)),
+        };
+        let mut plan =
+            ExperimentPlan { experiment, settings: Vec::new(), trials: experiment.trials, seed: 1 };
+        for line in self.lines("set").map(Line::inner) {
+            plan.set(line)?;
+        }
+        Ok(plan)
+    }
+}
+
+impl ExperimentPlan {
+    /// Returns the plan with which the reader measures again.
+    #[must_use]
+    pub fn with_next_seed(&self) -> Self {
+        Self { seed: self.seed.wrapping_add(1), ..self.clone() }
+    }
+
+    fn set(&mut self, line: Line<'_>) -> Result<(), BlockError> {
+        let (key, schema) = (line.keyword.replace('-', "_"), (self.experiment.settings)());
+        let number = line.value.parse().ok();
+        match schema.iter().find(|it| it.key == key || short_key(it.key) == key) {
+            Some(setting) if self.settings.iter().any(|(given, _)| given == setting.key) => {
+                return Err(line.refusal(SYNTAX_DUPLICATE, &key));
+            }
+            Some(setting) => {
+                self.settings.push((setting.key.to_owned(), values::read(setting, line)?.to_string()));
+            }
+            None if key == SEED_KEY => {
+                self.seed = number.ok_or_else(|| line.refusal(strings::BLOCK_INVALID_SEED, line.value))?;
+            }
+            None if key == TRIALS_KEY => {
+                let message = |lang| ExperimentError::TrialCount.message(lang);
+                self.trials =
+                    number.filter(|it| (2..=MAX_TRIALS).contains(it)).ok_or_else(|| line.error(&message))?;
+            }
+            None => {
+                let known = schema.iter().map(|it| short_key(it.key)).chain([TRIALS_KEY, SEED_KEY]);
+                return Err(line.unknown(strings::BLOCK_SETTING, line.keyword, known.collect()));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,355 @@
+//! A figure's controls. Each is a function of the run, so it also follows gestures and a switch of variant.
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::move_log::applied_actions;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::VariantInfo;
+use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, SYNTAX_DUPLICATE, fill};
+use faultscope_lab::interaction::Interaction;
+use faultscope_sim::{Action, Status, World};
+
+use super::error::{BlockError, Line};
+use super::lines::{Block, read_variants};
+use super::plan::{PlannedMove, actions_of, plan, plan_sequence};
+use super::sequence::{self, Instruction};
+use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, lab_controls, to_id};
+use crate::narrator::{Script, open_leniently};
+use crate::strings;
+
+pub(super) const MAX_CONTROLS: usize = 3;
+/// The number of latest actions among which a button looks for its fault.
+const MAX_SEARCHED_ACTIONS: usize = 32;
+
+/// A run, and the controls that its author offers.
+#[derive(Clone)]
+pub struct Figure {
+    /// The run at the first frame, to which a reset returns.
+    pub start: Session,
+    /// The lab's narrator.
+    pub script: Script,
+    /// Whether the run is the lab's start, so that another variant begins after its own warm-up.
+    pub is_lab_start: bool,
+    controls: Vec<Offer>,
+}
+
+/// One `control` line.
+#[derive(Clone)]
+struct Offer {
+    id: String,
+    kind: OfferKind,
+    /// The author's own label.
+    label: Option<String>,
+}
+
+#[derive(Clone)]
+enum OfferKind {
+    /// The lab's control with the offer's id.
+    Lab,
+    Variants(Vec<&'static VariantInfo>),
+    Traffic,
+    /// *Heal*, in a lab that has no such button.
+    Heal,
+    Crash(Vec<NodeId>),
+    Isolate(Vec<NodeId>),
+    /// The author's own button.
+    Sequence(Vec<Instruction>),
+}
+
+/// A figure's control at the cursor.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ShownControl {
+    /// The zero-based position of its line among the block's controls.
+    pub index: usize,
+    /// The localised label.
+    pub label: String,
+    /// Its type and effect.
+    pub kind: ControlKind,
+    /// Whether it has turned into the repair of its fault.
+    pub is_repair: bool,
+    /// Whether it has been pressed, and waits for its moment.
+    pub is_waiting: bool,
+}
+
+/// Returns what the lab's *Heal* button would do, which includes the repairs of the lab's own faults.
+fn repairs(session: &Session, world: &World) -> Vec<Action> {
+    actions_of(
+        lab_controls(session, world)
+            .into_iter()
+            .find(Control::is_heal)
+            .or_else(|| Some(Control::heal(world))),
+    )
+}
+
+/// A test of a node's id and name.
+type NodeTest<'a> = &'a dyn Fn(NodeId, &str) -> bool;
+
+fn read_nodes(line: Line<'_>, session: &Session) -> Result<Vec<NodeId>, BlockError> {
+    let ids = session.world().nodes().map(|node| node.id).filter(|&id| session.run().config().may_fail(id));
+    let nodes = Vec::from_iter(ids.map(|id| (id, session.node_name(id, Lang::En))));
+    let mut chosen = Vec::new();
+    for word in line.items() {
+        // A word names a node, or else the zone with whose name those of several nodes start.
+        let tests: [NodeTest<'_>; 3] =
+            [&|_, name| name == word, &|id, _| id.to_string() == word, &|_, name| {
+                name.strip_prefix(word).is_some_and(|rest| rest.starts_with([' ', '-', '_', '.']))
+            }];
+        let test = tests.into_iter().find(|test| nodes.iter().any(|(id, name)| test(*id, name))).ok_or_else(
+            || line.unknown(strings::BLOCK_NODE, word, nodes.iter().map(|(_, name)| name.as_str()).collect()),
+        )?;
+        for (id, name) in &nodes {
+            if test(*id, name) && !chosen.contains(id) {
+                chosen.push(*id);
+            }
+        }
+    }
+    Ok(chosen)
+}
+
+impl Offer {
+    fn parse(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
+        if sequence::VERBS.contains(&line.inner().keyword) {
+            let (instructions, label) = sequence::parse(line, &script.control_ids(session))?;
+            return Ok(Self {
+                id: String::new(),
+                kind: OfferKind::Sequence(instructions),
+                label: Some(label),
+            });
+        }
+        let (text, label) = match line.value.split_once(" as ") {
+            Some((text, label)) => (text, Some(label.trim().to_owned())),
+            None => (line.value, None),
+        };
+        let (line, lab, ids) = (Line::new(line.number, text), session.lab(), script.control_ids(session));
+        let (id, has_traffic) = (to_id(text), script.traffic(session).is_some());
+        let kind = match (line.keyword, line.value) {
+            _ if ids.contains(&id) => return Ok(Self { id, kind: OfferKind::Lab, label }),
+            ("variant", "") => OfferKind::Variants(lab.variants.iter().map(|it| it.info()).collect()),
+            ("variant", _) => OfferKind::Variants(read_variants(line, lab)?),
+            ("traffic", "") if has_traffic => OfferKind::Traffic,
+            ("heal", "") => OfferKind::Heal,
+            (CRASH_ID, names) if !names.is_empty() => OfferKind::Crash(read_nodes(line, session)?),
+            (ISOLATE_ID, names) if !names.is_empty() => OfferKind::Isolate(read_nodes(line, session)?),
+            _ => {
+                let general = ["crash NAME", "isolate NAME", "heal", "variant", "do ACTION as LABEL"]
+                    .into_iter()
+                    .chain(has_traffic.then_some("traffic"));
+                let general = general.filter(|word| ids.iter().all(|id| id != word));
+                return Err(line.unknown(
+                    strings::BLOCK_CONTROL,
+                    text,
+                    ids.iter().map(String::as_str).chain(general).collect(),
+                ));
+            }
+        };
+        Ok(Self { id: line.keyword.to_owned(), kind, label })
+    }
+}
+
+fn switches_variant(control: &Control) -> bool {
+    matches!(&control.kind, ControlKind::Switch(options) if options.iter().any(|it| matches!(it.interaction, Interaction::Variant(_))))
+}
+
+impl Figure {
+    pub(super) fn new(block: &Block<'_>, start: Session, script: Script) -> Result<Self, BlockError> {
+        // The page says why if the second run does not open.
+        let second = start.comparison().and_then(ComparisonSpec::variant).and_then(|id| {
+            open_leniently(start.lab(), &script.with_variant(start.lab(), start.spec_without_cursor(), id))
+                .ok()
+        });
+        let has_setup = !start.variant().setup_presets(start.settings()).is_empty();
+        let is_lab_start = block.link.is_none() && block.scene_lines().next().is_none() && !has_setup;
+        let mut figure = Self { start, script, is_lab_start, controls: Vec::new() };
+        for (index, line) in block.lines("control").enumerate() {
+            if index == MAX_CONTROLS {
+                return Err(line.refusal(strings::BLOCK_TOO_MANY_CONTROLS, &MAX_CONTROLS.to_string()));
+            }
+            if block.lines("control").take(index).any(|earlier| earlier.value == line.value) {
+                return Err(line.refusal(SYNTAX_DUPLICATE, line.value));
+            }
+            let offer = Offer::parse(line, &figure.start, &figure.script)?;
+            let control = |session: &Session| figure.control(&offer, session, session.world());
+            if figure.start.comparison().is_some()
+                && control(&figure.start).is_some_and(|it| switches_variant(&it))
+            {
+                return Err(line.refusal(strings::BLOCK_TWO_VARIANTS, ""));
+            }
+            if let Some(second) = second.as_ref().filter(|second| control(second).is_none()) {
+                return Err(line.refusal(strings::BLOCK_CONTROL_NOT_SHARED, second.variant().info().id));
+            }
+            figure.controls.push(offer);
+        }
+        Ok(figure)
+    }
+
+    /// Returns the controls at the cursor, without any that the session's variant lacks. A button is a repair while its fault
+    /// lasts in the session or in the `other` beside it. This may replay parts of the runs.
+    pub fn controls(&self, session: &Session, other: Option<&Session>, lang: Lang) -> Vec<ShownControl> {
+        let show = |(index, offer): (usize, &Offer)| {
+            let own = self.control(offer, session, session.world())?;
+            let mut repair = self.repair(offer, session);
+            repair.extend(other.into_iter().flat_map(|other| self.repair(offer, other)));
+            repair.dedup();
+            let is_repair = !repair.is_empty();
+            let (label, nodes) = match (&repair[..], &offer.kind) {
+                ([], OfferKind::Crash(named) | OfferKind::Isolate(named)) => (own.label, named.clone()),
+                ([], _) => (own.label, Vec::new()),
+                ([Action::Restart(node)], _) => (strings::FIGURE_RESTART, vec![*node]),
+                ([Action::Restart(_), ..], _) => (strings::FIGURE_RESTART_ALL, Vec::new()),
+                ([Action::Resume(node)], _) => (strings::FIGURE_RESUME, vec![*node]),
+                _ if self.is_replacement(offer, session, &own) => (own.label, Vec::new()),
+                _ => (Control::HEAL_LABEL, Vec::new()),
+            };
+            let name = |id: &NodeId| self.script.noun(session, *id, lang).unwrap_or_else(|| id.to_string());
+            let names = Vec::from_iter(nodes.iter().map(name));
+            let label = match &offer.label {
+                Some(label) if !is_repair => label.clone(),
+                _ if names.is_empty() => session.with_custom_names(label.get(lang), lang),
+                _ => session
+                    .with_node_names(&fill!(label, lang, name = names.join(LIST_SEPARATOR.get(lang))), lang),
+            };
+            let kind = if is_repair { ControlKind::Button(repair) } else { own.kind };
+            Some(ShownControl { index, label, kind, is_repair, is_waiting: false })
+        };
+        self.controls.iter().enumerate().filter_map(show).collect()
+    }
+
+    /// Returns the moves that a press of a button makes in a run, in order. There are none if it cannot act there.
+    pub fn plan(&self, shown: &ShownControl, session: &Session) -> Vec<PlannedMove> {
+        let (Some(offer), plain) = (self.controls.get(shown.index), ControlRule::default()) else {
+            return Vec::new();
+        };
+        if shown.is_repair {
+            let repair = Control::button(Control::HEAL_LABEL, self.repair(offer, session));
+            return plan(&self.script, session, &|_| Some(repair.clone()), &plain);
+        }
+        if let OfferKind::Sequence(instructions) = &offer.kind {
+            return plan_sequence(&self.script, session, instructions);
+        }
+        let rule = self.script.control_rules(session).find(|rule| rule.ids.contains(&offer.id));
+        plan(&self.script, session, &|world| self.control(offer, session, world), rule.unwrap_or(&plain))
+    }
+
+    /// Returns the sentence that the reader has pressed the button at `index`, if its label is the author's.
+    pub fn describe_press(&self, index: usize, lang: Lang) -> Option<String> {
+        let label = self.controls.get(index)?.label.as_ref()?;
+        Some(fill!(strings::NARRATOR_SENTENCE, lang, clause = fill!(strings::NARRATOR_PRESSED, lang, label)))
+    }
+
+    /// Returns whether a button is the author's own, is the only control, and can act only from the first frame.
+    pub fn needs_reset(&self, shown: &ShownControl, session: &Session) -> bool {
+        self.controls.get(shown.index).is_some_and(|offer| matches!(offer.kind, OfferKind::Sequence(_)))
+            && !shown.is_repair
+            && self.controls.len() == 1
+            && self.plan(shown, session).is_empty()
+            && !self.plan(shown, &self.start).is_empty()
+    }
+
+    /// Returns the position among the lab's controls of the figure's control at `index`, if it is one of them.
+    pub fn lab_index(&self, index: usize, session: &Session) -> Option<usize> {
+        let offer = self.controls.get(index)?;
+        self.script.control_ids(session).iter().position(|id| *id == offer.id)
+    }
+
+    /// Returns whether the lab has itself replaced the offered button by `control`, which repairs it.
+    fn is_replacement(&self, offer: &Offer, session: &Session, control: &Control) -> bool {
+        matches!(offer.kind, OfferKind::Lab) && self.script.control_id(session, control) != offer.id
+    }
+
+    /// Returns an offer's control in a state of the session's run.
+    fn control(&self, offer: &Offer, session: &Session, world: &World) -> Option<Control> {
+        Some(match &offer.kind {
+            OfferKind::Lab => {
+                let controls = lab_controls(session, world);
+                let initial = || self.script.control_ids(session).iter().position(|id| *id == offer.id);
+                let index = controls
+                    .iter()
+                    .position(|it| !self.is_replacement(offer, session, it))
+                    .or_else(initial)?;
+                controls.into_iter().nth(index)?
+            }
+            OfferKind::Heal => Control::button(Control::HEAL_LABEL, repairs(session, world)),
+            // Its label is the author's, and only its plan has actions.
+            OfferKind::Sequence(_) => Control::button(Control::HEAL_LABEL, []),
+            OfferKind::Variants(variants) => {
+                let own = session.variant().info().id;
+                Control::switch(
+                    strings::FIGURE_VARIANT,
+                    variants.iter().map(|it| (it.title, Interaction::Variant(it.id), it.id == own)),
+                )
+            }
+            OfferKind::Traffic => {
+                let traffic = self.script.traffic(session)?;
+                let current = session.settings().get(traffic.key)?.to_string();
+                let option = |label, is_selected| {
+                    let value = if is_selected { &current } else { &traffic.other_value };
+                    (label, Interaction::Set(traffic.key, value.clone()), is_selected)
+                };
+                Control::switch(
+                    strings::FIGURE_TRAFFIC,
+                    [option(strings::FIGURE_OFF, !traffic.is_on), option(strings::FIGURE_ON, traffic.is_on)],
+                )
+            }
+            OfferKind::Crash(nodes) => {
+                let is_running =
+                    |id: &NodeId| world.node(*id).is_some_and(|node| node.status != Status::Down);
+                Control::button(
+                    strings::FIGURE_CRASH,
+                    nodes.iter().copied().filter(is_running).map(Action::crash),
+                )
+            }
+            OfferKind::Isolate(nodes) => Control::partition(strings::FIGURE_ISOLATE, world, nodes.clone()),
+        })
+    }
+
+    /// Returns the actions that repair what a button last broke, or a gesture with the same effect.
+    fn repair(&self, offer: &Offer, session: &Session) -> Vec<Action> {
+        let (run, applied, mut open) =
+            (session.run(), applied_actions(session), repairs(session, session.world()));
+        let replacement = self
+            .control(offer, session, session.world())
+            .filter(|it| self.is_replacement(offer, session, it));
+        match &offer.kind {
+            _ if replacement.is_some() => return actions_of(replacement),
+            OfferKind::Crash(nodes) => {
+                open.retain(|it| matches!(it, Action::Restart(node) if nodes.contains(node)));
+                if open.len() < nodes.len() {
+                    open.clear();
+                }
+            }
+            OfferKind::Isolate(_) => open.retain(|it| *it == Action::Heal),
+            _ if open.is_empty() => {}
+            OfferKind::Sequence(instructions) => {
+                let initial = repairs(&self.start, self.start.world());
+                open.retain(|repair| {
+                    !initial.contains(repair) && instructions.iter().any(|it| it.is_repaired_by(repair))
+                });
+            }
+            _ => {
+                let (mut broken, mut pressed_us) = (Vec::new(), 0);
+                for (first, scheduled) in applied.iter().enumerate().rev().take(MAX_SEARCHED_ACTIONS) {
+                    // The last of several crashes may look like a whole press, so all of that instant is searched.
+                    if scheduled.time.at_us < pressed_us {
+                        break;
+                    }
+                    let before = run.state_after(run.common_prefix_len(&applied[..first])).world;
+                    let own = actions_of(self.control(offer, session, &before));
+                    if !own.is_empty()
+                        && applied[first..].iter().map(|it| &it.action).take(own.len()).eq(&own)
+                    {
+                        pressed_us = scheduled.time.at_us;
+                        let end = run
+                            .steps_until(pressed_us)
+                            .min(run.common_prefix_len(&applied[..first + own.len()]));
+                        let known = repairs(session, &before);
+                        broken = repairs(session, &run.state_after(end).world);
+                        broken.retain(|it| !known.contains(it));
+                    }
+                }
+                open.retain(|it| broken.contains(it));
+            }
+        }
+        open
+    }
+}

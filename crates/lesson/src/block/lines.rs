@@ -1,0 +1,185 @@
+//! Splits a block into lines, and checks whatever needs no lab.
+
+use faultscope_framework::run::comparison;
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_lab::i18n::SYNTAX_DUPLICATE;
+use faultscope_lab::{Lab, VariantInfo};
+use faultscope_sim::RunSpec;
+use percent_encoding::percent_decode_str;
+
+use super::error::{BlockError, Line};
+use crate::{is_lesson, strings};
+
+/// The attributes of `<fault-scope>` that only a block without steps may set.
+pub const RUN_ATTRIBUTES: &[&str] = &["run", "lab", "lesson", "lesson-src", "start", "end", "speed", "title"];
+/// The attributes that any block may set.
+pub const DISPLAY_ATTRIBUTES: &[&str] =
+    &["caption", "poster", "poster-dark", "loading", "height", "lang", "theme", "clip", "loop", "exercise"];
+/// The keywords that are no attributes. `static/js/fault-scope.js` has the same three lists.
+const KEYWORDS: &[&str] =
+    &["variant", "set", "names", "name", "look", "do", "until", "control", "setup", "experiment"];
+/// The lines that apply to a setup and to an experiment.
+const COMMON_LINES: &[&str] =
+    &["lab", "set", "title", "caption", "poster", "poster-dark", "loading", "height", "lang", "theme"];
+
+/// Starts a line that says what the block should show. Only `faultscope lesson` reads it.
+pub const CHECK_KEYWORD: &str = "check";
+
+/// The lines of a fenced block, apart from those of its lesson.
+pub struct Block<'a> {
+    text: &'a str,
+    lines: Vec<Line<'a>>,
+    /// The `lab` or `run` line.
+    pub(super) source: Line<'a>,
+    /// The content of that line, if it is a run spec or a link.
+    pub(super) link: Option<(RunSpec, Option<ComparisonSpec>)>,
+}
+
+fn read_lines(text: &str) -> Vec<Line<'_>> {
+    let has_steps = is_lesson(text);
+    let is_own = |line: &Line<'_>| match line.keyword {
+        "" | "#" | CHECK_KEYWORD => false,
+        "run" | "lab" => true,
+        "name" => !has_steps,
+        other => !has_steps || KEYWORDS.contains(&other) || DISPLAY_ATTRIBUTES.contains(&other),
+    };
+    let texts = text.lines().map(|text| if has_steps { text } else { text.trim() });
+    let mut lines =
+        Vec::from_iter(texts.zip(1..).map(|(text, number)| Line::new(number, text)).filter(is_own));
+    if let Some(first) =
+        lines.first_mut().filter(|it| it.value.is_empty() && !keywords().contains(&it.keyword))
+    {
+        (first.keyword, first.value) = ("run", first.keyword);
+    }
+    lines
+}
+
+fn keywords() -> Vec<&'static str> {
+    [KEYWORDS, RUN_ATTRIBUTES, DISPLAY_ATTRIBUTES].concat()
+}
+
+impl<'a> Block<'a> {
+    /// Returns whether a block has more than the element's attributes and a lesson file, and so must be [parsed](Self::parse).
+    pub fn is_needed(text: &str) -> bool {
+        read_lines(text).iter().any(|line| match line.keyword {
+            "lab" => is_lesson(text),
+            other => !RUN_ATTRIBUTES.contains(&other) && !DISPLAY_ATTRIBUTES.contains(&other),
+        })
+    }
+
+    /// Parses a block. `labs` has the id of every lab.
+    ///
+    /// # Errors
+    /// Returns the first line that is unknown, repeated or out of place, or that names no lab or run.
+    pub fn parse(text: &'a str, labs: Vec<&str>) -> Result<Self, BlockError> {
+        let lines = read_lines(text);
+        let is_source = |line: &&Line<'_>| matches!(line.keyword, "lab" | "run");
+        let has_controls = lines.iter().any(|line| line.keyword == "control");
+        let own_lines = lines.iter().find_map(|line| match line.keyword {
+            "setup" => Some(&["setup", "run", "variant"][..]),
+            "experiment" => Some(&["experiment"]),
+            _ => None,
+        });
+        let is_foreign = |keyword| {
+            own_lines.is_some_and(|own| !own.contains(&keyword) && !COMMON_LINES.contains(&keyword))
+        };
+        for (index, line) in lines.iter().enumerate() {
+            let is_repeated = lines[..index].iter().any(|it| it.keyword == line.keyword);
+            let reason = match line.keyword {
+                other if !keywords().contains(&other) => {
+                    return Err(line.unknown(strings::BLOCK_KEYWORD, other, keywords()));
+                }
+                "variant" | "names" | "look" | "setup" | "experiment" if is_repeated => SYNTAX_DUPLICATE,
+                "setup" | "experiment" if is_lesson(text) => strings::BLOCK_OTHER_KIND,
+                "exercise" if !is_lesson(text) => strings::BLOCK_OTHER_KIND,
+                other if is_foreign(other) => strings::BLOCK_OTHER_KIND,
+                "lab" | "run" if lines[..index].iter().any(|it| is_source(&it)) => strings::BLOCK_ONE_SOURCE,
+                "control" | "do" | "until" if is_lesson(text) => strings::BLOCK_OUTSIDE_STEP,
+                "start" | "end" | "loop" | "clip" if has_controls => strings::BLOCK_ONLY_IN_CLIP,
+                "lesson" | "lesson-src" if Self::is_needed(text) => strings::BLOCK_LESSON_HAS_RUN,
+                _ => continue,
+            };
+            return Err(line.refusal(reason, line.keyword));
+        }
+        let first = lines.first().copied().unwrap_or_else(|| Line::new(1, ""));
+        let source =
+            *lines.iter().find(is_source).ok_or_else(|| first.refusal(strings::BLOCK_ONE_SOURCE, ""))?;
+        let fragment =
+            percent_decode_str(source.value.rsplit('#').next().unwrap_or_default()).decode_utf8_lossy();
+        let link = fragment
+            .contains([':', '.'])
+            .then(|| comparison::parse_link(fragment.trim_start_matches("setup:")));
+        let link = link.transpose().map_err(|error| source.open_error(&error))?;
+        let block = Self { text, lines, source, link };
+        if !labs.contains(&block.lab_id()) {
+            return Err(source.unknown(strings::BLOCK_LAB, block.lab_id(), labs));
+        }
+        Ok(block)
+    }
+
+    /// Returns the id of the block's lab.
+    pub fn lab_id(&self) -> &str {
+        self.link.as_ref().map_or(self.source.value, |(spec, _)| &spec.lab)
+    }
+
+    /// Returns whether the block has controls.
+    pub fn is_figure(&self) -> bool {
+        self.line("control").is_some()
+    }
+
+    /// Returns the value of the `setup` line, which names the fields to show, or `None` if the block is no setup.
+    pub fn setup_fields(&self) -> Option<&'a str> {
+        self.line("setup").map(|line| line.value)
+    }
+
+    /// Returns whether the block is an experiment's chart.
+    pub fn is_experiment(&self) -> bool {
+        self.line("experiment").is_some()
+    }
+
+    pub(super) fn lines(&self, keyword: &'static str) -> impl Iterator<Item = Line<'a>> {
+        self.lines.iter().copied().filter(move |line| line.keyword == keyword)
+    }
+
+    pub(super) fn line(&self, keyword: &'static str) -> Option<Line<'a>> {
+        self.lines(keyword).next()
+    }
+
+    /// Returns the `do` and `until` lines, which lead to the first frame.
+    pub(super) fn scene_lines(&self) -> impl Iterator<Item = Line<'a>> {
+        self.lines.iter().copied().filter(|line| matches!(line.keyword, "do" | "until"))
+    }
+
+    /// Returns the one or two variants of the `variant` line, if there is one.
+    pub(super) fn variants(&self, lab: &Lab) -> Result<Vec<&'static VariantInfo>, BlockError> {
+        let Some(line) = self.line("variant") else { return Ok(Vec::new()) };
+        match read_variants(line, lab)? {
+            variants if variants.len() > 2 => Err(line.refusal(strings::BLOCK_TWO_VARIANTS, "")),
+            variants => Ok(variants),
+        }
+    }
+
+    /// Returns the block's steps, if any, as a lesson file with the same line numbers.
+    pub(super) fn lesson_text(&self, run: &RunSpec) -> Option<String> {
+        let convert = |(text, number)| match self.lines.iter().find(|line| line.number == number) {
+            None => format!("{text}\n"),
+            Some(_) if number == self.source.number => format!("run {run}\n"),
+            Some(_) => "\n".to_owned(),
+        };
+        is_lesson(self.text).then(|| self.text.lines().zip(1..).map(convert).collect())
+    }
+}
+
+/// Reads the ids of one or more different variants.
+pub(super) fn read_variants(line: Line<'_>, lab: &Lab) -> Result<Vec<&'static VariantInfo>, BlockError> {
+    let unknown =
+        |id| line.unknown(strings::BLOCK_VARIANT, id, lab.variants.iter().map(|it| it.info().id).collect());
+    let mut variants: Vec<&VariantInfo> = Vec::new();
+    for id in line.items().flat_map(str::split_whitespace) {
+        if variants.iter().any(|earlier| earlier.id == id) {
+            return Err(line.refusal(SYNTAX_DUPLICATE, id));
+        }
+        variants.push(lab.variant(id).ok_or_else(|| unknown(id))?.info());
+    }
+    if variants.is_empty() { Err(unknown("")) } else { Ok(variants) }
+}

@@ -1,0 +1,585 @@
+//! The rules of an exercise: which moves it offers, on the diagram or as buttons, and what they cost.
+//!
+//! The menus, the buttons and the controller's check of every action all ask the same `Exercise`.
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::predicate::Predicate;
+use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_lab::i18n::{Lang, LocalizedString, describe_action, fill};
+use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, Status, World};
+
+use super::directive::{Directive, DirectiveKind, parse_predicate};
+use super::goal_parser::targets;
+use super::is_free_action;
+use super::miss::{MOVED, Miss, Situation};
+use super::model::{Goal, Offer};
+use super::placeholders::{self, Placeholder};
+use super::player::{Player, execute_directive};
+use crate::strings;
+
+/// The verbs of the actions that the menus of nodes and messages contain.
+const DIAGRAM_VERBS: [&str; 15] = [
+    "crash",
+    "restart",
+    "pause",
+    "resume",
+    "cut",
+    "oneway",
+    "heal",
+    "wipe",
+    "fire",
+    "finish",
+    "drop",
+    "hold",
+    "release",
+    "deliver",
+    "duplicate",
+];
+
+/// The number of steps in which routine traffic is recognised.
+const ROUTINE_STEPS: u64 = 600;
+/// The number of times that one link must carry a message type for it to be routine.
+const ROUTINE_ROUNDS: usize = 4;
+
+/// The maximum number of buttons that are derived from one action of a solution.
+const MAX_DERIVED_BUTTONS: usize = 12;
+
+/// The number of nodes above which there are too many partitions to list.
+const MAX_PARTITIONED_NODES: usize = 8;
+
+/// A lesson step's goal, with its names bound and its buttons resolved.
+pub struct Exercise {
+    /// The lesson, at the goal's step.
+    pub player: Player,
+    /// What the learner must reach.
+    pub goal: Goal,
+    pub(crate) condition: Predicate,
+    /// Where every attempt starts.
+    pub start: CursorPosition,
+    pub(crate) solution: Solution,
+    /// Whether the learner sees only the on-call console at first.
+    pub(crate) hides_diagram: bool,
+    /// The message types that keep being sent if the learner does nothing.
+    pub(crate) routine_types: Vec<&'static str>,
+    /// The number of actions in the lesson's own run.
+    lesson_actions: usize,
+    groups: Vec<ButtonGroup>,
+    /// The actions of the buttons that can be used at the start.
+    first_moves: Vec<Action>,
+}
+
+/// The stored solution, as it plays in the lesson's run.
+#[derive(Default)]
+pub(crate) struct Solution {
+    pub(crate) moves: Vec<SolutionMove>,
+    /// The virtual time from the start to the last move, in microseconds.
+    pub(crate) moves_us: u64,
+    /// The virtual time from the last move to the goal, in microseconds.
+    pub(crate) effects_us: u64,
+    /// The indices of the goal's misses that apply before one of the moves. They describe an unfinished attempt
+    /// rather than a mistake.
+    unfinished_misses: Vec<usize>,
+}
+
+/// One `solve do` line, with the `solve until` lines before it.
+pub(crate) struct SolutionMove {
+    /// The conditions to wait for, in order.
+    pub(crate) cues: Vec<Predicate>,
+    /// Whether the run advances while the solution waits for them.
+    pub(crate) is_delayed: bool,
+    pub(crate) action: Action,
+}
+
+/// Buttons that share a label. A single button is named by the label.
+pub struct ButtonGroup {
+    /// The buttons, in the lesson's order.
+    pub buttons: Vec<Button>,
+    /// Whether the group stands in for an `offer` that the solution needs and the lesson lacks.
+    pub is_derived: bool,
+    label: LocalizedString,
+}
+
+/// A move that is offered by name.
+pub struct Button {
+    /// The action that the button applies.
+    pub action: Action,
+    /// The node that the move concerns, and in whose menu it appears.
+    pub node: Option<NodeId>,
+    /// The ids of the nodes and zones that distinguish the button within its group.
+    targets: String,
+}
+
+impl Button {
+    /// Returns the names of the nodes that distinguish the button within its group. Empty for a single button.
+    pub fn name(&self, session: &Session, lang: Lang) -> String {
+        session.with_node_names(&self.targets, lang)
+    }
+}
+
+impl Exercise {
+    /// Prepares the goal of the player's step, if it has one. `session` may be anywhere in any branch.
+    pub fn new(player: &Player, session: &Session) -> Option<Self> {
+        let (goal, condition) = (player.goal()?.clone(), player.goal_condition()?);
+        let mut session = session.fork();
+        player.restore(&mut session).ok()?;
+        let groups = goal.offers.iter().map(|offer| ButtonGroup::offered(offer, player.bindings())).collect();
+        let at_start = session.fork();
+        let mut exercise = Self {
+            player: player.clone(),
+            start: session.cursor_position(),
+            lesson_actions: session.run().actions().len(),
+            hides_diagram: player.step()?.hides_diagram,
+            routine_types: routine_types(&session),
+            solution: Solution::play(&goal, player, &mut session),
+            goal,
+            condition,
+            groups,
+            first_moves: Vec::new(),
+        };
+        for SolutionMove { action, .. } in &exercise.solution.moves {
+            if exercise.button(action).is_none() && (exercise.hides_diagram || !is_on_diagram(action)) {
+                exercise.groups.push(ButtonGroup::derived(action, &session));
+            }
+        }
+        let actions = exercise.buttons().map(|button| button.action.clone());
+        exercise.first_moves = actions.filter(|action| exercise.permits(action, &at_start)).collect();
+        Some(exercise)
+    }
+
+    /// Returns the goal as the lesson states it.
+    pub const fn goal(&self) -> &Goal {
+        &self.goal
+    }
+
+    /// Returns the virtual time by which the goal must be reached, in microseconds.
+    pub const fn deadline_us(&self) -> u64 {
+        self.start.now_us.saturating_add(self.goal.within_us)
+    }
+
+    /// Returns whether the learner may have to let time pass between moves, or before the first.
+    pub fn involves_waiting(&self) -> bool {
+        self.hides_diagram || !matches!(&self.solution.moves[..], [only] if !only.is_delayed)
+    }
+
+    /// Returns the groups of buttons, whether or not they can be used now.
+    pub fn groups(&self) -> &[ButtonGroup] {
+        &self.groups
+    }
+
+    /// Returns the label of one of the exercise's groups.
+    pub fn label(&self, group: &ButtonGroup, lang: Lang) -> String {
+        self.player.interpolate(&group.label, lang)
+    }
+
+    /// Returns a button's name in full: "Crash a node: n1", or "Broadcast from Alice" if the label is unfinished.
+    pub fn title(&self, group: &ButtonGroup, button: &Button, session: &Session, lang: Lang) -> String {
+        let (label, name) = (self.label(group, lang), button.name(session, lang));
+        match label.rsplit(' ').next() {
+            _ if name.is_empty() => label,
+            Some("at" | "for" | "from" | "of" | "on" | "to") => format!("{label} {name}"),
+            _ => fill!(strings::OFFER_WITH_NAME, lang, label, name),
+        }
+    }
+
+    /// Returns the first button that applies `action`, with its group.
+    pub fn button(&self, action: &Action) -> Option<(&ButtonGroup, &Button)> {
+        self.groups
+            .iter()
+            .find_map(|group| Some((group, group.buttons.iter().find(|button| button.action == *action)?)))
+    }
+
+    /// Returns the learner's moves in the session's branch, including those after the cursor.
+    pub fn moves<'a>(&self, session: &'a Session) -> &'a [ScheduledAction] {
+        self.moves_in(session.run())
+    }
+
+    /// Returns the learner's moves in `run`, including those that are still to be applied.
+    pub(crate) fn moves_in<'a>(&self, run: &'a Run) -> &'a [ScheduledAction] {
+        run.actions().get(self.lesson_actions..).unwrap_or_default()
+    }
+
+    /// Returns whether the cursor is between the start of the exercise and its time limit.
+    pub(crate) fn is_open_at_cursor(&self, session: &Session) -> bool {
+        session.step() >= self.start.step
+            && (self.start.now_us..=self.deadline_us()).contains(&session.now_us())
+    }
+
+    /// Returns how often the learner may still use `verb` after `moves`. A free repair gives `u32::MAX`.
+    pub(crate) fn remaining(&self, verb: &str, moves: &[ScheduledAction], world: &World) -> u32 {
+        let Some((_, allowed)) = self.goal.allowed.iter().find(|(allowed, _)| allowed == verb) else {
+            return if is_free_action(verb) { u32::MAX } else { 0 };
+        };
+        let used = moves.iter().filter(|scheduled| scheduled.action.verb() == verb);
+        allowed.saturating_sub(used.map(|scheduled| self.goal.cost(&scheduled.action, world.config())).sum())
+    }
+
+    /// Returns how often `verb` may be used at the cursor. A move there replaces the later ones, so they do not
+    /// count.
+    fn remaining_at_cursor(&self, verb: &str, session: &Session) -> u32 {
+        let is_open = self.is_open_at_cursor(session);
+        let moves = session.run().actions().get(self.lesson_actions..session.state().actions_applied());
+        if is_open { self.remaining(verb, moves.unwrap_or_default(), session.world()) } else { 0 }
+    }
+
+    /// Returns whether the budget has room, at the cursor, for an action with this verb.
+    pub fn can_afford(&self, verb: &str, session: &Session) -> bool {
+        self.remaining_at_cursor(verb, session) > 0
+    }
+
+    /// Returns whether a button or the diagram can produce `action`, whatever the budget.
+    pub(crate) fn offers(&self, action: &Action) -> bool {
+        is_on_diagram(action) || self.button(action).is_some()
+    }
+
+    /// Returns whether the learner may apply `action` at the cursor: it is offered or on the diagram, fits the
+    /// budget and would have an effect.
+    pub fn permits(&self, action: &Action, session: &Session) -> bool {
+        self.remaining_at_cursor(action.verb(), session) >= self.goal.cost(action, session.run().config())
+            && self.offers(action)
+            && has_effect(action, session.world())
+            && session.command_obstacle(action).is_none()
+    }
+
+    /// Returns whether `action` is a button that can be used at the start of the exercise.
+    pub fn can_start_with(&self, action: &Action) -> bool {
+        self.first_moves.contains(action)
+    }
+
+    /// Returns whether, after `moves`, the budget has room for a move that the learner has a control for.
+    pub(crate) fn has_budget(&self, moves: &[ScheduledAction], world: &World) -> bool {
+        let mut verbs = self.goal.allowed.iter().map(|(verb, _)| verb.as_str());
+        verbs.any(|verb| {
+            let has_control =
+                DIAGRAM_VERBS.contains(&verb) || self.buttons().any(|button| button.action.verb() == verb);
+            has_control && self.remaining(verb, moves, world) > 0
+        })
+    }
+
+    /// Returns the buttons of all groups.
+    pub fn buttons(&self) -> impl Iterator<Item = &Button> {
+        self.groups.iter().flat_map(|group| &group.buttons)
+    }
+
+    /// Returns the free repairs that would have an effect in `world`.
+    pub(crate) fn repairs(&self, world: &World) -> Vec<Action> {
+        let mut repairs = vec![Action::Heal];
+        repairs.extend(world.messages_in_flight().map(|message| Action::Release(message.message_id())));
+        repairs.extend(world.nodes().flat_map(|node| [Action::Restart(node.id), Action::Resume(node.id)]));
+        repairs.retain(|action| has_effect(action, world) && !self.goal.allows(action.verb()));
+        repairs
+    }
+
+    /// Returns the moves that the menus of the nodes and messages in `world` could contain, whatever the budget.
+    /// There are none if the diagram is hidden.
+    pub fn diagram_moves(&self, world: &World) -> Vec<Action> {
+        if self.hides_diagram {
+            return Vec::new();
+        }
+        let mut moves = Vec::new();
+        for own in world.nodes() {
+            let (node, keep) = (own.id, own.pending_writes().len() as u32);
+            let cut = |one_way| Action::Partition { from: vec![node], to: Vec::new(), one_way };
+            moves.extend([Action::Crash { node, keep: 0 }, Action::Restart(node), Action::Pause(node)]);
+            moves.extend([Action::Resume(node), cut(false), cut(true), Action::Wipe(node)]);
+            moves.extend((0..own.timers().len() as u32).map(|index| Action::Fire { node, index }));
+            if keep > 0 {
+                moves.extend([Action::Crash { node, keep }, Action::FinishWrite(node)]);
+            }
+        }
+        for id in world.messages_in_flight().map(InFlightMessage::message_id) {
+            moves.extend([Action::Drop(id), Action::Hold(id), Action::Release(id)]);
+            moves.extend([Action::Duplicate(id), Action::Deliver(id)]);
+        }
+        moves.push(Action::Heal);
+        moves
+    }
+
+    /// Returns every move that the learner can make in `world` after `moves`, or `None` if there are too many.
+    pub(crate) fn choices(&self, moves: &[ScheduledAction], world: &World) -> Option<Vec<Action>> {
+        let mut choices = self.diagram_moves(world);
+        if !self.hides_diagram && self.remaining("cut", moves, world) > 0 {
+            let ids: Vec<NodeId> = world.nodes().map(|node| node.id).collect();
+            let others = (ids.len() <= MAX_PARTITIONED_NODES).then(|| ids.len().saturating_sub(1))?;
+            // The menus already isolate single nodes, and the last node is always on the other side.
+            let sides =
+                (1..1u32 << others).filter(|side| (2..others).contains(&(side.count_ones() as usize)));
+            choices.extend(sides.map(|side| {
+                let from = (0..others).filter(|index| side >> index & 1 == 1).map(|index| ids[index]);
+                Action::Partition { from: from.collect(), to: Vec::new(), one_way: false }
+            }));
+        }
+        for button in self.buttons() {
+            if !choices.contains(&button.action) {
+                choices.push(button.action.clone());
+            }
+        }
+        choices.retain(|action| {
+            self.remaining(action.verb(), moves, world) >= self.goal.cost(action, world.config())
+                && has_effect(action, world)
+        });
+        Some(choices)
+    }
+
+    /// Fills a clause from the state at the cursor. If a node has lost a field that it reads, the clause says instead
+    /// that the node is down. Returns `None` if a field does not exist.
+    pub(crate) fn fill_completely(
+        &self,
+        text: &LocalizedString,
+        session: &Session,
+        lang: Lang,
+    ) -> Option<String> {
+        for key in placeholders::keys(text.get(lang)) {
+            match Placeholder::evaluate(key, session, self.player.bindings(), lang) {
+                Placeholder::Lost(node) => {
+                    return Some(fill!(strings::NODE_IS_DOWN, lang, node = session.node_name(node, lang)));
+                }
+                Placeholder::Unknown => return None,
+                Placeholder::Filled(_) | Placeholder::Literal => {}
+            }
+        }
+        Some(self.player.fill(text, lang, session, &[]))
+    }
+
+    /// Returns the lesson's names for nodes, and `MOVED` for the node of the last of `moves` that has one.
+    fn bindings_after(&self, moves: &[ScheduledAction]) -> Vec<(String, NodeId)> {
+        let node_of = |scheduled: &ScheduledAction| {
+            let offered = self.button(&scheduled.action).and_then(|(_, button)| button.node);
+            offered.or_else(|| scheduled.action.nodes().first().copied())
+        };
+        let mut bindings = self.player.bindings().to_vec();
+        bindings.extend(moves.iter().rev().find_map(node_of).map(|node| (MOVED.to_owned(), node)));
+        bindings
+    }
+
+    fn situation<'a>(&self, session: &'a Session, run: &'a Run, state: &'a SimState) -> Situation<'a> {
+        let moves = run.actions().get(self.lesson_actions..state.actions_applied()).unwrap_or_default();
+        let bindings = self.bindings_after(moves);
+        Situation { session, run, state, start_step: self.start.step, moves, bindings }
+    }
+
+    /// Returns the first `miss` that applies at the cursor.
+    ///
+    /// While budget is left or the attempt is not over, a dead end takes precedence. Other misses were written for a complete attempt, so they
+    /// apply only if they have a predicate that is false wherever the solution makes a move.
+    pub(crate) fn applicable_miss(&self, session: &Session, is_over: bool) -> Option<&Miss> {
+        let situation = self.situation(session, session.run(), session.state());
+        let has_moved = situation.bindings.iter().any(|(name, _)| name == MOVED);
+        let applies =
+            |miss: &Miss| (has_moved || !miss.text.get(Lang::En).contains(MOVED)) && miss.holds(&situation);
+        let misses = &self.goal.misses;
+        if is_over && !self.has_budget(situation.moves, session.world()) {
+            return misses.iter().find(|miss| applies(miss));
+        }
+        let is_mistake = |index: &usize| !self.solution.unfinished_misses.contains(index);
+        let dead_end = misses.iter().find(|miss| miss.is_dead_end && applies(miss));
+        dead_end.or_else(|| (0..misses.len()).filter(is_mistake).map(|it| &misses[it]).find(|it| applies(it)))
+    }
+
+    /// Returns the text of the first `miss` that applies at the cursor.
+    pub(crate) fn explain_miss(&self, session: &Session, is_over: bool) -> Option<LocalizedString> {
+        let (miss, bindings) =
+            (self.applicable_miss(session, is_over)?, self.bindings_after(self.moves(session)));
+        Some(LocalizedString::from_fn(&|lang| self.player.fill(&miss.text, lang, session, &bindings)))
+    }
+
+    /// Returns whether the lesson explains a miss at the cursor from the run: by a line that has a predicate or a
+    /// placeholder.
+    pub fn has_specific_reason(&self, session: &Session) -> bool {
+        let is_specific = |miss: &Miss| !miss.is_unconditional() || miss.text.get(Lang::En).contains('{');
+        self.applicable_miss(session, true).is_some_and(is_specific)
+    }
+
+    /// Returns the indices of the `miss` lines that have a predicate and apply at the cursor.
+    pub(crate) fn holding_misses(&self, session: &Session) -> Vec<usize> {
+        let (situation, misses) =
+            (self.situation(session, session.run(), session.state()), &self.goal.misses);
+        let applies = |index: &usize| !misses[*index].is_unconditional() && misses[*index].holds(&situation);
+        (0..misses.len()).filter(applies).collect()
+    }
+
+    /// Returns whether the lesson states that the goal cannot be reached from `state`, which is a state of `run`.
+    pub(crate) fn is_dead_end(&self, session: &Session, run: &Run, state: &SimState) -> bool {
+        let situation = self.situation(session, run, state);
+        self.goal.misses.iter().any(|miss| miss.is_dead_end && miss.holds(&situation))
+    }
+
+    /// Returns the goal's first condition on a field of one node that is false at the cursor, as the field and
+    /// the requirement, such as `n1.term` and `>= 2`.
+    pub(crate) fn unmet_field(&self, session: &Session) -> Option<[String; 2]> {
+        self.goal.condition.split(" and ").find_map(|source| {
+            let (field, requirement) = source.split_once(' ')?;
+            let (node, _) = field.split_once('.')?;
+            let is_unmet = targets(node).count() == 1
+                && !holds(source, self.player.bindings(), session, session.state());
+            is_unmet.then(|| [field.trim_start_matches('$'), requirement].map(str::to_owned))
+        })
+    }
+}
+
+/// Returns the message types that some link carries again and again after the cursor.
+fn routine_types(session: &Session) -> Vec<&'static str> {
+    let (mut run, mut sent, mut types) = (session.run().fork(session.step()), Vec::new(), Vec::new());
+    run.play_with_observer(u64::MAX, ROUTINE_STEPS, |_, step| {
+        for message in &step.sent {
+            let (name, link) = (message.body.name(), [message.from, message.to]);
+            if !types.contains(&name) {
+                sent.push((name, link, step.at_us));
+                // Messages that leave together, such as the parts of a transfer, are one round.
+                sent.dedup();
+                let rounds = sent.iter().filter(|other| (other.0, other.1) == (name, link)).count();
+                types.extend((rounds >= ROUTINE_ROUNDS).then_some(name));
+            }
+        }
+    });
+    types
+}
+
+/// Returns whether the predicate with this source holds in `state`.
+fn holds(source: &str, bindings: &[(String, NodeId)], session: &Session, state: &SimState) -> bool {
+    parse_predicate(source, bindings).is_ok_and(|it| it.holds(session, state, None).is_some())
+}
+
+impl Solution {
+    /// Plays the goal's solution from the start of the exercise. With a seed other than the lesson's it may fail,
+    /// and then only the moves before the failure are known.
+    fn play(goal: &Goal, player: &Player, session: &mut Session) -> Self {
+        let (mut solution, mut cues, mut bindings) =
+            (Self::default(), Vec::new(), player.bindings().to_vec());
+        let (start_us, mut previous) = (session.now_us(), session.cursor_position());
+        let (start_step, lesson_actions) = (session.step(), session.run().actions().len());
+        for directive in &goal.solution {
+            if directive.kind == DirectiveKind::Until {
+                cues.extend(directive.predicate(&bindings).ok());
+                // The move that follows is still offered, unless it needs a name that this line binds.
+                _ = execute_directive(directive, session, &mut bindings);
+                continue;
+            }
+            let is_delayed = session.cursor_position() != previous;
+            let Ok(action) = directive.action(&bindings) else { break };
+            let (run, state) = (session.run(), session.state());
+            let moves = run.actions().get(lesson_actions..).unwrap_or_default();
+            let situation = Situation { session, run, state, start_step, moves, bindings: bindings.clone() };
+            let applies = |index: &usize| goal.misses[*index].holds(&situation);
+            solution.unfinished_misses.extend((0..goal.misses.len()).filter(applies));
+            if execute_directive(directive, session, &mut bindings).is_err() {
+                break;
+            }
+            solution.moves.push(SolutionMove { cues: std::mem::take(&mut cues), is_delayed, action });
+            previous = session.cursor_position();
+        }
+        let reach = Directive { line: goal.line, kind: DirectiveKind::Until, source: goal.condition.clone() };
+        if execute_directive(&reach, session, &mut bindings).is_ok() {
+            solution.effects_us = session.now_us().saturating_sub(previous.now_us);
+        }
+        solution.moves_us = previous.now_us.saturating_sub(start_us);
+        solution
+    }
+}
+
+impl ButtonGroup {
+    fn offered(offer: &Offer, bindings: &[(String, NodeId)]) -> Self {
+        let actions = offer.actions.iter().filter_map(|directive| directive.action(bindings).ok()).collect();
+        Self::new(offer.label.clone(), actions, false)
+    }
+
+    /// Offers `action` at every node like its own, so that the learner still has to choose.
+    fn derived(action: &Action, session: &Session) -> Self {
+        let (world, source) = (session.world(), action.to_string());
+        let mut actions = vec![action.clone()];
+        if let Some(own) = action.node().and_then(|id| world.node(id)) {
+            let is_alike =
+                |node: &&Node| (node.id.is_client(), node.role()) == (own.id.is_client(), own.role());
+            let others = world.nodes().filter(is_alike).filter(|node| node.id != own.id);
+            actions.clear();
+            let mut ids: Vec<NodeId> = others.map(|node| node.id).take(MAX_DERIVED_BUTTONS - 1).collect();
+            ids.insert(ids.partition_point(|id| *id < own.id), own.id);
+            let at_node = |id: &NodeId| source.replacen(&own.id.to_string(), &id.to_string(), 1);
+            actions.extend(ids.iter().filter_map(|id| Action::parse(&at_node(id)).ok()));
+        }
+        let label = LocalizedString::from_fn(&|lang| {
+            let text = match action {
+                Action::Command { tokens, .. } => {
+                    let (name, arguments) =
+                        tokens.split_first().map_or(("", &[][..]), |(it, rest)| (it, rest));
+                    let schema = session.variant().commands().iter().find(|schema| schema.name == name);
+                    format!(
+                        "{} {}",
+                        schema.map_or(name, |schema| schema.title.get(lang)),
+                        arguments.join(" ")
+                    )
+                }
+                _ => describe_action(action, lang),
+            };
+            session.with_node_names(text.trim_end(), lang)
+        });
+        Self::new(label, actions, true)
+    }
+
+    fn new(label: LocalizedString, actions: Vec<Action>, is_derived: bool) -> Self {
+        let sources: Vec<String> = actions.iter().map(ToString::to_string).collect();
+        let button = |(action, source): (Action, &String)| {
+            let is_shared = |index: usize, target: &str| {
+                sources.iter().all(|other| {
+                    targets(other).count() == targets(source).count()
+                        && targets(other).nth(index) == Some(target)
+                })
+            };
+            let own = targets(source).enumerate().filter(|(index, target)| !is_shared(*index, target));
+            let own: Vec<&str> = own.map(|(_, target)| target).collect();
+            let is_directed = action.node().is_none() && !matches!(action, Action::Partition { .. });
+            Button {
+                node: own.first().and_then(|target| target.parse().ok()).or_else(|| action.node()),
+                targets: own.join(if is_directed { " → " } else { ", " }),
+                action,
+            }
+        };
+        Self { buttons: actions.into_iter().zip(&sources).map(button).collect(), label, is_derived }
+    }
+}
+
+/// Returns whether a menu or a drawn line can produce the action.
+fn is_on_diagram(action: &Action) -> bool {
+    match action {
+        Action::Partition { from, to, one_way } => to.is_empty() && (!one_way || from.len() == 1),
+        Action::Zone { .. } | Action::HealPartition(_) => false,
+        _ => DIAGRAM_VERBS.contains(&action.verb()),
+    }
+}
+
+/// Returns whether the action would have an effect in `world`.
+pub(crate) fn has_effect(action: &Action, world: &World) -> bool {
+    let status = |id: &NodeId| world.node(*id).map_or(Status::Absent, |node| node.status);
+    match action {
+        Action::Crash { node, .. } => matches!(status(node), Status::Up | Status::Paused),
+        Action::Restart(node) => status(node) == Status::Down,
+        Action::Pause(node) | Action::Command { node, .. } => status(node) == Status::Up,
+        Action::Fire { node, index } => world
+            .node(*node)
+            .is_some_and(|it| it.status == Status::Up && (*index as usize) < it.timers().len()),
+        Action::Partition { from, to, one_way } => {
+            let is_across = |id: &NodeId| if to.is_empty() { !from.contains(id) } else { to.contains(id) };
+            let is_open = |a, b| !world.is_partitioned(a, b) || !(*one_way || world.is_partitioned(b, a));
+            let mut others = world.nodes().map(|node| node.id).filter(is_across);
+            others.any(|other| from.iter().any(|&id| is_open(id, other)))
+        }
+        Action::Resume(node) => status(node) == Status::Paused,
+        Action::Heal | Action::HealPartition(_) => !world.partitions().is_empty(),
+        Action::Release(id)
+        | Action::Drop(id)
+        | Action::Hold(id)
+        | Action::Deliver(id)
+        | Action::Delay { message: id, .. }
+        | Action::Duplicate(id) => {
+            let mut messages = world.messages_in_flight();
+            messages.find(|it| it.message_id() == *id).is_some_and(|it| match action {
+                Action::Release(_) => it.held,
+                Action::Hold(_) => !it.held,
+                _ => true,
+            })
+        }
+        Action::Zone { zone, node_action } => {
+            world.nodes_in_zone(*zone).any(|node| has_effect(&node_action.for_node(node.id), world))
+        }
+        _ => true,
+    }
+}

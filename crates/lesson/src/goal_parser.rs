@@ -1,0 +1,165 @@
+//! Parses and validates the `goal` of a lesson step.
+
+use faultscope_core::NodeId;
+use faultscope_i18n::Entry;
+use faultscope_lab::units::parse_duration_us;
+use faultscope_sim::{Action, ParseErrorKind};
+
+use super::directive::{Bindings, Directive, DirectiveKind, build_directive, parse_predicate};
+use super::model::{Goal, Offer};
+use super::syntax::{EntryExt, canonical, parse_translations, set_once};
+use super::{LessonError, LessonErrorKind, MAX_UNTIL_US, Miss};
+
+/// The time limit of a goal that specifies none, in microseconds.
+const DEFAULT_LIMIT_US: u64 = 10_000_000;
+
+const KEYWORDS: &[&str] =
+    &["reach", "within", "allow", "offer", "progress", "miss", "dead-end", "hint", "solve", "explanation"];
+
+pub(super) fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal, LessonError> {
+    block.expect_no_argument()?;
+    let mut goal = Goal { line: block.line, ..Goal::default() };
+    let (mut condition, mut within_us) = (None, None);
+    // Names bound in a solution are local to it.
+    let mut local_bindings = Bindings(bindings.0.clone());
+    for entry in &block.children {
+        match canonical(entry.keyword) {
+            "reach" => {
+                let source = entry.expect_argument("reach PREDICATE")?;
+                parse_predicate(source, &bindings.0).map_err(|kind| entry.error(kind))?;
+                set_once(&mut condition, source.to_owned(), entry)?;
+            }
+            "within" => {
+                let syntax = LessonErrorKind::Syntax("within 10s");
+                let us =
+                    parse_duration_us(entry.expect_argument("within 10s")?).filter(|&us| us <= MAX_UNTIL_US);
+                set_once(&mut within_us, us.ok_or_else(|| entry.error(syntax))?, entry)?;
+            }
+            "allow" => goal.allowed.push(parse_fault_budget(entry)?),
+            "offer" => goal.offers.push(parse_offer(entry, bindings)?),
+            "progress" => set_once(&mut goal.progress, parse_translations(entry, entry.rest)?, entry)?,
+            "miss" => goal.misses.push(Miss::parse(entry, bindings, false)?),
+            "dead-end" => goal.misses.push(Miss::parse(entry, bindings, true)?),
+            "hint" => goal.hints.push(parse_translations(entry, entry.rest)?),
+            "solve" => goal.solution.push(parse_solution(entry, &mut local_bindings)?),
+            "explanation" => set_once(&mut goal.explanation, parse_translations(entry, entry.rest)?, entry)?,
+            _ => return Err(entry.unknown_keyword(KEYWORDS)),
+        }
+    }
+    goal.condition = condition.ok_or_else(|| block.error(LessonErrorKind::Missing("reach")))?;
+    goal.within_us = within_us.unwrap_or(DEFAULT_LIMIT_US);
+    if goal.solution.is_empty() {
+        return Err(block.error(LessonErrorKind::Missing("solve")));
+    }
+    for directive in goal.offers.iter().flat_map(|offer| &offer.actions) {
+        let action = directive.action(&bindings.0)?;
+        if !goal.allows_action(&action) {
+            return Err(LessonError::new(directive.line, LessonErrorKind::OfferNotAllowed(action.verb())));
+        }
+    }
+    Ok(goal)
+}
+
+fn parse_fault_budget(entry: &Entry<'_>) -> Result<(String, u32), LessonError> {
+    const SYNTAX: &str = "allow VERB TIMES";
+    let to_error = || entry.error(LessonErrorKind::Syntax(SYNTAX));
+    let (verb, times) = entry.expect_argument(SYNTAX)?.split_once(' ').ok_or_else(to_error)?;
+    // Reject unknown verbs, which would silently allow nothing.
+    if let Err(kind @ ParseErrorKind::UnknownVerb(..)) = Action::parse(verb) {
+        return Err(entry.error(LessonErrorKind::Action(kind)));
+    }
+    Ok((verb.to_owned(), times.trim().parse().map_err(|_| to_error())?))
+}
+
+fn parse_offer(entry: &Entry<'_>, bindings: &Bindings) -> Result<Offer, LessonError> {
+    let sources: Vec<&str> = entry.rest.split_whitespace().collect();
+    if sources.is_empty() {
+        return Err(entry.error(LessonErrorKind::Syntax("offer ACTION…")));
+    }
+    let mut actions = Vec::new();
+    for (index, source) in sources.iter().enumerate() {
+        let directive = Directive { line: entry.line, kind: DirectiveKind::Do, source: (*source).to_owned() };
+        directive.action(&bindings.0)?;
+        if sources[..index].iter().any(|other| targets(other).eq(targets(source))) {
+            return Err(entry.error(LessonErrorKind::AmbiguousOffer));
+        }
+        actions.push(directive);
+    }
+    Ok(Offer { label: parse_translations(entry, "")?, actions })
+}
+
+/// Returns the nodes, zones and bound names in the source of an action, in order.
+pub(super) fn targets(source: &str) -> impl Iterator<Item = &str> {
+    source.split(['.', '_', '-']).filter(|word| {
+        let is_zone = word.strip_prefix('z').is_some_and(|number| number.parse::<u16>().is_ok());
+        is_zone || word.starts_with('$') || word.parse::<NodeId>().is_ok()
+    })
+}
+
+fn parse_solution(entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Directive, LessonError> {
+    const SYNTAX: &str = "solve until PREDICATE | solve do ACTION";
+    match entry.expect_argument(SYNTAX)?.split_once(' ') {
+        Some(("until", argument)) => build_directive(DirectiveKind::Until, argument.trim(), entry, bindings),
+        Some(("do", argument)) => build_directive(DirectiveKind::Do, argument.trim(), entry, bindings),
+        _ => Err(entry.error(LessonErrorKind::Syntax(SYNTAX))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_lab::i18n::Lang;
+
+    use crate::Lesson;
+
+    const LESSON: &str = "\
+run x:y
+step
+  until any.role = leader as L
+  text: Go
+  goal
+    reach $L.role = left
+    offer do.$L.leave do.n2.leave
+      text: Remove
+    allow do 1
+    progress {L} stays
+    miss $MOVED.role = left
+      text: {MOVED} left
+    miss
+      text: No
+    hint First
+    hint
+      en: Second
+    solve do do.$L.leave
+";
+
+    #[test]
+    fn parses_offers_and_feedback() {
+        let goal = Lesson::parse(LESSON).unwrap().steps.remove(0).goal.unwrap();
+        assert_eq!((goal.offers[0].actions.len(), goal.offers[0].label.get(Lang::En)), (2, "Remove"));
+        assert_eq!(goal.progress.unwrap().get(Lang::En), "{L} stays");
+        assert_eq!(
+            goal.misses.iter().map(|miss| !miss.is_unconditional()).collect::<Vec<_>>(),
+            [true, false]
+        );
+        assert_eq!(goal.hints[1].get(Lang::En), "Second");
+    }
+
+    #[test]
+    fn errors_name_the_line() {
+        for (from, to, line, part) in [
+            ("allow do 1", "allow cut 1", 7, "allow do 1"),
+            ("do.$L.leave do.n2", "do.n2.join do.n2", 7, "its own “offer”"),
+            ("offer do.$L.leave do.n2.leave", "offer", 7, "offer ACTION"),
+            ("offer do.$L", "offer do.$MOVED", 7, "as MOVED"),
+            ("$MOVED.role = left", "$MOVED.role is left", 11, "unexpected “is”"),
+            ("miss $MOVED.role = left", "dead-end", 11, "dead-end PREDICATE"),
+            ("$MOVED.role = left", "made do after cut", 11, "made ACTION"),
+            ("$MOVED.role = left", "made do before crush", 11, "crush"),
+            ("$MOVED.role = left", "once reply yes", 11, "unexpected “yes”"),
+            ("      text: No\n", "", 13, "“text:” is missing"),
+        ] {
+            let error = Lesson::parse(&LESSON.replacen(from, to, 1)).expect_err(to);
+            assert!(error.line == line && error.message(Lang::En).contains(part), "{to}: {error}");
+        }
+    }
+}

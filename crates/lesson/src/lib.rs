@@ -1,0 +1,328 @@
+//! Lessons, and the other texts that drive a session.
+//!
+//! - [`Lesson`] is a parsed lesson file, [`Player`] plays it, and [`progress`] follows a reader through it.
+//! - [`exercise`] has a goal's moves, [`attempt`] judges them as they are made, and [`grade`] by replay.
+//! - [`narrator`] chooses the sentences of *Play*.
+//! - [`block`] reads the fenced blocks that describe figures.
+//!
+//! # Lesson files
+//!
+//! One file holds one lesson in all languages. The format is line-based and nests by indentation. Blank lines
+//! and lines that start with `#` are ignored. Only `run` and one `step` are required.
+//!
+//! ```text
+//! lesson leader-crash
+//! title
+//!   en: The leader crashes
+//!   zh: 领导者崩溃
+//! run raft:basic;r1;s42;servers=5
+//!
+//! step
+//!   until any.role = leader as L
+//!   highlight $L
+//!   en: {L} has won the first election.
+//!   zh: {L} 赢得了第一次选举。
+//!
+//! step
+//!   do crash.$L
+//!   assert count role = leader >= 0
+//!   en: We crash it. A long sentence goes on
+//!     in a line that is indented deeper.
+//!   zh: 我们让它崩溃。
+//!   ask
+//!     en: What happens next?
+//!     zh: 接下来会怎样？
+//!     correct
+//!       en: A follower times out and stands for election
+//!       zh: 某个跟随者超时并发起选举
+//!       explanation
+//!         en: No heartbeat reaches it any more.
+//!         zh: 它再也收不到心跳。
+//!     wrong
+//!       en: The others wait for {L}
+//!       zh: 其他节点一直等待 {L}
+//!       explanation
+//!         en: Nobody can tell a dead leader from a slow one, so nobody waits for ever.
+//!         zh: 没有谁能区分领导者是宕机还是变慢，因此不会永远等下去。
+//!
+//! step
+//!   until any.role = leader
+//!   en: Now you: leave the cluster without any leader.
+//!   zh: 轮到你了：让集群失去领导者。
+//!   goal
+//!     reach not any.role = leader
+//!     within 5s
+//!     allow cut 1
+//!     allow crash 2
+//!     solve until any.role = leader as M
+//!     solve do crash.$M
+//!     explanation
+//!       en: Two servers are no majority of five.
+//!       zh: 五台服务器中的两台不构成多数派。
+//! ```
+//!
+//! - `run`: the run spec, with an optional leading `#`.
+//! - `name n1 Frankfurt`: the author's name for a node, in the diagram, the log and `{n1}` in text.
+//! - `en:`, `zh:` and `text:`: a text in English, in Chinese, and for any language without its own. One of them
+//!   is enough. `title`, `name` and `explanation` also take their text on the same line.
+//! - `step`: continues from the end of the previous step. Its directives execute in order: `until PREDICATE`
+//!   plays until a [predicate](faultscope_framework::run::predicate) holds, which may be immediately; `do ACTION` applies an
+//!   action in run spec syntax; `assert PREDICATE` fails the lesson unless the predicate holds.
+//! - `run` in a step, before its events: the lesson continues from the start of this run of the same lab. `hide`
+//!   applies afresh, and the names bound with `as` are dropped.
+//! - `beat`: one sentence of a step, with the directives of the event that it describes. `focus` names the nodes,
+//!   parts and message types that stay lit, `note` annotates a node or part, and `hold` lengthens the pause after the
+//!   event. `interactive` marks a sentence that needs a control.
+//!   In the sentence, `*words*` are emphasised and `[label]` names a datum. Directives before the first beat are
+//!   applied without being played. A step without `beat` has its own text, and plays as a whole.
+//! - `hide c1 logs`: nodes and parts that appear only when a `focus` first names them, or in an exercise.
+//! - `highlight n3`: highlights one or more space-separated nodes.
+//! - `watch TYPE…` and `ignore TYPE_OR_NODE…`: move messages to the foreground or the background. See
+//!   [`Focus`](faultscope_framework::run::focus::Focus).
+//! - `mask n1 logs verdicts`: hides nodes' labels, [parts](faultscope_lab::diagram::parts) and verdicts until the step's
+//!   question is answered. A step without `beat` that masks only nodes, or has no `mask`, also masks `answers`.
+//! - `pace slow`, `pace quick` or `pace instant`: adjusts the time that [pacing](faultscope_framework::run::pacing) gives the
+//!   step.
+//! - `as NAME`: binds the node that satisfied a predicate. Refer to it as `$NAME` in later predicates,
+//!   actions and node lists, and as `{NAME}` in text.
+//! - `{n1.term}`, `{L.log.len}`, `{run.KEY}`, `{count role = leader}` and `{time}` in text: values at the end of the
+//!   step. `constant 150` exempts a numeral that does not describe the run from [`unchecked_numerals`].
+//! - `control KEY`: shows the lab's slider or text field for this setting during the step.
+//! - `recap`: after the steps, a line of the summary that ends the lesson.
+//! - `ask`: a question with at least two options, exactly one marked `correct` and the others `wrong`, each
+//!   with an `explanation`.
+//! - `goal`: a task for the reader. `reach PREDICATE` is the target, `within TIME` the limit on virtual time
+//!   (10 s by default), and each `allow VERB TIMES` a budget. Restart, resume, heal and release are free. The
+//!   `solve until …` and `solve do …` lines form one solution; tests check that it succeeds and that doing
+//!   nothing fails. The `explanation` is shown once the goal is reached by any means.
+//! - `offer ACTION…`, `progress`, `miss [PREDICATE]` and `hint`, each with a text, belong to a goal: named
+//!   buttons, a clause on where the goal stands, the reason why an attempt failed, and a hint. In a `miss`, `$MOVED`
+//!   and `{MOVED}` are the node of the reader's last move. `dead-end PREDICATE` is a `miss` from which no move reaches
+//!   the goal.
+//! - `result`, with a text: what is appended to the text of a step without beats once it has played.
+//! - `hide-diagram`: shows only the on-call [console](faultscope_lab::on_call_console::OnCallConsole) instead of
+//!   the diagram, until the goal is reached or the reader gives up.
+//!
+//! An `until` fails the lesson after 60 s of virtual time or 200,000 steps.
+//!
+//! These aliases are also accepted: `story` for `lesson`, `claim` for `assert`, `spot` for `highlight`,
+//! `veil` for `mask`, `dark` for `hide-diagram`, `right` for `correct`, `why` for `explanation` and
+//! `pace cut` for `pace instant`.
+
+pub mod attempt;
+mod beat_parser;
+pub mod block;
+pub mod counterexample_lessons;
+mod directive;
+mod draft;
+#[cfg(test)]
+mod examples;
+pub mod exercise;
+pub mod exercise_trials;
+mod goal_parser;
+pub mod grade;
+pub mod import;
+mod miss;
+mod model;
+pub mod name_colors;
+pub mod narrator;
+mod numerals;
+mod parser;
+mod placeholders;
+mod player;
+pub mod progress;
+pub mod review;
+pub mod sentence;
+mod step_focus;
+mod strings;
+mod syntax;
+
+pub use draft::{Caption, Draft};
+use faultscope_core::NodeId;
+use faultscope_framework::phrases;
+use faultscope_framework::run::predicate::{ParsePredicateError, RenamedField};
+use faultscope_lab::i18n::{self, Lang, fill, unknown_name_message};
+use faultscope_lab::open_error::OpenError;
+use faultscope_sim::ParseErrorKind;
+pub use miss::Miss;
+pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Offer, Question, Referee};
+pub use numerals::{UncheckedNumeral, unchecked_numerals};
+pub use player::{LessonClip, PlayedBeat, Player};
+
+/// The maximum size of a lesson file, in bytes.
+pub const MAX_LESSON_BYTES: usize = 128 * 1024;
+/// The maximum number of steps that one `until` may simulate.
+pub const MAX_UNTIL_STEPS: u64 = 200_000;
+/// The maximum virtual time that one `until` may take, in microseconds.
+pub(crate) const MAX_UNTIL_US: u64 = 60_000_000;
+/// Actions that repair faults and do not count against a goal's budget.
+const FREE_VERBS: [&str; 4] = ["restart", "resume", "heal", "release"];
+
+/// Returns whether text is meant as a lesson, as opposed to a run spec. `static/js/fault-scope.js` uses the same rule.
+pub fn is_lesson(text: &str) -> bool {
+    text.lines().any(|line| line.trim_end() == "step")
+}
+
+pub(crate) fn is_free_action(verb: &str) -> bool {
+    FREE_VERBS.contains(&verb)
+}
+
+/// An error from parsing or playing a lesson.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message(Lang::En))]
+pub struct LessonError {
+    /// The one-based line number in the file.
+    pub line: usize,
+    /// The cause of the error.
+    pub kind: LessonErrorKind,
+}
+
+/// The cause of a [`LessonError`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LessonErrorKind {
+    /// The file exceeds this limit, in bytes.
+    TooLong(usize),
+    /// An unexpected keyword, and the keywords valid at that position.
+    UnknownKeyword(String, &'static [&'static str]),
+    /// A required entry is missing.
+    Missing(&'static str),
+    /// An entry appears more than once.
+    Repeated(String),
+    /// A keyword has missing, extra or invalid arguments. Holds the expected syntax.
+    Syntax(&'static str),
+    /// The indentation matches no enclosing line, or contains a tab.
+    Indentation,
+    /// A question has fewer than two options, or not exactly one correct option.
+    Options,
+    /// A name is used before `as` binds it.
+    UnknownName(String),
+    /// A predicate has a syntax error.
+    Predicate(ParsePredicateError),
+    /// An unknown property, and the properties that the variant checks.
+    UnknownProperty(String, Vec<&'static str>),
+    /// An unknown message type, and the lab's message types.
+    UnknownMessageType(String, Vec<&'static str>),
+    /// An unknown part of the diagram, and the names that are valid there.
+    UnknownPart(String, Vec<&'static str>),
+    /// An unknown name under `focus`, and the lab's parts and message types.
+    UnknownFocus(String, Vec<&'static str>),
+    /// A line with this keyword belongs in a beat, or cannot be combined with beats.
+    OutsideBeat(String),
+    /// An emphasis or a datum in a beat's sentence is not closed.
+    Markup,
+    /// The text of a `note` exceeds this limit, in characters.
+    NoteTooLong(usize),
+    /// A predicate uses the former name of a state key or value.
+    RenamedField(RenamedField),
+    /// A placeholder names a field that has no value at the end of its step or beat.
+    NoValue(String),
+    /// A setting that has no slider or text field, and the settings that have one.
+    UnknownControl(String, Vec<&'static str>),
+    /// A step with a goal hands over a setting, which would change the run in which the goal is set.
+    ControlInExercise,
+    /// A name is given to a node that the run does not have.
+    UnknownNode(NodeId),
+    /// An action has a syntax error.
+    Action(ParseErrorKind),
+    /// An action would precede one that is already in the run spec.
+    ActsInThePast,
+    /// The run cannot be opened or an action cannot be applied.
+    Run(OpenError),
+    /// A step's `run` follows one of its events, or names another lab.
+    StepRun,
+    /// A clip would continue in another run.
+    ClipSpansRuns,
+    /// An `until` predicate never became true. Holds its source and the starting step.
+    NotReached(String, u64),
+    /// An `assert` predicate is false. Holds its source and the step.
+    ClaimFails(String, u64),
+    /// The stored solution misses the goal or exceeds its budget.
+    SolutionFails,
+    /// The goal is reached without any action.
+    TrivialGoal,
+    /// An action is offered although the goal does not allow its verb. Holds the verb.
+    OfferNotAllowed(&'static str),
+    /// The actions of one `offer` cannot be told apart by the nodes that they name.
+    AmbiguousOffer,
+}
+
+impl LessonError {
+    const fn new(line: usize, kind: LessonErrorKind) -> Self {
+        Self { line, kind }
+    }
+
+    /// Returns whether the file is well-formed but the run contradicts it.
+    pub const fn is_failed_claim(&self) -> bool {
+        matches!(
+            self.kind,
+            LessonErrorKind::NotReached(..)
+                | LessonErrorKind::ClaimFails(..)
+                | LessonErrorKind::SolutionFails
+                | LessonErrorKind::TrivialGoal
+        )
+    }
+
+    /// Returns a localised message that includes the line number.
+    pub fn message(&self, lang: Lang) -> String {
+        let what = self.kind.message(lang);
+        fill!(strings::LESSON_ERROR_AT, lang, line = self.line, what)
+    }
+}
+
+impl LessonErrorKind {
+    fn message(&self, lang: Lang) -> String {
+        match self {
+            Self::TooLong(limit) => fill!(strings::LESSON_TOO_LONG, lang, limit),
+            Self::UnknownKeyword(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_KEYWORD, word, known, lang)
+            }
+            Self::Missing("text:") => strings::LESSON_NO_TEXT.get(lang).to_owned(),
+            Self::Missing(what) => fill!(strings::LESSON_MISSING, lang, what),
+            Self::Repeated(word) => fill!(i18n::SYNTAX_DUPLICATE, lang, word),
+            Self::Syntax(syntax) => fill!(i18n::SYNTAX_EXPECTED, lang, form = syntax),
+            Self::Indentation => strings::LESSON_INDENTATION.get(lang).to_owned(),
+            Self::Options => strings::LESSON_INVALID_QUESTION.get(lang).to_owned(),
+            Self::UnknownName(name) => fill!(strings::LESSON_UNBOUND_NAME, lang, name),
+            Self::Predicate(error) => error.message(lang),
+            Self::UnknownProperty(word, known) => {
+                unknown_name_message(phrases::UNKNOWN_PROPERTY, word, known, lang)
+            }
+            Self::UnknownMessageType(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_MESSAGE_TYPE, word, known, lang)
+            }
+            Self::UnknownPart(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_PART, word, known, lang)
+            }
+            Self::UnknownFocus(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_FOCUS, word, known, lang)
+            }
+            Self::OutsideBeat(word) => fill!(strings::LESSON_OUTSIDE_BEAT, lang, word),
+            Self::NoteTooLong(limit) => fill!(strings::LESSON_NOTE_TOO_LONG, lang, limit),
+            Self::Markup => strings::LESSON_MARKUP.get(lang).to_owned(),
+            Self::RenamedField(field) => field.message(lang),
+            Self::ControlInExercise => strings::LESSON_CONTROL_IN_EXERCISE.get(lang).to_owned(),
+            Self::NoValue(key) => fill!(strings::LESSON_NO_VALUE, lang, key),
+            Self::UnknownControl(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_CONTROL, word, known, lang)
+            }
+            Self::UnknownNode(node) => {
+                fill!(strings::LESSON_UNKNOWN_NODE, lang, node)
+            }
+            Self::Action(kind) => i18n::describe_syntax_error_kind(kind, lang),
+            Self::ActsInThePast => strings::LESSON_ACTION_ORDER.get(lang).to_owned(),
+            Self::StepRun => strings::LESSON_STEP_RUN.get(lang).to_owned(),
+            Self::ClipSpansRuns => strings::LESSON_CLIP_SPANS_RUNS.get(lang).to_owned(),
+            Self::Run(error) => error.message(lang),
+            Self::NotReached(predicate, step) => {
+                fill!(strings::LESSON_NOT_REACHED, lang, condition = predicate, step)
+            }
+            Self::ClaimFails(predicate, step) => {
+                fill!(strings::LESSON_ASSERTION_FAILED, lang, condition = predicate, step)
+            }
+            Self::SolutionFails => strings::LESSON_SOLUTION_FAILED.get(lang).to_owned(),
+            Self::TrivialGoal => strings::LESSON_TRIVIAL_GOAL.get(lang).to_owned(),
+            Self::OfferNotAllowed(verb) => fill!(strings::LESSON_OFFER_NOT_ALLOWED, lang, verb),
+            Self::AmbiguousOffer => strings::LESSON_AMBIGUOUS_OFFER.get(lang).to_owned(),
+        }
+    }
+}

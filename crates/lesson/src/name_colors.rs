@@ -1,0 +1,132 @@
+//! Gives the names in the sentences of lessons and the narrator the colours that they have in the diagram.
+
+use faultscope_framework::render::diagram;
+use faultscope_framework::render::diagram::PREVIEW_LAYOUT_SIZE;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::Lang;
+use faultscope_scene::{HitTarget, Layer, Mark, Scene, Shape, Style};
+
+use crate::PlayedBeat;
+use crate::narrator::Remark;
+use crate::progress::LessonProgress;
+use crate::sentence::{MarkedText, Role, Sentence, Span, SpanKind};
+
+/// The greatest height of the shape behind a datum's label, in pixels. A taller one is a panel or a node.
+const MAX_DATUM_HEIGHT_PX: f64 = 48.0;
+
+impl LessonProgress {
+    /// Returns the sentences of the current step's beats that have appeared. If any of them has a name,
+    /// this renders the diagram at the session's cursor.
+    pub fn sentences(&self, session: &Session, lang: Lang) -> Vec<Sentence> {
+        let (mut scene, beats) = (None, self.player().beats().iter().take(self.told_beats()));
+        let sentence = |beat: &PlayedBeat| {
+            let mut sentence = self.style(beat.marked_text(lang), &mut scene, session, lang);
+            if beat.has_result
+                && self.is_in_transition()
+                && let Some(result) = sentence.spans.last_mut()
+            {
+                result.kind = SpanKind::Withheld;
+            }
+            sentence
+        };
+        beats.map(sentence).collect()
+    }
+
+    /// Returns the text of the current step's question, with names as in [`Self::sentences`].
+    pub fn question_sentence(&self, session: &Session, lang: Lang) -> Option<Sentence> {
+        let text = self.player().marked_question(self.player().step()?.has_beats, lang)?;
+        Some(self.style(&text, &mut None, session, lang))
+    }
+
+    fn style(&self, text: &MarkedText, scene: &mut Option<Scene>, session: &Session, lang: Lang) -> Sentence {
+        let (masked_parts, is_dashboard) = (self.masked_parts(), self.is_diagram_hidden());
+        color_names(
+            text,
+            scene,
+            session,
+            RenderOptions { lang, masked_parts, is_dashboard, ..RenderOptions::default() },
+        )
+    }
+}
+
+impl PlayedBeat {
+    /// Returns the beat's sentence, with names as in [`LessonProgress::sentences`].
+    pub fn sentence(&self, session: &Session, lang: Lang) -> Sentence {
+        color_names(
+            self.marked_text(lang),
+            &mut None,
+            session,
+            RenderOptions { lang, ..RenderOptions::default() },
+        )
+    }
+}
+
+impl Remark {
+    /// Returns the narrator's sentences, with names as in [`LessonProgress::sentences`]. They share one rendering.
+    pub fn sentences(remarks: &[Self], session: &Session, lang: Lang) -> Vec<Sentence> {
+        let mut scene = None;
+        let options = || RenderOptions { lang, ..RenderOptions::default() };
+        remarks.iter().map(|remark| color_names(&remark.text, &mut scene, session, options())).collect()
+    }
+}
+
+/// Looks up the names of a text in `scene`, which is rendered at the cursor when it is first needed.
+pub fn color_names(
+    text: &MarkedText,
+    scene: &mut Option<Scene>,
+    session: &Session,
+    options: RenderOptions,
+) -> Sentence {
+    let (width, height) = PREVIEW_LAYOUT_SIZE;
+    let options = RenderOptions { width, height, now_us: session.now_us(), ..options };
+    let render = || diagram::render(session, &options);
+    let mut spans = Vec::new();
+    for (role, text) in &text.0 {
+        let kind = match role {
+            Role::Plain => SpanKind::Plain,
+            Role::Emphasis => SpanKind::Emphasis,
+            Role::Datum | Role::Node(_) => name_style(scene.get_or_insert_with(render), *role, text)
+                .map_or(SpanKind::Plain, SpanKind::Name),
+        };
+        spans.push(Span { text: text.clone(), kind });
+    }
+    Sentence { spans }
+}
+
+/// Returns the undimmed style of the node or datum that a span names, or `None` if it is not drawn.
+pub(super) fn name_style(scene: &Scene, role: Role, label: &str) -> Option<Style> {
+    let style = match role {
+        Role::Node(id) => {
+            let marks =
+                scene.layer(Layer::Nodes).iter().filter(|mark| mark.hit_target == HitTarget::Node(id.code()));
+            let mut shapes =
+                marks.filter(|mark| !matches!(mark.shape, Shape::Text(_))).map(|mark| mark.style);
+            shapes.clone().find(|style| style.stroke.is_some()).or_else(|| shapes.next())?
+        }
+        _ => datum_style(scene, label)?,
+    };
+    Some(Style { dimming: 0.0, opacity: 1.0, ..style })
+}
+
+/// Returns the style of the chip or cell that has `label`. A label without one gives an outline in its own colour.
+fn datum_style(scene: &Scene, label: &str) -> Option<Style> {
+    let marks: Vec<&Mark> = scene.marks().collect();
+    let mut bare = None;
+    for (index, mark) in marks.iter().enumerate() {
+        if !matches!(&mark.shape, Shape::Text(text) if text.content == label) {
+            continue;
+        }
+        let is_behind = |other: &&&Mark| {
+            let bounds = other.bounds();
+            matches!(other.shape, Shape::Rect { .. } | Shape::Circle { .. })
+                && bounds.height <= MAX_DATUM_HEIGHT_PX
+                && bounds.contains(mark.bounds().center())
+        };
+        if let Some(body) = marks[..index].iter().rfind(is_behind) {
+            return Some(body.style);
+        }
+        bare = bare.or_else(|| mark.style.fill.map(|color| Style::stroke(color, 1.0)));
+    }
+    bare
+}

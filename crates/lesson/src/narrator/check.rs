@@ -1,0 +1,484 @@
+//! Checks a narrator's script for its author, and lists what it says about many moves.
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::buttons;
+use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
+use faultscope_framework::run::session::Session;
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::schema::SettingKind;
+use faultscope_sim::{KeyedRandom, StepKind};
+
+use super::condition::{Condition, Line, Role, Test, Trigger};
+use super::control::{CRASH_ID, ISOLATE_ID, Request, initial_controls};
+use super::forecast::Forecast;
+use super::retarget::retargeted_spec;
+use super::script::{Instruction, find_button, parse_entries};
+use super::start::{open_leniently, set};
+use super::{Challenge, Remark, RemarkKind, Script, Story, random_moves, working_copy};
+use crate::MAX_UNTIL_STEPS;
+use crate::directive::{Bindings, Directive, DirectiveKind};
+use crate::player::execute_directive;
+
+/// The number of challenges that every variant has at first, and the number of hard ones, if it has any.
+pub const CHALLENGE_COUNT: usize = 3;
+/// The number of moves in a random game.
+pub const GAME_MOVES: u64 = 10;
+
+/// The virtual time for which a start without traffic must have no request, in microseconds.
+const QUIET_US: u64 = 3_000_000;
+/// The maximum number of steps for which that is checked.
+const MAX_QUIET_STEPS: u64 = 5_000;
+
+/// What the narrator has said once the run rests after a move.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Report {
+    /// The instructions since the previous report, written as `solve` lines and separated by semicolons.
+    pub moves: String,
+    /// The sentences, in order.
+    pub remarks: Vec<Remark>,
+    /// The ids of the challenges that the move meets.
+    pub met: Vec<String>,
+}
+
+impl Report {
+    /// Returns whether the script has nothing to say about what came of the move.
+    pub fn is_general(&self) -> bool {
+        let is_outcome = |it: &&Remark| !matches!(it.kind, RemarkKind::Move | RemarkKind::Suggestion);
+        self.remarks.iter().filter(is_outcome).all(|remark| remark.line.is_none())
+    }
+}
+
+/// A simulated user, who begins at the variant's start.
+#[derive(Clone)]
+struct Visitor<'a> {
+    script: &'a Script,
+    lang: Lang,
+    session: Session,
+    log: MoveLog,
+    bindings: Vec<(String, NodeId)>,
+    /// The instructions since the previous report.
+    moves: Vec<String>,
+    met: Vec<String>,
+    story: Story,
+    /// The session just before the latest move, and that move.
+    latest: Option<(Session, MoveKind)>,
+}
+
+impl<'a> Visitor<'a> {
+    /// Creates a user who has met nothing or, if `is_advanced`, all but the hard challenges.
+    fn new(
+        lab: &'static Lab,
+        script: &'a Script,
+        variant: &str,
+        is_advanced: bool,
+        lang: Lang,
+    ) -> Result<Self, String> {
+        let (session, log) = (script.open_start(lab, variant, None)?, MoveLog::default());
+        let story = Story::new(script, &log, &session, &|_| false);
+        let met = script
+            .challenges(&session)
+            .filter(|it| is_advanced && !it.is_hard)
+            .map(|it| it.id.clone())
+            .collect();
+        Ok(Self {
+            script,
+            lang,
+            session,
+            log,
+            bindings: Vec::new(),
+            moves: Vec::new(),
+            met,
+            story,
+            latest: None,
+        })
+    }
+
+    /// Follows an instruction, and returns a report if it was a move.
+    fn follow(&mut self, instruction: &Instruction) -> Result<Option<Report>, String> {
+        self.moves.push(describe(instruction));
+        self.met.extend(self.story.met_challenges(self.session.step()).map(str::to_owned));
+        let mut before = self.session.fork();
+        let kind = match instruction {
+            Instruction::Directive(directive) => {
+                execute_directive(directive, &mut self.session, &mut self.bindings)
+                    .map_err(|it| it.to_string())?;
+                MoveKind::edit(before.run().actions(), &self.session)
+            }
+            Instruction::Press(label) => match self.press(label, &mut before)? {
+                Some(kind) => Some(kind),
+                None => return Ok(Some(self.refusal(label))),
+            },
+            Instruction::Set(key, value) => Some(self.set(key, value)?),
+            Instruction::Wait => {
+                play_to(&mut self.session, self.story.last_step());
+                None
+            }
+        };
+        let Some(kind) = kind else { return Ok(None) };
+        self.log.record(Some(kind.clone()), &self.session);
+        self.latest = Some((before, kind));
+        self.story = Story::new(self.script, &self.log, &self.session, &|id| self.has_met(id));
+        Ok(Some(self.report()))
+    }
+
+    fn has_met(&self, id: &str) -> bool {
+        self.met.iter().any(|met| met == id)
+    }
+
+    /// Presses a button as the page does, and returns `None` if it is refused. `before` becomes the session at the moment at
+    /// which it acts.
+    fn press(&mut self, label: &str, before: &mut Session) -> Result<Option<MoveKind>, String> {
+        let controls = self.session.variant().controls(self.session.world(), self.session.settings());
+        let Some(index) = find_button(&self.session, label) else {
+            let known: Vec<&str> = controls.iter().map(|control| control.label.get(Lang::En)).collect();
+            return Err(format!("there is no button “{label}”; the controls are: {}", known.join(", ")));
+        };
+        let Some(ready) = self.script.press_position(&self.session, index) else { return Ok(None) };
+        play_to(&mut self.session, ready.step);
+        *before = self.session.fork();
+        let actions = buttons::actions(&self.session, self.session.state(), index);
+        self.session.apply_actions(&actions).map_err(|error| error.message(Lang::En))?;
+        Ok(Some(MoveKind::latest_actions(actions.len(), Some(controls[index].label), &self.session)))
+    }
+
+    fn set(&mut self, key: &str, value: &str) -> Result<MoveKind, String> {
+        let (lab, mut spec) = (self.session.lab(), self.session.spec_without_cursor());
+        let (key, opened) = if key == VARIANT_KEY {
+            let variant = lab.variant(value).ok_or_else(|| format!("there is no variant “{value}”"))?;
+            (VARIANT_KEY, open_leniently(lab, &self.script.with_variant(lab, spec, variant.info().id))?)
+        } else {
+            let setting = self.session.schema().iter().find(|setting| setting.key == key);
+            let key = setting.ok_or_else(|| format!("there is no setting “{key}”"))?.key;
+            set(&mut spec, key, Some(value.to_owned()));
+            (key, Session::open(lab, &spec).map_err(|error| error.message(Lang::En))?)
+        };
+        let mut session = open_leniently(lab, &retargeted_spec(&self.session, &opened))?;
+        session.advance(self.session.now_us(), MAX_UNTIL_STEPS);
+        Ok(MoveKind::change(key, &std::mem::replace(&mut self.session, session)))
+    }
+
+    fn report(&mut self) -> Report {
+        let (mut rested, story) = (self.session.fork(), &self.story);
+        play_to(&mut rested, story.last_step());
+        let met: Vec<String> = story.met_challenges(u64::MAX).map(str::to_owned).collect();
+        let is_met = |id: &str| self.has_met(id) || met.iter().any(|met| met == id);
+        let mut remarks = story.remarks(self.script, &rested, self.lang);
+        remarks.extend(story.suggestion(self.script, &rested, &is_met, self.lang).map(|(remark, _)| remark));
+        Report { moves: std::mem::take(&mut self.moves).join("; "), remarks, met }
+    }
+
+    fn refusal(&mut self, label: &str) -> Report {
+        let index = find_button(&self.session, label).unwrap_or_default();
+        let remarks = Vec::from_iter(self.script.refusal(&self.session, index, self.lang));
+        Report { moves: std::mem::take(&mut self.moves).join("; "), remarks, met: Vec::new() }
+    }
+
+    fn follow_all(&mut self, instructions: &[Instruction]) -> Result<Vec<Report>, String> {
+        instructions.iter().filter_map(|instruction| self.follow(instruction).transpose()).collect()
+    }
+
+    /// Plays a challenge's solution, and checks that its last move is what meets the challenge.
+    fn solve(mut self, challenge: &Challenge) -> Result<(), String> {
+        let mut reports = self.follow_all(&challenge.solution)?;
+        check_one_challenge_per_move(&reports)?;
+        let (Some(last), Some((idle, kind))) = (reports.pop(), self.latest) else {
+            return Err("the solution makes no move".to_owned());
+        };
+        if !last.met.contains(&challenge.id) {
+            let reason = if self.met.contains(&challenge.id) { "is not needed" } else { "does not meet it" };
+            let said = Vec::from_iter(last.remarks.iter().map(Remark::text)).join(" ");
+            return Err(format!("the solution's last move {reason}; the narrator says: {said}"));
+        }
+        // The move is recorded without having been made.
+        let (mut log, mut copy) = (MoveLog::default(), working_copy(&idle, true));
+        log.record(Some(kind), &idle);
+        let moves = log.leading_to(&idle);
+        let forecast = Forecast::new(&mut copy, &moves, idle.step());
+        if challenge.reach.iter().any(|conditions| forecast.test(conditions).is_some()) {
+            return Err("waiting has the same outcome as the solution's last move; change the challenge's `solve` or `reach` lines".to_owned());
+        }
+        Ok(())
+    }
+
+    /// Makes [`GAME_MOVES`] random moves. After most of them it waits until the run rests, and after the others it
+    /// interrupts the effects.
+    fn play_randomly(mut self, seed: u64) -> Vec<Report> {
+        let mut reports = Vec::new();
+        for index in 0..GAME_MOVES {
+            let Some(instruction) = random_moves::draw(&self.session, seed, index) else { break };
+            // A value of a slider may not suit the moves before it, which the page then omits.
+            match self.follow(&instruction) {
+                Ok(report) => reports.extend(report),
+                Err(_) => _ = self.moves.pop(),
+            }
+            let draw = |purpose| KeyedRandom::new(seed, purpose, 0, index);
+            let (now_us, rest_us) = (self.session.now_us(), self.story.rest.now_us);
+            let pause = if rest_us > now_us + 1 && draw("interrupt").below(3) == 0 {
+                let source = format!("time >= {}us", draw("time").in_range(&(now_us + 1..rest_us)));
+                Instruction::Directive(Directive { line: 0, kind: DirectiveKind::Until, source })
+            } else {
+                Instruction::Wait
+            };
+            if self.follow(&pause).is_err() {
+                break;
+            }
+        }
+        reports
+    }
+
+    /// Returns whether, with the traffic off, a command is given that the user did not choose.
+    fn has_requests(mut self) -> Result<bool, String> {
+        if let Some(traffic) = self.script.traffic(&self.session).filter(|traffic| traffic.is_on) {
+            self.set(traffic.key, &traffic.other_value)?;
+        }
+        let (from, session) = (self.session.step() as usize, &mut self.session);
+        session.play_ahead(session.now_us() + QUIET_US, MAX_QUIET_STEPS);
+        Ok(session.run().index().iter().skip(from).any(|it| it.kind == StepKind::Command || it.is_action()))
+    }
+}
+
+/// Checks that no move of a game is the first to meet two challenges.
+fn check_one_challenge_per_move(reports: &[Report]) -> Result<(), String> {
+    for (index, report) in reports.iter().enumerate() {
+        let is_new = |id: &&String| reports[..index].iter().all(|earlier| !earlier.met.contains(id));
+        if let [first, second, ..] = Vec::from_iter(report.met.iter().filter(is_new))[..] {
+            return Err(format!("“{}” meets both {first} and {second}", report.moves));
+        }
+    }
+    Ok(())
+}
+
+/// Moves the cursor on to `step`, unless it is there or further.
+fn play_to(session: &mut Session, step: u64) {
+    if step > session.step() {
+        session.play_ahead(u64::MAX, step.saturating_sub(session.len()));
+        session.seek_step(step);
+    }
+}
+
+fn describe(instruction: &Instruction) -> String {
+    match instruction {
+        Instruction::Directive(Directive { kind: DirectiveKind::Do, source, .. }) => format!("do {source}"),
+        Instruction::Directive(directive) => format!("until {}", directive.source),
+        Instruction::Press(label) => format!("press {label}"),
+        Instruction::Set(key, value) => format!("set {key} {value}"),
+        Instruction::Wait => "wait".to_owned(),
+    }
+}
+
+fn all_lines(script: &Script) -> impl Iterator<Item = &Line> {
+    let suggestions = script.sections.iter().flat_map(|it| &it.challenges).flat_map(|it| &it.suggestions);
+    script.sections.iter().flat_map(|section| &section.lines).chain(suggestions)
+}
+
+/// Returns the mistakes that need no simulation, each with its line number.
+pub fn text_problems(lab: &Lab, script: &Script) -> Vec<String> {
+    let mut problems = Vec::new();
+    for section in &script.sections {
+        let unknown = section.variants.iter().filter(|id| lab.variant(id).is_none());
+        problems.extend(unknown.map(|id| format!("line {}: there is no variant “{id}”", section.line)));
+        for challenge in &section.challenges {
+            let names_move =
+                |it: &Condition| it.is_expected && matches!(it.test, Test::Made(_) | Test::Changed(_));
+            if !challenge.reach.iter().all(|conditions| conditions.iter().any(names_move)) {
+                problems
+                    .push(format!("line {}: “reach” needs a “made” or “changed” condition", challenge.line));
+            }
+        }
+    }
+    for line in all_lines(script) {
+        let mut report = |what: &str| problems.push(format!("line {}: {what}", line.number));
+        if Lang::ALL.iter().any(|&lang| line.text.get(lang).ends_with(['.', ';', '!', '。', '；', '！'])) {
+            report("remove the final punctuation, which the narrator adds");
+        }
+        if line.text.get(Lang::En).starts_with(|ch: char| ch.is_ascii_lowercase()) {
+            report("start the sentence with a capital letter");
+        }
+        if matches!(&line.trigger, Some(Trigger::Violates(id)) if lab.property(id).is_none()) {
+            report("there is no such property");
+        }
+    }
+    problems
+}
+
+/// Returns the run of a start, and those that differ from it in the traffic or one choice, which may have other controls.
+pub fn start_variations(script: &Script, start: &Session) -> Vec<Session> {
+    let mut changes = Vec::from_iter(script.traffic(start).map(|it| (it.key, it.other_value)));
+    for setting in start.schema() {
+        if let SettingKind::Choice { options, .. } = setting.kind {
+            changes.extend(options.iter().map(|(id, _)| (setting.key, (*id).to_owned())));
+        }
+    }
+    let open = |(key, value)| {
+        let mut spec = start.spec_without_cursor();
+        set(&mut spec, key, Some(value));
+        let mut session = Session::at_start(start.lab(), &spec).ok()?;
+        session.play_ahead(0, session.boot_steps());
+        Some(session)
+    };
+    [start.fork()].into_iter().chain(changes.into_iter().filter_map(open)).collect()
+}
+
+/// Checks that the ids of a variant's controls differ, and that its `control` entries name only what it has.
+fn control_problems(script: &Script, start: &Session) -> Vec<String> {
+    let (mut problems, mut labels) = (Vec::new(), Vec::new());
+    let mut ids = vec![CRASH_ID.to_owned(), ISOLATE_ID.to_owned()];
+    for session in start_variations(script, start) {
+        let own = script.control_ids(&session);
+        let repeated = own.iter().enumerate().filter(|(index, id)| own[..*index].contains(id));
+        problems.extend(repeated.map(|(_, id)| format!("two controls have the id “{id}”")));
+        labels.extend(initial_controls(&session).iter().map(|control| control.label.get(Lang::En)));
+        ids.extend(own);
+    }
+    problems.dedup();
+    for rule in script.control_rules(start) {
+        let mut report = |what: String| problems.push(format!("line {}: {what}", rule.line));
+        let mut named = Vec::from_iter(&rule.ids);
+        for request in rule.before.iter().chain(&rule.after) {
+            match request {
+                Request::Press(id) => named.push(id),
+                Request::Act(actions) => {
+                    if let Err(error) = start.fork().apply_actions(actions) {
+                        report(error.message(Lang::En));
+                    }
+                }
+            }
+        }
+        for label in rule.labels.iter().filter(|label| !labels.contains(&label.as_str())) {
+            report(format!("no control has the label “{label}”"));
+        }
+        for id in named.into_iter().filter(|id| !ids.contains(id)) {
+            report(format!(
+                "no control has the id “{id}”; the ids are: {}",
+                script.control_ids(start).join(", ")
+            ));
+        }
+    }
+    problems
+}
+
+/// Checks that a variant starts without requests, has an opening and three challenges, that each solution meets its
+/// challenge, that waiting instead does not, and that no button or move of a solution meets two.
+/// Returns the problems, each as one line.
+pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Vec<String> {
+    let visitor = match Visitor::new(lab, script, variant, false, Lang::En) {
+        Ok(visitor) => visitor,
+        Err(error) => return vec![error],
+    };
+    let (session, mut problems) = (&visitor.session, control_problems(script, &visitor.session));
+    match visitor.clone().has_requests() {
+        Ok(false) => {}
+        Ok(true) => problems.push("requests are made by themselves; change “start” or “traffic”".to_owned()),
+        Err(error) => problems.push(format!("traffic: {error}")),
+    }
+    let controls = random_moves::control_moves(session);
+    for press in controls.chunks(1).filter(|it| matches!(it, [Instruction::Press(_)])) {
+        let reports = visitor.clone().follow_all(press);
+        problems.extend(reports.and_then(|reports| check_one_challenge_per_move(&reports)).err());
+    }
+    let challenges: Vec<&Challenge> = script.challenges(session).collect();
+    let hard = challenges.iter().filter(|challenge| challenge.is_hard).count();
+    for (kind, count) in [("", challenges.len() - hard), ("hard ", hard)] {
+        if count != CHALLENGE_COUNT && (count > 0 || kind.is_empty()) {
+            problems.push(format!("there are {count} {kind}challenges instead of {CHALLENGE_COUNT}"));
+        }
+    }
+    if !script.lines(Role::Opening, session).any(|line| line.conditions.is_empty()) {
+        problems.push("there is no “opening” without conditions".to_owned());
+    }
+    for (index, challenge) in challenges.iter().enumerate() {
+        let mut report =
+            |what: &str| problems.push(format!("line {}: {}: {what}", challenge.line, challenge.id));
+        if challenges[..index].iter().any(|earlier| earlier.id == challenge.id) {
+            report("an earlier challenge has the same id");
+        }
+        if !challenge.suggestions.iter().any(|line| line.conditions.is_empty()) {
+            report("there is no “try” without conditions");
+        }
+        let labels = challenge.suggestions.iter().filter_map(|line| line.button.as_deref());
+        let is_pressed = |label: &str| {
+            challenge.solution.iter().any(|it| matches!(it, Instruction::Press(other) if other == label))
+        };
+        // A label may change with the state, so the solution may find one that the start lacks.
+        for label in labels.filter(|label| find_button(session, label).is_none() && !is_pressed(label)) {
+            report(&format!("there is no button “{label}”"));
+        }
+        let mut solver = visitor.clone();
+        solver
+            .met
+            .extend(challenges.iter().filter(|it| challenge.is_hard && !it.is_hard).map(|it| it.id.clone()));
+        if let Err(error) = solver.solve(challenge) {
+            report(&error);
+        }
+    }
+    problems
+}
+
+/// Reports on the opening, on each use of a control at the start, and on the solutions. Each inner list is a game of its own.
+///
+/// # Errors
+/// Returns a message if the variant's start cannot be opened.
+pub fn survey(
+    lab: &'static Lab,
+    script: &Script,
+    variant: &str,
+    lang: Lang,
+) -> Result<Vec<Vec<Report>>, String> {
+    let mut start = Visitor::new(lab, script, variant, false, lang)?;
+    let mut games = vec![vec![start.report()]];
+    let controls = random_moves::control_moves(&start.session);
+    let solutions = script.challenges(&start.session).map(|challenge| &challenge.solution[..]);
+    for instructions in controls.chunks(1).chain(solutions) {
+        games.extend(start.clone().follow_all(instructions));
+    }
+    Ok(games)
+}
+
+/// Reports on one game of [`GAME_MOVES`] random moves for each seed, by a user to whom the hard challenges are offered.
+///
+/// # Errors
+/// Returns a message if the variant's start cannot be opened.
+pub fn random_games(
+    lab: &'static Lab,
+    script: &Script,
+    variant: &str,
+    seeds: std::ops::Range<u64>,
+    lang: Lang,
+) -> Result<Vec<Vec<Report>>, String> {
+    let start = Visitor::new(lab, script, variant, true, lang)?;
+    Ok(seeds.map(|seed| start.clone().play_randomly(seed)).collect())
+}
+
+/// Reports on each move of a sequence that is written like [`Report::moves`].
+///
+/// # Errors
+/// Returns a message if the sequence is malformed or cannot be played.
+pub fn try_moves(
+    lab: &'static Lab,
+    script: &Script,
+    variant: &str,
+    moves: &str,
+    lang: Lang,
+) -> Result<Vec<Report>, String> {
+    let lines: Vec<String> = moves.split(';').map(|line| format!("solve {}", line.trim())).collect();
+    let (text, mut bindings) = (lines.join("\n"), Bindings::default());
+    let instructions = parse_entries(&text).and_then(|entries| {
+        entries.iter().map(|entry| Instruction::parse(entry, &mut bindings)).collect::<Result<Vec<_>, _>>()
+    });
+    Visitor::new(lab, script, variant, false, lang)?
+        .follow_all(&instructions.map_err(|error| error.to_string())?)
+}
+
+/// Returns the numbers of the script's lines that none of the reports has used, in order.
+pub fn unused_lines(script: &Script, reports: &[Report]) -> Vec<usize> {
+    let is_unused =
+        |number: &usize| reports.iter().flat_map(|it| &it.remarks).all(|it| it.line != Some(*number));
+    let mut numbers: Vec<usize> = all_lines(script)
+        .filter(|line| line.role != Role::Scope)
+        .map(|line| line.number)
+        .filter(is_unused)
+        .collect();
+    numbers.sort_unstable();
+    numbers
+}

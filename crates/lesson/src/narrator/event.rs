@@ -1,0 +1,393 @@
+//! Finds the events that follow a move, merges equal ones, and chooses those that are told.
+
+use std::ops::Range;
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort_by_key;
+use faultscope_framework::run::move_log::{MoveKind, Request, VARIANT_KEY};
+use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_list};
+use faultscope_sim::{Action, Payload, Run, SimState, Step, StepKind};
+
+use super::condition::{Context, EVENT_NODES, Line, Role, Trigger};
+use super::forecast::{Forecast, violation_step};
+use super::general;
+use super::script::Script;
+use crate::{placeholders, strings};
+
+/// The maximum number of events that are told after a move.
+const MAX_EVENTS: usize = 3;
+/// The time within which equal events merge, in latencies. A later one is a repetition, and is not told.
+const MERGED_LATENCIES: u64 = 3;
+/// The maximum number of nodes that a merged event lists.
+const MAX_LISTED_NODES: usize = 8;
+/// The number of steps after a move at each of which `becomes` is tested. Later, only steps with a note or a reply are,
+/// because the test serialises states.
+const TESTED_STEPS: u64 = 400;
+
+/// The nodes of [`EVENT_NODES`] in one occurrence of an event.
+type Nodes = [Option<NodeId>; 3];
+
+/// Says that an event is not about what the picture shows now.
+#[derive(Clone, Debug, PartialEq)]
+enum Prefix {
+    /// The text of a `scope` line.
+    Scope(LocalizedString),
+    /// It happened before the move, in the replay.
+    Replay,
+    /// Likewise, and the user has made another request since.
+    ReplacedRequest,
+}
+
+/// Something that happened at one step, or equally at several that are close together.
+#[derive(Clone, Debug)]
+pub(super) struct Event {
+    /// The line of the script that tells it, or `None` for a violation that has none.
+    pub(super) line: Option<usize>,
+    /// The position after the first occurrence.
+    pub(super) position: CursorPosition,
+    pub(super) is_violation: bool,
+    /// The clause, which still has the placeholders of [`EVENT_NODES`].
+    text: LocalizedString,
+    /// What is put before the clause. There is at most one, because two would be hard to read.
+    prefix: Option<Prefix>,
+    /// The step and the nodes of each occurrence.
+    occurrences: Vec<(u64, Nodes)>,
+    /// The first later step at which its node emits another note, which may undo what the clause says.
+    pub(super) superseded_step: Option<u64>,
+}
+
+impl Event {
+    /// Returns the step of the first occurrence.
+    pub(super) const fn step(&self) -> u64 {
+        self.position.step
+    }
+
+    /// Returns the step of the last occurrence, from which the clause is complete.
+    pub(super) fn last_step(&self) -> u64 {
+        self.occurrences.last().map_or_else(|| self.step(), |(step, _)| *step)
+    }
+
+    /// Returns the clause about the occurrences up to `step`.
+    pub(super) fn clause(&self, step: u64, lang: Lang) -> String {
+        let event = self.text.get(lang);
+        let text = match &self.prefix {
+            Some(Prefix::Scope(scope)) => {
+                fill!(strings::NARRATOR_SCOPED, lang, scope = scope.get(lang), event)
+            }
+            Some(Prefix::Replay) => fill!(strings::NARRATOR_EARLIER, lang, event),
+            Some(Prefix::ReplacedRequest) => fill!(strings::NARRATOR_EARLIER_REQUEST, lang, event),
+            None => event.to_owned(),
+        };
+        placeholders::fill(&text, &|key| {
+            let nodes = self.nodes(role_of(key)?, step);
+            let list = || format_list(&Vec::from_iter(nodes.iter().map(|node| format!("{{{node}}}"))), lang);
+            Some(placeholders::plural_form(key, nodes.len() == 1).map_or_else(list, str::to_owned))
+        })
+    }
+
+    /// Returns the distinct nodes that have had the role with this index in [`EVENT_NODES`] by `step`.
+    fn nodes(&self, role: usize, step: u64) -> Vec<NodeId> {
+        let earlier = self.occurrences.iter().filter(|(at, _)| *at <= step);
+        let mut nodes: Vec<NodeId> = earlier.filter_map(|(_, nodes)| nodes[role]).collect();
+        sort_by_key(&mut nodes, |node| *node);
+        nodes.dedup();
+        nodes
+    }
+
+    /// Adds an occurrence, unless the sentence would then have two lists and so not say who did what.
+    fn merge(&mut self, step: u64, nodes: Nodes) {
+        self.occurrences.push((step, nodes));
+        let mut roles: Vec<usize> = placeholders::keys(self.text.get(Lang::En)).filter_map(role_of).collect();
+        roles.retain(|&role| self.nodes(role, step).len() > 1);
+        let has_two_lists = roles.windows(2).any(|pair| pair[0] != pair[1]);
+        if has_two_lists || roles.iter().any(|&role| self.nodes(role, step).len() > MAX_LISTED_NODES) {
+            self.occurrences.pop();
+        }
+    }
+}
+
+/// Returns the index in [`EVENT_NODES`] of the name in a placeholder.
+fn role_of(key: &str) -> Option<usize> {
+    EVENT_NODES.iter().position(|name| key.split('|').next() == Some(name))
+}
+
+/// Returns the events to tell, in order: the move's first consequence, and the most important others: violations, further
+/// consequences, and then those whose lines come first.
+/// `present` is the user's session, whose cursor may be beyond the forecast. The events of `changed`, a replayed request
+/// with another outcome, displace all but violations.
+///
+/// Also returns the last event that the script marks as an `outcome`, if any. A violation takes its place.
+pub(super) fn choose(
+    script: &Script,
+    forecast: &Forecast<'_>,
+    present: &Session,
+    changed: Option<&Request>,
+) -> (Vec<Event>, Option<Event>) {
+    let session = forecast.session();
+    let lines: Vec<&Line> =
+        script.lines(Role::Event, session).chain(script.lines(Role::Scope, session)).collect();
+    let mut events = scan(session, &lines, session.run(), forecast.before().world.steps()..session.step());
+    let mut reasons = changed.map(|request| explain(forecast, &lines, request)).unwrap_or_default();
+    if let Some(request_step) =
+        replayed_request(script, forecast).filter(|_| events.is_empty() && reasons.is_empty())
+    {
+        events = scan(session, &lines, session.run(), request_step..session.step());
+        for event in &mut events {
+            event.prefix.get_or_insert(Prefix::Replay);
+        }
+    }
+    let later = present.state().properties.iter().filter(|it| violation_step(it) > Some(session.step()));
+    let violations = forecast.violations().map(|it| (it, session)).chain(later.map(|it| (it, present)));
+    for (property, run) in violations {
+        let step = violation_step(property).unwrap_or_default();
+        let written = violation(run, &lines, property.id, step);
+        // One line of the lab's says more than a list of every guarantee that its cause breaks.
+        if written.is_some() || !events.iter().any(|event| event.is_violation) {
+            events.retain(|event| !event.is_violation || event.line.is_some());
+            events.push(written.unwrap_or_else(|| Event {
+                line: None,
+                position: run.position_after(step),
+                is_violation: true,
+                text: general::describe_violation(run, property),
+                prefix: None,
+                occurrences: Vec::new(),
+                superseded_step: None,
+            }));
+        }
+    }
+    let unrelated = events_without_move(forecast, &lines, &events);
+    remove_leftovers(&mut events, &unrelated, script, forecast);
+    let is_unrelated = |event: &Event| {
+        unrelated.iter().any(|it| (it.line, it.position.now_us) == (event.line, event.position.now_us))
+    };
+    let is_outcome = |event: &&Event| lines.iter().any(|it| it.is_outcome && Some(it.number) == event.line);
+    let is_consequence = |event: &&Event| !is_unrelated(event) && event.prefix != Some(Prefix::Replay);
+    let outcome = events.iter().filter(is_outcome).filter(is_consequence).max_by_key(|it| it.step());
+    let outcome = outcome.map(|outcome| events.iter().rfind(|it| it.is_violation).unwrap_or(outcome).clone());
+    let first = (0..events.len()).min_by_key(|&index| (is_unrelated(&events[index]), events[index].step()));
+    let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
+    sort_by_key(&mut ranked, |(index, event)| {
+        (Some(*index) != first, !event.is_violation, is_unrelated(event), event.line)
+    });
+    let violation_count = ranked.iter().filter(|(_, event)| event.is_violation).count();
+    reasons.truncate(MAX_EVENTS.saturating_sub(violation_count));
+    if !reasons.is_empty() {
+        sort_by_key(&mut ranked, |(_, event)| !event.is_violation);
+    }
+    ranked.truncate(MAX_EVENTS - reasons.len());
+    ranked.extend(reasons.into_iter().enumerate());
+    sort_by_key(&mut ranked, |(index, event)| (event.step(), *index));
+    (ranked.into_iter().map(|(_, event)| event).collect(), outcome)
+}
+
+/// Returns the events before the move that tell how a replayed request ended: the most important one while it was open, and
+/// its reply.
+fn explain(forecast: &Forecast<'_>, lines: &[&Line], request: &Request) -> Vec<Event> {
+    let (session, move_step) = (forecast.session(), forecast.move_step());
+    let events_in = |steps| scan(session, lines, session.run(), steps).into_iter();
+    let reply_step = request.reply_step.filter(|&step| step <= move_step);
+    let open_steps = request.step - 1..reply_step.map_or(move_step, |step| step - 1);
+    let cause = events_in(open_steps).min_by_key(|event| event.line);
+    let reply = reply_step.and_then(|step| events_in(step - 1..step).next());
+    let mut events: Vec<Event> = cause.into_iter().chain(reply).collect();
+    // A picture that needs scopes shows one request, and has moved on if the user made another.
+    let history = forecast.made().map_or(&[][..], |made| &made.history);
+    let is_request = |action: &Action| {
+        matches!(action, Action::Command { .. }) && action.nodes().iter().any(|node| node.is_client())
+    };
+    let latest = history.iter().rposition(|it| is_request(&it.action));
+    let latest_step = latest.map_or(0, |index| session.run().common_prefix_len(&history[..index]));
+    let has_scopes = lines.iter().any(|line| line.role == Role::Scope);
+    for event in &mut events {
+        if has_scopes && event.step() <= latest_step {
+            event.prefix = Some(Prefix::ReplacedRequest);
+        } else {
+            event.prefix.get_or_insert(Prefix::Replay);
+        }
+    }
+    events
+}
+
+/// Removes the events before the move's first consequence that were coming anyway, because they would pass for its effects.
+/// If it has no consequence and the run goes on for ever, only the situation is left to tell.
+fn remove_leftovers(events: &mut Vec<Event>, unrelated: &[Event], script: &Script, forecast: &Forecast<'_>) {
+    let session = forecast.session();
+    let is_undo = forecast.made().is_some_and(|made| matches!(made.kind, MoveKind::Undo(..)));
+    let is_leftover = |event: &Event| {
+        let latest_us = event.position.now_us.saturating_add(merged_us(forecast.before()));
+        let is_same = |other: &Event| {
+            other.position.now_us <= latest_us
+                && other.clause(other.step(), Lang::En) == event.clause(event.step(), Lang::En)
+        };
+        !event.is_violation
+            && (is_undo || event.step() > forecast.move_step() && unrelated.iter().any(is_same))
+    };
+    match events.iter().filter(|event| !is_leftover(event)).map(Event::step).min() {
+        Some(first_step) => events.retain(|event| event.step() >= first_step),
+        None if session.world().is_quiescent() || script.situation(session, Lang::En).is_none() => {}
+        None => events.clear(),
+    }
+}
+
+/// Returns the time within which equal events merge, in microseconds.
+fn merged_us(state: &SimState) -> u64 {
+    MERGED_LATENCIES.saturating_mul(state.world.network().latency.range_us.end)
+}
+
+/// Returns the first event of each line after step `steps.start` of `run`, up to and including `steps.end`.
+fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec<Event> {
+    let (mut scanner, mut before) =
+        (Scanner { session, lines, events: Vec::new() }, run.state_after(steps.start));
+    run.replay(steps.start + 1, steps.end, |state, step| {
+        let is_notable = step.number - steps.start <= TESTED_STEPS
+            || !step.notes.is_empty()
+            || step.kind == StepKind::Reply;
+        scanner.observe([&before, state], step, is_notable);
+        before = state.clone();
+    });
+    scanner.events
+}
+
+/// Returns the events that would happen without the move's actions, up to the last of `events`.
+fn events_without_move(forecast: &Forecast<'_>, lines: &[&Line], events: &[Event]) -> Vec<Event> {
+    let (session, start) = (forecast.session(), forecast.before().world.steps());
+    if forecast.made().is_none_or(|made| made.actions().is_empty()) || session.traits().restores_by_replay {
+        return Vec::new();
+    }
+    let mut run = session.run().clone();
+    run.rewind(start);
+    run.schedule_actions(Vec::new());
+    let until_us = events.iter().map(|event| event.position.now_us).max().unwrap_or(0);
+    run.play_with_observer(until_us, TESTED_STEPS, |_, _| {});
+    scan(session, lines, &run, start..run.len())
+}
+
+/// Returns the step before the user's latest command, if the move has replayed that in another variant and the run is over.
+/// Only those events can explain why the picture has changed.
+fn replayed_request(script: &Script, forecast: &Forecast<'_>) -> Option<u64> {
+    let session = forecast.session();
+    let made = forecast.made().filter(|it| matches!(it.kind, MoveKind::Change(VARIANT_KEY, _)))?;
+    let index = made.history.iter().rposition(|it| matches!(it.action, Action::Command { .. }))?;
+    (index >= script.start_actions(session) && session.world().is_quiescent())
+        .then(|| session.run().common_prefix_len(&made.history[..index]))
+}
+
+/// Returns the event of the first line that is about the violation of `property` at `step`.
+fn violation(session: &Session, lines: &[&Line], property: &str, step: u64) -> Option<Event> {
+    let (before, mut found) = (session.run().state_after(step.saturating_sub(1)), None);
+    session.run().replay(step, step, |state, step| {
+        let is_about = |line: &&&Line| matches!(&line.trigger, Some(Trigger::Violates(id)) if id == property);
+        found = lines.iter().filter(is_about).find_map(|line| {
+            let nodes = [step.node, step.from, step.node];
+            let text = Context::of_event(session, [&before, state], nodes, step.body.clone()).apply(line)?;
+            let prefix = scope(session, lines, state);
+            Some(Event { is_violation: true, prefix, ..first_occurrence(line, text, step, nodes) })
+        });
+    });
+    found
+}
+
+/// Returns the first scope that holds in `state`.
+fn scope(session: &Session, lines: &[&Line], state: &SimState) -> Option<Prefix> {
+    let mut scopes = lines.iter().filter(|line| line.role == Role::Scope);
+    scopes.find_map(|line| Context::new(session, state).apply(line)).map(Prefix::Scope)
+}
+
+fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Nodes) -> Event {
+    let position = CursorPosition { step: step.number, now_us: step.at_us };
+    Event {
+        line: Some(line.number),
+        position,
+        is_violation: false,
+        text,
+        prefix: None,
+        occurrences: vec![(step.number, nodes)],
+        superseded_step: None,
+    }
+}
+
+/// Collects the first event of each line.
+struct Scanner<'a> {
+    session: &'a Session,
+    lines: &'a [&'a Line],
+    events: Vec<Event>,
+}
+
+impl Scanner<'_> {
+    /// Offers each thing that a step does to the lines: its input, its change of state, its notes and its messages.
+    fn observe(&mut self, states: [&SimState; 2], step: &Step, tests_changes: bool) {
+        let is_named = |name: &str, actual: &str| name == "any" || name == actual;
+        let has_body = |name: &str| step.body.as_ref().is_some_and(|body| is_named(name, body.name()));
+        let nodes = [step.node, step.from, step.node];
+        self.offer(states, step, nodes, step.body.as_ref(), &|trigger| match trigger {
+            Trigger::Receives(name) => step.kind == StepKind::Deliver && has_body(name),
+            Trigger::Loses(name) => step.kind == StepKind::Lost && step.action.is_none() && has_body(name),
+            Trigger::Reply(name) => step.kind == StepKind::Reply && has_body(name),
+            Trigger::Timer(name) => step.timer.is_some_and(|timer| is_named(name, timer)),
+            _ => false,
+        });
+        for note in &step.notes {
+            let is_match =
+                |trigger: &Trigger| matches!(trigger, Trigger::Note(name) if is_named(name, note.name()));
+            self.offer(states, step, nodes, Some(note), &is_match);
+        }
+        for sent in &step.sent {
+            let is_match = |trigger: &Trigger| matches!(trigger, Trigger::Sends(name) if is_named(name, sent.body.name()));
+            self.offer(
+                states,
+                step,
+                [Some(sent.from), Some(sent.from), Some(sent.to)],
+                Some(&sent.body),
+                &is_match,
+            );
+        }
+        if tests_changes {
+            self.offer(states, step, nodes, step.body.as_ref(), &|trigger| {
+                matches!(trigger, Trigger::Becomes(_))
+            });
+        }
+        for event in self.events.iter_mut().filter(|_| !step.notes.is_empty()) {
+            let is_own = event.occurrences.iter().any(|(_, [node, ..])| *node == step.node);
+            if is_own && step.number > event.last_step() && step.at_us > event.position.now_us {
+                event.superseded_step.get_or_insert(step.number);
+            }
+        }
+    }
+
+    /// Records an occurrence for the first line that has a matching trigger and applies.
+    fn offer(
+        &mut self,
+        states: [&SimState; 2],
+        step: &Step,
+        nodes: Nodes,
+        body: Option<&Payload>,
+        is_match: &dyn Fn(&Trigger) -> bool,
+    ) {
+        let merged_us = merged_us(states[1]);
+        let told =
+            |events: &[Event], line: &Line| events.iter().position(|event| event.line == Some(line.number));
+        let mut lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
+        let is_over = |line: &&Line| {
+            told(&self.events, line)
+                .is_some_and(|index| step.at_us - self.events[index].position.now_us > merged_us)
+        };
+        // Routine traffic repeats the same events, whose conditions need not be tested again.
+        if lines.clone().all(is_over) {
+            return;
+        }
+        let applied = lines.find_map(|line| {
+            let text = Context::of_event(self.session, states, nodes, body.cloned()).apply(line)?;
+            Some((*line, text))
+        });
+        let Some((line, text)) = applied.filter(|(line, _)| !is_over(line)) else { return };
+        let prefix = scope(self.session, self.lines, states[1]);
+        match told(&self.events, line) {
+            None => self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) }),
+            Some(index) if self.events[index].text == text && self.events[index].prefix == prefix => {
+                self.events[index].merge(step.number, nodes);
+            }
+            Some(_) => {}
+        }
+    }
+}

@@ -1,0 +1,258 @@
+//! Simulates the effects of a move ahead of the cursor, and tests a challenge's conditions on them.
+
+use std::cell::OnceCell;
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::move_log::{Move, MoveKind, Request};
+use faultscope_framework::run::predicate::{Predicate, PredicateMatcher};
+use faultscope_framework::run::session::Session;
+use faultscope_lab::liveness_timeout_us;
+use faultscope_sim::{Action, MonitorStatus, Payload, Property, ScheduledAction, SimState, Step, StepKind};
+
+use super::condition::{Condition, Test, moved_binding};
+
+/// The maximum number of steps for which effects are followed.
+const MAX_STEPS: u64 = 2_000;
+/// That number for a run whose earlier states are costly to restore.
+const MAX_COSTLY_STEPS: u64 = 400;
+/// Costly tests are made at every step at first, and later at intervals of this fraction of the steps since the move.
+const SAMPLING_DIVISOR: u64 = 32;
+
+/// The effects of one move, up to the variant's settling time. Without a move, there is only the present.
+pub(super) struct Forecast<'a> {
+    /// The run, with its cursor at the end of the effects.
+    session: &'a Session,
+    /// The move, and then the earlier ones.
+    moves: &'a [&'a Move],
+    /// The state just before the move.
+    before: SimState,
+    steps: OnceCell<Vec<Step>>,
+}
+
+/// Returns whether the conditions on the move itself hold, which needs no simulation.
+pub(super) fn may_apply(conditions: &[Condition], made: &Move) -> bool {
+    let bindings = moved_binding(Some(made));
+    conditions
+        .iter()
+        .all(|it| it.test.of_move(Some(made), &bindings).is_none_or(|value| value == it.is_expected))
+}
+
+/// Returns whether an action brings back a node or a link.
+const fn is_repair(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Restart(_)
+            | Action::Resume(_)
+            | Action::Heal
+            | Action::HealPartition(_)
+            | Action::Restore
+            | Action::RepairAll
+    )
+}
+
+/// Returns the step at which an invariant was violated, if it has been.
+pub(super) fn violation_step(property: &Property) -> Option<u64> {
+    match property.status {
+        MonitorStatus::Triggered { step, .. } if property.is_violated() => Some(step),
+        _ => None,
+    }
+}
+
+impl<'a> Forecast<'a> {
+    /// Simulates the effects of the first of `moves` in `session`, and moves its cursor. `present_step` is the user's cursor.
+    pub(super) fn new(session: &'a mut Session, moves: &'a [&'a Move], present_step: u64) -> Self {
+        let (mut start, mut end) = (present_step, present_step);
+        if let Some(made) = moves.first() {
+            let moved_step = session.run().steps_until(made.at_us);
+            let earlier = made.history.iter().take_while(|action| Some(*action) != made.actions().first());
+            let earlier = &made.history[..earlier.count()];
+            start = match made.actions() {
+                [] => moved_step,
+                _ => session.run().common_prefix_len(earlier).min(moved_step),
+            };
+            let max_steps = if session.traits().restores_by_replay { MAX_COSTLY_STEPS } else { MAX_STEPS };
+            let last_step = moved_step + session.step_budget(max_steps);
+            let until_us =
+                made.at_us.saturating_add(liveness_timeout_us(session.variant(), session.settings()));
+            session.play_ahead(until_us, last_step.saturating_sub(session.len()));
+            end = session.run().steps_until(until_us).min(last_step);
+        }
+        session.seek_step(end);
+        Self { before: session.run().state_after(start), session, moves, steps: OnceCell::new() }
+    }
+
+    /// Returns the run, with its cursor at the end of the effects.
+    pub(super) const fn session(&self) -> &'a Session {
+        self.session
+    }
+
+    pub(super) fn made(&self) -> Option<&'a Move> {
+        self.moves.first().copied()
+    }
+
+    /// Returns the state just before the move.
+    pub(super) const fn before(&self) -> &SimState {
+        &self.before
+    }
+
+    /// Returns the last step at the instant of the move, or the present one if the move has no effects.
+    pub(super) fn move_step(&self) -> u64 {
+        self.step_after(0).max(self.start())
+    }
+
+    /// Returns the last step of the effects within `delay_us` of the move.
+    fn step_after(&self, delay_us: u64) -> u64 {
+        let at_us = self.made().map_or(0, |it| it.at_us).saturating_add(delay_us);
+        self.session.run().steps_until(at_us).min(self.session.step())
+    }
+
+    fn start(&self) -> u64 {
+        self.before.world.steps()
+    }
+
+    /// Returns the steps of the move and its effects.
+    pub(super) fn steps(&self) -> &[Step] {
+        self.steps.get_or_init(|| {
+            let mut steps = Vec::new();
+            self.replay(&mut |_, step| steps.push(step.clone()));
+            steps
+        })
+    }
+
+    fn replay(&self, observer: &mut dyn FnMut(&SimState, &Step)) {
+        self.session.run().replay(self.start() + 1, self.session.step(), observer);
+    }
+
+    /// Like [`Forecast::replay`], but skips more and more steps.
+    fn sample(&self, observer: &mut dyn FnMut(&SimState, &Step)) {
+        let mut next = 0;
+        self.replay(&mut |state, step| {
+            if step.number >= next {
+                next = step.number + 1 + (step.number - self.start()) / SAMPLING_DIVISOR;
+                observer(state, step);
+            }
+        });
+    }
+
+    /// Returns the step at which the move's last command is answered, if it has one and that is. For a repair, it
+    /// is the [`late_reply`](Self::late_reply).
+    fn reply(&self) -> Option<&Step> {
+        let is_command = |it: &&ScheduledAction| matches!(it.action, Action::Command { .. });
+        let Some(command) = self.made()?.actions().iter().rfind(is_command) else { return self.late_reply() };
+        let op = self.steps().iter().find(|step| step.action.as_ref() == Some(&command.action))?.op?;
+        self.steps().iter().find(|step| step.kind == StepKind::Reply && step.op == Some(op))
+    }
+
+    /// Returns the step at which a client answers the user's earlier request, if the move is a repair that it outlasted.
+    fn late_reply(&self) -> Option<&Step> {
+        let (made, earlier) = self.moves.split_first()?;
+        made.actions().last().filter(|it| is_repair(&it.action))?;
+        let is_reply_to = |step: &Step, request: &ScheduledAction| {
+            matches!(request.action, Action::Command { node, .. } if node.is_client() && step.node == Some(node))
+                && step.called_us == Some(request.time.at_us)
+        };
+        let requests = earlier.iter().flat_map(|it| it.actions());
+        self.steps().iter().find(|step| requests.clone().any(|request| is_reply_to(step, request)))
+    }
+
+    /// Returns the requests, after the first `skipped` actions, that the move has replayed with another outcome.
+    pub(super) fn changed_requests(&self, skipped: usize) -> Vec<Request> {
+        let Some(MoveKind::Change(_, baseline)) = self.made().map(|it| &it.kind) else { return Vec::new() };
+        let mut requests = Request::recent(self.session, skipped);
+        requests.retain(|request| baseline.differs_from(request));
+        requests
+    }
+
+    /// Returns the invariants that are violated by the end of the effects, and were not before the move.
+    pub(super) fn violations(&self) -> impl Iterator<Item = &Property> {
+        let is_new = move |property: &&Property| match self.made().map(|it| &it.kind) {
+            None => true,
+            Some(MoveKind::Change(_, known)) => !known.violated.contains(&property.id),
+            Some(MoveKind::Actions(..)) => violation_step(property) > Some(self.start()),
+            Some(_) => violation_step(property) > Some(self.step_after(0)),
+        };
+        let violated = self.session.state().properties.iter().filter(|property| property.is_violated());
+        violated.filter(is_new)
+    }
+
+    /// Tests a challenge's conditions in order, and returns the step from which they all hold. One that names an unbound node
+    /// has neither value.
+    pub(super) fn test(&self, conditions: &[Condition]) -> Option<u64> {
+        let (session, mut bindings, mut met_step) = (self.session, moved_binding(self.made()), 0);
+        // The predicates on the final state, each with its value.
+        let mut finals: Vec<(Predicate, bool)> = Vec::new();
+        for Condition { test, is_expected } in conditions {
+            let holds = match test {
+                Test::Answered(outcome) => {
+                    let name = |step: &Step| step.body.as_ref().map(Payload::name);
+                    let reply =
+                        self.reply().filter(|step| outcome.is_none() || name(step) == outcome.as_deref());
+                    met_step = met_step.max(reply.map_or(0, |step| step.number));
+                    reply.is_some()
+                }
+                Test::After(delay_us) => {
+                    met_step = met_step.max(self.step_after(*delay_us));
+                    true
+                }
+                Test::Was(directive)
+                | Test::Once(directive)
+                | Test::Then(directive)
+                | Test::Now(directive) => {
+                    let predicate = directive.predicate(&bindings).ok()?;
+                    let value = match test {
+                        Test::Was(_) => predicate.holds(session, &self.before, None),
+                        Test::Now(_) => predicate.holds(session, session.state(), None),
+                        _ => {
+                            let from_step = if matches!(test, Test::Then(_)) { met_step } else { 0 };
+                            self.first_match(&predicate, from_step).map(|(step, node)| {
+                                met_step = met_step.max(step);
+                                node
+                            })
+                        }
+                    };
+                    bindings.extend(predicate.binding().map(str::to_owned).zip(value.flatten()));
+                    if matches!(test, Test::Now(_)) {
+                        finals.push((predicate, value.is_some()));
+                    }
+                    value.is_some()
+                }
+                _ => test.of_move(self.made(), &bindings)?,
+            };
+            if holds != *is_expected {
+                return None;
+            }
+        }
+        let is_final = |state: &SimState| {
+            finals.iter().all(|(predicate, last)| predicate.holds(session, state, None).is_some() == *last)
+        };
+        Some(if finals.is_empty() { met_step } else { met_step.max(self.step_since(&is_final)) })
+    }
+
+    /// Returns the first step of the effects, from `from_step` on, at which a predicate holds, and the node that satisfies it.
+    fn first_match(&self, predicate: &Predicate, from_step: u64) -> Option<(u64, Option<NodeId>)> {
+        let session = self.session;
+        let mut found: Option<(u64, Option<NodeId>)> = None;
+        let mut matcher = PredicateMatcher::new(predicate, session);
+        let mut observe = |state: &SimState, step: &Step| {
+            if found.is_none() {
+                let node = matcher.holds(state, Some(step)).filter(|_| step.number >= from_step);
+                found = node.map(|node| (step.number, node));
+            }
+        };
+        if predicate.tests_only_steps() {
+            self.steps().iter().for_each(|step| observe(session.state(), step));
+        } else if predicate.summary_keys().next().is_some() {
+            self.sample(&mut observe);
+        } else {
+            self.replay(&mut observe);
+        }
+        found.or_else(|| Some((session.step(), predicate.holds(session, session.state(), None)?)))
+    }
+
+    /// Returns the step from which `is_final` holds until the end of the effects, where it must hold.
+    fn step_since(&self, is_final: &dyn Fn(&SimState) -> bool) -> u64 {
+        let mut since = is_final(&self.before).then(|| self.start());
+        self.sample(&mut |state, step| since = is_final(state).then_some(since.unwrap_or(step.number)));
+        since.unwrap_or_else(|| self.session.step())
+    }
+}

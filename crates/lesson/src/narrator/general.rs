@@ -1,0 +1,288 @@
+//! The sentences that suit any lab: what the user did, and what stands in for a line that the script lacks.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
+use faultscope_framework::phrases;
+use faultscope_framework::run::move_log::{Move, MoveKind, VARIANT_KEY};
+use faultscope_framework::run::session::{Session, join_moves};
+use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_list, format_percent};
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit};
+use faultscope_lab::units::{format_duration, format_thousands};
+use faultscope_sim::{Action, Property, ScheduledAction, Status, World};
+
+use super::forecast::Forecast;
+use super::script::Script;
+use crate::exercise::has_effect;
+use crate::strings;
+
+/// The maximum number of actions that a sentence lists.
+const MAX_LISTED_ACTIONS: usize = 3;
+
+/// Returns whether a move is one of actions that have an effect, or a change of a setting.
+pub(super) fn has_changed_anything(forecast: &Forecast<'_>, made: &Move) -> bool {
+    let mut actions = made.actions().iter();
+    matches!(made.kind, MoveKind::Change(..))
+        || actions.any(|it| has_effect(&it.action, &forecast.before().world))
+}
+
+/// Returns a clause that says what the user did, such as "You crashed {n1}". Unless the move `has_events` to tell, that
+/// includes what a fired timer did.
+pub(super) fn describe_move(
+    script: &Script,
+    forecast: &Forecast<'_>,
+    made: &Move,
+    has_events: bool,
+) -> LocalizedString {
+    let meaning = match made.actions() {
+        [_, ..] if !has_changed_anything(forecast, made) => Some(strings::NARRATOR_NO_EFFECT),
+        [only] => meaning(&only.action, forecast),
+        _ => None,
+    };
+    LocalizedString::from_fn(&|lang| {
+        let action = describe_kind(script, forecast, &made.kind, lang);
+        match meaning {
+            Some(template) => fill!(template, lang, action),
+            None if has_events => action,
+            None => describe_timer(&action, forecast, made, lang).unwrap_or(action),
+        }
+    })
+}
+
+/// Adds what a timer sent to the clause `action`, if the move fired one that was handled at once.
+fn describe_timer(action: &str, forecast: &Forecast<'_>, made: &Move, lang: Lang) -> Option<String> {
+    let [ScheduledAction { action: Action::Fire { node, .. }, .. }] = made.actions() else { return None };
+    let step =
+        forecast.steps().iter().find(|step| step.action.is_some()).filter(|step| step.timer.is_some())?;
+    let Some(message) = step.sent.first().map(|sent| sent.body.name()) else {
+        // A message may be waiting for a forced write.
+        let state = forecast.session().run().state_after(step.number);
+        let is_done = state.world.node(*node)?.pending_writes().len() == 0;
+        return is_done.then(|| fill!(strings::NARRATOR_TIMER_SILENT, lang, action));
+    };
+    let receivers: VecSet<NodeId> =
+        step.sent.iter().filter(|it| it.body.name() == message).map(|it| it.to).collect();
+    let to = format_list(&Vec::from_iter(receivers.iter().map(|node| format!("{{{node}}}"))), lang);
+    Some(fill!(strings::NARRATOR_TIMER_SENDS, lang, action, message, to))
+}
+
+/// Returns the template that adds what a move's only action means for its node, where a student would not know.
+fn meaning(action: &Action, forecast: &Forecast<'_>) -> Option<LocalizedText> {
+    let [id] = action.nodes()[..] else {
+        return spares_running_nodes(action, &forecast.before().world)
+            .then_some(strings::NARRATOR_NO_NEW_CUT);
+    };
+    let node = forecast.before().world.node(id)?;
+    let has_erased =
+        || forecast.steps().iter().any(|step| step.action.as_ref() == Some(action) && step.changes_disk);
+    let is_down = node.status == Status::Down;
+    Some(match *action {
+        Action::Wipe(_) if node.has_lost_disk() => strings::NARRATOR_ALREADY_EMPTY,
+        Action::Wipe(_) if !has_erased() => strings::NARRATOR_NOTHING_STORED,
+        Action::Wipe(_) if is_down => strings::NARRATOR_STATE_LOST,
+        Action::Wipe(_) => strings::NARRATOR_MEMORY_SURVIVES,
+        Action::Crash { .. } if node.has_lost_disk() && node.pending_writes().len() == 0 => {
+            strings::NARRATOR_LAST_COPY_LOST
+        }
+        Action::Restart(_) if node.has_lost_disk() => strings::NARRATOR_EMPTY_DISK,
+        Action::Partition { .. }
+        | Action::Disk { .. }
+        | Action::Processor { .. }
+        | Action::Clock { .. }
+        | Action::StepClock { .. }
+            if is_down =>
+        {
+            strings::NARRATOR_AFTER_RESTART
+        }
+        Action::Partition { one_way: true, .. } => strings::NARRATOR_ONE_WAY,
+        Action::Disk { .. } => strings::NARRATOR_AT_NEXT_WRITE,
+        Action::Processor { high_us: 1.., .. } => strings::NARRATOR_INPUTS_QUEUE,
+        Action::Clock { rate_ppm: 1.., .. } => strings::NARRATOR_EARLY_TIMERS,
+        Action::Clock { offset_us: 0, .. } => return None,
+        Action::Clock { rate_ppm: 0, .. } | Action::StepClock { .. } => strings::NARRATOR_SAME_TIMERS,
+        Action::SetInboxOrder { .. } if node.status == Status::Paused => strings::NARRATOR_AFTER_RESUME,
+        _ => return None,
+    })
+}
+
+/// Returns whether an action is a partition that blocks no open link between two running nodes.
+fn spares_running_nodes(action: &Action, world: &World) -> bool {
+    let Action::Partition { from, to, .. } = action else { return false };
+    let running = || world.nodes().filter(|node| node.status == Status::Up).map(|node| node.id);
+    let is_across = |id: &NodeId| if to.is_empty() { !from.contains(id) } else { to.contains(id) };
+    running().filter(|id| from.contains(id)).all(|one| {
+        running()
+            .filter(is_across)
+            .all(|other| world.is_partitioned(one, other) && world.is_partitioned(other, one))
+    })
+}
+
+/// Returns a clause that says what the author of a link did.
+pub(super) fn describe_linked_move(
+    forecast: &Forecast<'_>,
+    made: &Move,
+    is_own_setup: bool,
+) -> LocalizedString {
+    let who = if is_own_setup { strings::NARRATOR_BY_SETUP } else { strings::NARRATOR_BY_SOMEONE };
+    LocalizedString::from_fn(&|lang| match made.actions() {
+        // A step is atomic, so this is how a setup crashes a node between two sends.
+        actions @ [
+            ScheduledAction { action: Action::Crash { .. }, .. },
+            ..,
+            ScheduledAction { action: Action::Drop(_), .. },
+        ] if is_own_setup => {
+            let crash = list_actions(forecast, &actions[..1], lang);
+            fill!(strings::NARRATOR_UNSENT, lang, who = who.get(lang), crash, count = actions.len() - 1)
+        }
+        actions if actions.len() > MAX_LISTED_ACTIONS => {
+            let first = list_actions(forecast, &actions[..1], lang);
+            fill!(strings::NARRATOR_LINKED_OFTEN, lang, who = who.get(lang), first, count = actions.len() - 1)
+        }
+        actions => fill!(
+            strings::NARRATOR_LINKED,
+            lang,
+            who = who.get(lang),
+            moves = list_actions(forecast, actions, lang)
+        ),
+    })
+}
+
+fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang: Lang) -> String {
+    let has_command =
+        |actions: &[ScheduledAction]| actions.iter().any(|it| matches!(it.action, Action::Command { .. }));
+    match kind {
+        MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
+            let has = |is_match: fn(&Action) -> bool| actions.iter().any(|it| is_match(&it.action));
+            let repairs = [
+                (has(|it| !matches!(it, Action::Restore | Action::Release(_))), strings::NARRATOR_HEALED),
+                (has(|it| matches!(it, Action::Release(_))), strings::NARRATOR_RELEASED),
+                (has(|it| *it == Action::Restore), phrases::MOVE_RESTORE),
+            ];
+            let made = repairs.iter().filter(|it| it.0).map(|it| it.1.get(lang).to_owned());
+            fill!(strings::NARRATOR_ACTED, lang, moves = join_moves(&Vec::from_iter(made), lang))
+        }
+        // A button's label says more than the command that it sends.
+        MoveKind::Actions(actions, Some(label))
+            if actions.len() > MAX_LISTED_ACTIONS || has_command(actions) =>
+        {
+            fill!(strings::NARRATOR_PRESSED, lang, label = label.get(lang))
+        }
+        MoveKind::Actions(actions, _) if actions.len() > MAX_LISTED_ACTIONS => {
+            fill!(strings::NARRATOR_ACTED_OFTEN, lang, count = actions.len())
+        }
+        MoveKind::Actions(actions, _) => {
+            fill!(strings::NARRATOR_ACTED, lang, moves = list_actions(forecast, actions, lang))
+        }
+        MoveKind::Change(key, _) => match script.traffic(forecast.session()).filter(|it| it.key == *key) {
+            Some(traffic) if traffic.is_on => strings::NARRATOR_TRAFFIC_ON.get(lang).to_owned(),
+            Some(_) => strings::NARRATOR_TRAFFIC_OFF.get(lang).to_owned(),
+            None => describe_change(key, forecast.session(), lang),
+        },
+        MoveKind::Reschedule => strings::NARRATOR_RESCHEDULED.get(lang).to_owned(),
+        MoveKind::Undo(undone, Some(label)) if has_command(undone) || undone.len() > 1 => {
+            fill!(strings::NARRATOR_UNDID_PRESS, lang, label = label.get(lang))
+        }
+        // The text of a command names nodes by their ids.
+        MoveKind::Undo(undone, None) if has_command(undone) => strings::NARRATOR_UNDID.get(lang).to_owned(),
+        MoveKind::Undo(undone, _) if (1..=MAX_LISTED_ACTIONS).contains(&undone.len()) => {
+            fill!(strings::NARRATOR_UNDID_ACTIONS, lang, moves = list_actions(forecast, undone, lang))
+        }
+        MoveKind::Undo(..) => strings::NARRATOR_UNDID.get(lang).to_owned(),
+    }
+}
+
+fn list_actions(forecast: &Forecast<'_>, actions: &[ScheduledAction], lang: Lang) -> String {
+    let (session, world) = (forecast.session(), &forecast.before().world);
+    let describe = |it: &ScheduledAction| session.describe_move_in(world, &it.action, lang);
+    join_moves(&Vec::from_iter(actions.iter().map(describe)), lang)
+}
+
+fn describe_change(key: &str, session: &Session, lang: Lang) -> String {
+    let Some(setting) = session.schema().iter().find(|setting| setting.key == key && key != VARIANT_KEY)
+    else {
+        let info = session.variant().info();
+        let action = fill!(strings::NARRATOR_SWITCHED, lang, title = info.title.get(lang));
+        // The description of a coding task is its specification.
+        if session.traits().has_editor {
+            return action;
+        }
+        // Later sentences of a description are about products, and would crowd the panel.
+        let mut sentences = as_clause(info.description, lang).split(". ").flat_map(|it| it.split('。'));
+        let idea = sentences.next().unwrap_or_default();
+        return fill!(strings::NARRATOR_WITH_IDEA, lang, action, idea);
+    };
+    let title = setting.title.get(lang);
+    match session.settings().get(key).and_then(|value| describe_value(setting, value, lang)) {
+        Some(value) => fill!(strings::NARRATOR_SET, lang, title, value),
+        None => fill!(strings::NARRATOR_CHANGED, lang, title),
+    }
+}
+
+/// Returns a setting's value in words, unless it is too long for a sentence.
+fn describe_value(setting: &Setting, value: SettingValue, lang: Lang) -> Option<String> {
+    Some(match (value, setting.kind, setting.unit) {
+        (SettingValue::Number(us), _, Unit::Micros) => format_duration(us),
+        (SettingValue::Number(ppm), _, Unit::Ppm) => format_percent(u32::try_from(ppm).ok()?),
+        (SettingValue::Number(number), _, Unit::Count) => format_thousands(number),
+        (SettingValue::Choice(index, _), SettingKind::Choice { options }, _) => {
+            format!("“{}”", options.get(index)?.1.get(lang))
+        }
+        _ => return None,
+    })
+}
+
+/// Returns a sentence without its final punctuation.
+pub(super) fn as_clause(sentence: LocalizedText, lang: Lang) -> &'static str {
+    sentence.get(lang).trim_end_matches(['.', '。'])
+}
+
+/// Adds to the `clause` about a change of a setting or the variant that it also applies to the user's earlier moves, if there
+/// are any. The traffic switch says so itself, and a typed text is the subject of its own sentence.
+/// Then adds the number of `changed_requests`, whose outcome differs.
+pub(super) fn mention_replay(
+    clause: LocalizedString,
+    script: &Script,
+    session: &Session,
+    made: &Move,
+    changed_requests: usize,
+) -> LocalizedString {
+    let MoveKind::Change(key, _) = made.kind else { return clause };
+    let is_explained = script.traffic(session).is_some_and(|it| it.key == key)
+        || session
+            .variant()
+            .controls(session.world(), session.settings())
+            .iter()
+            .any(|it| it.kind == ControlKind::TextField(key));
+    let needs_mention = !is_explained && made.history.len() > script.start_actions(session);
+    LocalizedString::from_fn(&|lang| {
+        let mut action = clause.get(lang).to_owned();
+        if needs_mention {
+            action = fill!(strings::NARRATOR_REPLAYED, lang, action);
+        }
+        match changed_requests {
+            0 => action,
+            count => fill!(strings::NARRATOR_OTHER_OUTCOMES, lang, action, count),
+        }
+    })
+}
+
+/// Returns a clause about a run of which the script has nothing to say.
+pub(super) fn describe_rest(session: &Session, lang: Lang) -> &'static str {
+    if session.world().is_quiescent() { strings::NARRATOR_QUIET } else { strings::NARRATOR_CARRIES_ON }
+        .get(lang)
+}
+
+/// Returns a clause that names a violated invariant.
+pub(super) fn describe_violation(session: &Session, property: &Property) -> LocalizedString {
+    LocalizedString::from_fn(&|lang| {
+        let what = session.lab().property(property.id).map_or(property.id, |it| it.title.get(lang));
+        fill!(strings::NARRATOR_VIOLATION, lang, what)
+    })
+}
+
+/// Returns a clause that says that a button cannot act.
+pub(super) fn describe_refusal(control: &Control, lang: Lang) -> String {
+    let template =
+        if control.is_heal() { strings::NARRATOR_NOTHING_TO_HEAL } else { strings::NARRATOR_UNAVAILABLE };
+    fill!(template, lang, label = control.label.get(lang))
+}

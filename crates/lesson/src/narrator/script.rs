@@ -1,0 +1,333 @@
+//! The narrator's file: its data types and its parser.
+
+use faultscope_framework::run::session::Session;
+use faultscope_i18n::Entry;
+use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::open_error::OpenError;
+use faultscope_sim::{Action, RunSpec};
+
+use super::condition::{Condition, Line, Role, parse_conditions};
+use super::control::{ControlRule, control_id, initial_controls};
+use crate::directive::{Bindings, Directive, DirectiveKind, build_directive};
+use crate::syntax::{EntryExt, Translations, set_once};
+use crate::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
+
+/// A lab's sentences and challenges. The default has none, which leaves the general sentences.
+#[derive(Clone, Debug, Default)]
+pub struct Script {
+    /// The lab's id.
+    pub lab: String,
+    /// The English node names that are common nouns, and so need an article.
+    pub(super) nouns: Vec<String>,
+    /// The blocks, in the order of the file.
+    pub(super) sections: Vec<Section>,
+}
+
+/// Consecutive sentences and challenges that apply to the same variants.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Section {
+    /// The one-based number of its `variants` line, or 0.
+    pub(super) line: usize,
+    /// The variants to which it applies, or else those to which it does not.
+    pub(super) variants: Vec<String>,
+    is_exclusive: bool,
+    pub(super) start: Option<Start>,
+    /// The key of the setting for background traffic, its value without any, and its value with some.
+    pub(super) traffic: Option<[String; 3]>,
+    pub(super) controls: Vec<ControlRule>,
+    pub(super) lines: Vec<Line>,
+    pub(super) challenges: Vec<Challenge>,
+}
+
+/// The run in which *Play* starts.
+#[derive(Clone, Debug)]
+pub(super) struct Start {
+    /// The seed, settings and actions. The lab and the variant are placeholders.
+    pub(super) spec: RunSpec,
+    /// The condition up to which the run is skipped.
+    pub(super) until: Option<Directive>,
+}
+
+/// A goal for free play.
+#[derive(Clone, Debug)]
+pub struct Challenge {
+    /// The id under which progress is stored. It is unique among a variant's challenges.
+    pub id: String,
+    /// The display name.
+    pub title: LocalizedString,
+    /// Whether it is offered only once the others have been met.
+    pub is_hard: bool,
+    /// The one-based line number in the file.
+    pub(super) line: usize,
+    /// The alternative ways to meet it.
+    pub(super) reach: Vec<Vec<Condition>>,
+    pub(super) suggestions: Vec<Line>,
+    pub(super) solution: Vec<Instruction>,
+}
+
+/// One `solve` line.
+#[derive(Clone, Debug)]
+pub(super) enum Instruction {
+    /// `until` or `do`, as in a lesson.
+    Directive(Directive),
+    /// Presses the button with this English label.
+    Press(String),
+    /// Changes a setting, or the variant, given as key and value.
+    Set(String, String),
+    /// Plays until the run has come to rest.
+    Wait,
+}
+
+impl Script {
+    /// Parses a narrator's file.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] with the offending line.
+    pub fn parse(text: &str) -> Result<Self, LessonError> {
+        if text.len() > MAX_LESSON_BYTES {
+            return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
+        }
+        let (mut lab, mut nouns, mut sections) = (None, Vec::new(), Vec::new());
+        for entry in &parse_entries(text)? {
+            let mut section = Section { is_exclusive: true, ..Section::default() };
+            match entry.keyword {
+                "lab" => set_once(&mut lab, entry.expect_argument("lab ID")?.to_owned(), entry)?,
+                "nouns" => {
+                    let names = entry.expect_argument("nouns NAME, …")?.split(',');
+                    nouns.extend(names.map(|name| name.trim().to_owned()));
+                }
+                "variants" => section = Section::parse(entry)?,
+                _ => section.add(entry)?,
+            }
+            sections.push(section);
+        }
+        Ok(Self { lab: lab.ok_or(LessonError::new(1, LessonErrorKind::Missing("lab")))?, nouns, sections })
+    }
+
+    /// Returns the challenges of the session's variant, in order.
+    pub fn challenges<'a>(&'a self, session: &Session) -> impl Iterator<Item = &'a Challenge> + use<'a> {
+        self.sections_for(session.variant().info().id).flat_map(|section| &section.challenges)
+    }
+
+    /// Returns the challenges that the user sees: the hard ones, if there are any, once `is_met` holds for the ids of all
+    /// others, and until then those others.
+    pub fn offered_challenges(&self, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Vec<&Challenge> {
+        let (hard, first): (Vec<_>, Vec<_>) =
+            self.challenges(session).partition(|challenge| challenge.is_hard);
+        if !hard.is_empty() && first.iter().all(|challenge| is_met(&challenge.id)) { hard } else { first }
+    }
+
+    /// Returns the `control` entries of the session's variant, in order.
+    pub(crate) fn control_rules<'a>(
+        &'a self,
+        session: &Session,
+    ) -> impl Iterator<Item = &'a ControlRule> + use<'a> {
+        self.sections_for(session.variant().info().id).flat_map(|section| &section.controls)
+    }
+
+    /// Returns the id by which a block names one of the session's controls.
+    pub(crate) fn control_id(&self, session: &Session, control: &Control) -> String {
+        control_id(control, self.control_rules(session))
+    }
+
+    /// Returns the ids of the session's controls, in order. They do not depend on the cursor.
+    pub fn control_ids(&self, session: &Session) -> Vec<String> {
+        initial_controls(session).iter().map(|control| self.control_id(session, control)).collect()
+    }
+
+    /// Returns the lines with this role for the session's variant, in order.
+    pub(super) fn lines<'a>(
+        &'a self,
+        role: Role,
+        session: &Session,
+    ) -> impl Iterator<Item = &'a Line> + use<'a> {
+        let lines = self.sections_for(session.variant().info().id).flat_map(|section| &section.lines);
+        lines.filter(move |line| line.role == role)
+    }
+
+    pub(super) fn sections_for<'a>(&'a self, variant: &str) -> impl Iterator<Item = &'a Section> + use<'a> {
+        let variant = variant.to_owned();
+        self.sections.iter().filter(move |it| it.variants.contains(&variant) != it.is_exclusive)
+    }
+}
+
+impl Section {
+    fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
+        let ids = block.rest.strip_prefix("not ").unwrap_or(block.rest);
+        if ids.is_empty() {
+            return Err(block.error(LessonErrorKind::Syntax("variants [not] ID…")));
+        }
+        let mut section = Self {
+            line: block.line,
+            variants: ids.split_whitespace().map(str::to_owned).collect(),
+            is_exclusive: ids.len() < block.rest.len(),
+            ..Self::default()
+        };
+        block.children.iter().try_for_each(|entry| section.add(entry))?;
+        Ok(section)
+    }
+
+    fn add(&mut self, entry: &Entry<'_>) -> Result<(), LessonError> {
+        const KEYWORDS: &[&str] = &[
+            "start",
+            "traffic",
+            "control",
+            "opening",
+            "hint",
+            "move",
+            "event",
+            "scope",
+            "situation",
+            "unavailable",
+            "challenge",
+            "variants",
+        ];
+        match entry.keyword {
+            "start" => set_once(&mut self.start, Start::parse(entry)?, entry)?,
+            "traffic" => {
+                const SYNTAX: &str = "traffic KEY OFF ON";
+                let words =
+                    Vec::from_iter(entry.expect_argument(SYNTAX)?.split_whitespace().map(str::to_owned));
+                let words = words.try_into().map_err(|_| entry.error(LessonErrorKind::Syntax(SYNTAX)))?;
+                set_once(&mut self.traffic, words, entry)?;
+            }
+            "control" => self.controls.push(ControlRule::parse(entry)?),
+            "opening" => self.lines.push(Line::parse(entry, Role::Opening)?),
+            "hint" => self.lines.push(Line::parse(entry, Role::Hint)?),
+            "move" => self.lines.push(Line::parse(entry, Role::Move)?),
+            "event" => self.lines.push(Line::parse(entry, Role::Event)?),
+            "scope" => self.lines.push(Line::parse(entry, Role::Scope)?),
+            "situation" => self.lines.push(Line::parse(entry, Role::Situation)?),
+            "unavailable" => self.lines.push(Line::parse(entry, Role::Refusal)?),
+            "challenge" => self.challenges.push(Challenge::parse(entry)?),
+            "variants" => return Err(entry.error(LessonErrorKind::Indentation)),
+            _ => return Err(entry.unknown_keyword(KEYWORDS)),
+        }
+        Ok(())
+    }
+}
+
+impl Start {
+    fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
+        let spec = format!("lab:variant;r1;{}", block.rest).parse();
+        let spec = spec.map_err(|error| block.error(LessonErrorKind::Run(OpenError::Syntax(error))))?;
+        let mut until = None;
+        for entry in &block.children {
+            if entry.keyword != "until" {
+                return Err(entry.unknown_keyword(&["until"]));
+            }
+            let source = entry.expect_argument("until PREDICATE")?;
+            set_once(
+                &mut until,
+                build_directive(DirectiveKind::Until, source, entry, &mut Bindings::default())?,
+                entry,
+            )?;
+        }
+        Ok(Self { spec, until })
+    }
+}
+
+impl Line {
+    /// Returns whether the line is about the button that has this English label in the session.
+    pub(super) fn names_button(&self, session: &Session, label: &str) -> bool {
+        self.button.as_ref().is_some_and(|button| session.with_own_words(button) == label)
+    }
+
+    fn parse(block: &Entry<'_>, role: Role) -> Result<Self, LessonError> {
+        let (mut translations, mut button, mut is_outcome) = (Translations::default(), None, false);
+        let has_button = matches!(role, Role::Suggestion | Role::Refusal);
+        for entry in &block.children {
+            if has_button && entry.keyword == "press" {
+                set_once(&mut button, entry.expect_argument("press LABEL")?.to_owned(), entry)?;
+            } else if role == Role::Event && entry.keyword == "outcome" {
+                is_outcome = true;
+            } else if !translations.accept(entry)? {
+                return Err(entry.unknown_keyword(&["en:", "zh:"]));
+            }
+        }
+        if role == Role::Refusal && button.is_none() {
+            return Err(block.error(LessonErrorKind::Missing("press")));
+        }
+        let (trigger, conditions) = parse_conditions(block, Some(role))?;
+        // A sentence that is always true says nothing about the user's run.
+        if matches!(role, Role::Situation | Role::Move) && conditions.is_empty() {
+            return Err(block.error(LessonErrorKind::Syntax("situation CONDITIONS | move CONDITIONS")));
+        }
+        let text = translations.finish(block)?;
+        Ok(Self { number: block.line, role, trigger, conditions, text, button, is_outcome })
+    }
+}
+
+impl Challenge {
+    /// Returns the title with the words and names of the session's run.
+    pub fn title_in(&self, session: &Session, lang: Lang) -> String {
+        session.with_custom_names(&session.with_own_words(self.title.get(lang)), lang)
+    }
+
+    fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
+        let (id, is_hard) = match Vec::from_iter(block.rest.split_whitespace())[..] {
+            [id] => (id.to_owned(), false),
+            [id, "hard"] => (id.to_owned(), true),
+            _ => return Err(block.error(LessonErrorKind::Syntax("challenge ID [hard]"))),
+        };
+        let (mut translations, mut reach, mut bindings) =
+            (Translations::default(), Vec::new(), Bindings::default());
+        let (mut suggestions, mut solution) = (Vec::new(), Vec::new());
+        for entry in &block.children {
+            match entry.keyword {
+                _ if translations.accept(entry)? => {}
+                "reach" => {
+                    entry.expect_argument("reach CONDITIONS")?;
+                    reach.push(parse_conditions(entry, None)?.1);
+                }
+                "try" => suggestions.push(Line::parse(entry, Role::Suggestion)?),
+                "solve" => solution.push(Instruction::parse(entry, &mut bindings)?),
+                _ => return Err(entry.unknown_keyword(&["en:", "zh:", "reach", "try", "solve"])),
+            }
+        }
+        let counts = [("reach", reach.len()), ("try", suggestions.len()), ("solve", solution.len())];
+        if let Some((keyword, _)) = counts.into_iter().find(|(_, count)| *count == 0) {
+            return Err(block.error(LessonErrorKind::Missing(keyword)));
+        }
+        let title = translations.finish(block)?;
+        Ok(Self { id, title, is_hard, line: block.line, reach, suggestions, solution })
+    }
+}
+
+impl Instruction {
+    /// Creates the instruction that applies an action.
+    pub(super) fn act(action: &Action) -> Self {
+        Self::Directive(Directive { line: 0, kind: DirectiveKind::Do, source: action.to_string() })
+    }
+
+    /// Parses a `solve` line.
+    pub(super) fn parse(entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Self, LessonError> {
+        const SYNTAX: &str =
+            "solve until PREDICATE | solve do ACTION | solve press LABEL | solve set KEY VALUE | solve wait";
+        let (verb, argument) = entry.expect_argument(SYNTAX)?.split_once(' ').unwrap_or_default();
+        let mut directive = |kind| build_directive(kind, argument, entry, bindings).map(Self::Directive);
+        match (verb, argument.split_once(' ')) {
+            _ if entry.rest == "wait" => Ok(Self::Wait),
+            ("until", _) => directive(DirectiveKind::Until),
+            ("do", _) => directive(DirectiveKind::Do),
+            ("press", _) => Ok(Self::Press(argument.to_owned())),
+            ("set", Some((key, value))) => Ok(Self::Set(key.to_owned(), value.to_owned())),
+            _ => Err(entry.error(LessonErrorKind::Syntax(SYNTAX))),
+        }
+    }
+}
+
+pub(super) fn parse_entries(text: &str) -> Result<Vec<Entry<'_>>, LessonError> {
+    let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
+    entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))
+}
+
+/// Returns the index, among the lab's controls at the cursor, of the button with this English label.
+pub(super) fn find_button(session: &Session, label: &str) -> Option<usize> {
+    let label = session.with_own_words(label);
+    let controls = session.variant().controls(session.world(), session.settings());
+    controls
+        .iter()
+        .position(|it| matches!(it.kind, ControlKind::Button(_)) && it.label.get(Lang::En) == label)
+}

@@ -1,0 +1,183 @@
+//! Resolves the names in a lesson's `watch`, `ignore`, `highlight`, `focus`, `note`, `hide` and `mask` lines, and
+//! derives the [`Focus`] of steps and beats from them.
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::focus::{Focus, FocusNote, spells_type};
+use faultscope_framework::run::session::Session;
+use faultscope_lab::Variant;
+use faultscope_lab::diagram::parts;
+use faultscope_lab::i18n::LocalizedString;
+
+use super::beat_parser::NOTE_SYNTAX;
+use super::directive::{Directive, DirectiveKind, resolve_node};
+use super::model::{Lesson, LessonStep, Spotlight, Word};
+use super::{LessonError, LessonErrorKind};
+
+/// The word for a `mask` that hides nothing.
+const NO_MASK: &str = "none";
+/// The word for a `mask` that hides [whatever may be an answer](faultscope_lab::Variant::answer_parts).
+const ANSWERS: &str = "answers";
+
+/// The things that a line names.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Named {
+    pub(super) nodes: Vec<NodeId>,
+    pub(super) parts: Vec<String>,
+    pub(super) types: Vec<String>,
+}
+
+impl Named {
+    /// Resolves words that have been [checked](LessonStep::check_names). A name that is not bound yet is left out.
+    pub(super) fn resolve(words: &[Word], session: &Session, bindings: &[(String, NodeId)]) -> Self {
+        let (mut named, parts) = (Self::default(), session.variant().parts());
+        for (line, word) in words {
+            if is_node(word) {
+                named.nodes.extend(resolve_node(word, bindings, *line).ok());
+            } else if parts.contains(&word.as_str()) {
+                named.parts.push(word.clone());
+            } else {
+                named.types.push(word.clone());
+            }
+        }
+        named
+    }
+}
+
+fn is_node(word: &str) -> bool {
+    word.starts_with('$') || word.parse::<NodeId>().is_ok()
+}
+
+impl Spotlight {
+    /// Applies the lines to a focus. What they light is no longer hidden or ignored. `fill` fills the note's
+    /// placeholders.
+    pub(super) fn apply(
+        &self,
+        focus: &mut Focus,
+        session: &Session,
+        bindings: &[(String, NodeId)],
+        fill: &dyn Fn(&LocalizedString) -> LocalizedString,
+    ) {
+        if !self.lit.is_empty() {
+            let Named { nodes, parts, types } = Named::resolve(&self.lit, session, bindings);
+            focus.hidden_nodes.retain(|node| !nodes.contains(node));
+            focus.ignored_nodes.retain(|node| !nodes.contains(node));
+            focus.hidden_parts.retain(|part| !parts.contains(part));
+            focus.ignored_types.retain(|name| !types.contains(name));
+            (focus.lit_nodes, focus.lit_parts, focus.lit_types, focus.note) = (nodes, parts, types, None);
+        }
+        if let Some((anchor, text)) = &self.note {
+            let Named { mut nodes, mut parts, .. } = Named::resolve(anchor, session, bindings);
+            focus.note = Some(FocusNote { node: nodes.pop(), part: parts.pop(), text: fill(text) });
+        }
+    }
+}
+
+impl LessonStep {
+    /// Returns the focus of the whole step, which dims and hides nothing, given the names bound at its end.
+    pub(super) fn focus(&self, session: &Session, bindings: &[(String, NodeId)]) -> Focus {
+        let mut focus = self.foreground(&self.directives, bindings);
+        let known = session.lab().kinds.iter().map(|kind| kind.name);
+        let spelt = known.filter(|name| spells_type(&self.narration.en, name));
+        focus.watched_types.extend(spelt.map(str::to_owned));
+        focus
+    }
+
+    /// Returns the focus that the step's own lines give to the time in which `directives` play.
+    pub(super) fn foreground(&self, directives: &[Directive], bindings: &[(String, NodeId)]) -> Focus {
+        let nodes = |names: &[String]| {
+            names.iter().filter_map(|name| resolve_node(name, bindings, self.line).ok()).collect()
+        };
+        let names = |types: &[Word]| types.iter().map(|(_, name)| name.clone()).collect();
+        let mut watched_types: Vec<String> = names(&self.watched_types);
+        for directive in directives.iter().filter(|directive| directive.kind == DirectiveKind::Until) {
+            if let Ok(predicate) = directive.predicate(bindings) {
+                watched_types.extend(predicate.message_types().map(str::to_owned));
+            }
+        }
+        Focus {
+            watched_types,
+            ignored_types: names(&self.ignored_types),
+            ignored_nodes: nodes(&self.ignored_nodes),
+            highlighted_nodes: nodes(&self.highlighted_nodes),
+            ..Focus::default()
+        }
+    }
+
+    /// Returns the parts that the step's `mask` lines name and that only the diagram shows, each with its line number.
+    pub(crate) fn named_masks(&self) -> impl Iterator<Item = (usize, &str)> {
+        let words = self.masked.iter().map(|(line, word)| (*line, word.as_str()));
+        words.filter(|(_, word)| !is_node(word) && ![NO_MASK, ANSWERS, parts::VERDICTS].contains(word))
+    }
+
+    /// Returns the parts that the step's question hides.
+    pub(super) fn masked_parts(&self, variant: &dyn Variant) -> Vec<String> {
+        let words = self.masked.iter().map(|(_, word)| word);
+        let mut masked: Vec<String> = words.filter(|word| !is_node(word)).cloned().collect();
+        // Lessons from before there were parts rely on this.
+        if (masked.is_empty() && !self.has_beats) || masked.iter().any(|part| part == ANSWERS) {
+            masked.extend(variant.answer_parts());
+        }
+        masked.retain(|part| part != NO_MASK && part != ANSWERS);
+        masked
+    }
+}
+
+/// Rejects the first word that is neither a node nor `known`.
+fn check(
+    words: &[Word],
+    known: &[&'static str],
+    kind: fn(String, Vec<&'static str>) -> LessonErrorKind,
+) -> Result<(), LessonError> {
+    let unknown = words.iter().find(|(_, word)| !is_node(word) && !known.contains(&word.as_str()));
+    unknown.map_or(Ok(()), |(line, word)| Err(LessonError::new(*line, kind(word.clone(), known.to_vec()))))
+}
+
+impl Lesson {
+    /// Rejects the first part under `hide` that none of the lesson's runs has.
+    pub(super) fn check_hidden(&self, runs: &[Session]) -> Result<(), LessonError> {
+        let mut parts = Vec::new();
+        for session in runs {
+            for part in session.variant().parts() {
+                if !parts.contains(&part) {
+                    parts.push(part);
+                }
+            }
+        }
+        check(&self.hidden, &parts, LessonErrorKind::UnknownPart)
+    }
+}
+
+impl LessonStep {
+    /// Rejects the first name of a part or message type that the variant of the step's run does not have.
+    pub(super) fn check_names(&self, session: &Session) -> Result<(), LessonError> {
+        let parts = session.variant().parts();
+        let types: Vec<&'static str> = session.lab().kinds.iter().map(|kind| kind.name).collect();
+        // The message types of a user's program are not known in advance.
+        let has_known_types = !session.traits().is_untested;
+        let maskable = [&parts[..], &[parts::VERDICTS, parts::COUNTS, ANSWERS, NO_MASK]].concat();
+        let focusable = [&parts[..], &types].concat();
+        check(&self.masked, &maskable, LessonErrorKind::UnknownPart)?;
+        if has_known_types {
+            let mut named = self.watched_types.iter().chain(&self.ignored_types);
+            if let Some((line, name)) = named.find(|(_, name)| !types.contains(&name.as_str())) {
+                return Err(LessonError::new(
+                    *line,
+                    LessonErrorKind::UnknownMessageType(name.clone(), types),
+                ));
+            }
+        }
+        let of_question = self.question.iter().map(|question| &question.spotlight);
+        for spotlight in self.beats.iter().map(|beat| &beat.spotlight).chain(of_question) {
+            if has_known_types {
+                check(&spotlight.lit, &focusable, LessonErrorKind::UnknownFocus)?;
+            }
+            let Some((anchor, _)) = &spotlight.note else { continue };
+            check(anchor, &parts, LessonErrorKind::UnknownPart)?;
+            let node_count = anchor.iter().filter(|(_, word)| is_node(word)).count();
+            if node_count > 1 || anchor.len() - node_count > 1 {
+                return Err(LessonError::new(anchor[0].0, LessonErrorKind::Syntax(NOTE_SYNTAX)));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,84 @@
+//! Describes the failure of a user's program, with the steps that led to it, for the page and the CLI alike.
+
+use faultscope_framework::analysis::explain::CauseSearch;
+use faultscope_framework::analysis::shrink::ShrunkRun;
+use faultscope_framework::analysis::verdict::evaluate_property;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::Lab;
+use faultscope_lab::failure_trace::{FailureTrace, TracedStep};
+use faultscope_lab::i18n::Lang;
+use faultscope_sim::Property;
+use serde_json::Value;
+
+use super::describe_failure;
+
+/// The description of a shrunk failure.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FailureReport {
+    /// How the property is violated.
+    pub message: String,
+    /// The steps that led to the violation, in order.
+    pub steps: Vec<TracedStep>,
+}
+
+impl FailureReport {
+    /// Replays a run that violates the property `id`. There are no steps unless its variant is a coding task.
+    pub fn new(lab: &'static Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> Self {
+        let message = describe_failure(lab, id, shrunk, lang);
+        let Ok(mut session) = Session::at_start(lab, &shrunk.run) else {
+            return Self { message, steps: Vec::new() };
+        };
+        let trace = shrunk.run.cursor.and_then(|last| trace(&mut session, id, last, lang));
+        Self::from_trace(message, trace.unwrap_or_default(), &session, lang)
+    }
+
+    fn from_trace(mut message: String, trace: FailureTrace, session: &Session, lang: Lang) -> Self {
+        let FailureTrace { detail, mut steps } = trace;
+        if let Some(detail) = detail {
+            message = message + if lang == Lang::En { "; " } else { "；" } + &detail;
+        }
+        for step in &mut steps {
+            step.text = session.with_display_ids(&step.text);
+        }
+        Self { message: session.with_display_ids(&message), steps }
+    }
+
+    /// Describes the failure of a session's program: a violated invariant, or a liveness property that is unmet at the
+    /// last simulated step. Returns `None` if there is no program, or the property has not failed.
+    pub fn of_violation(session: &Session, property: &Property, lang: Lang) -> Option<Self> {
+        let task = session.variant().coding_task()?;
+        let result = Some(evaluate_property(session, property)).filter(|it| it.verdict.is_violated())?;
+        let step = result.verdict.step_and_time().map_or(session.len(), |(step, _)| step);
+        let message = match result.verdict.evidence() {
+            Some(evidence) => session.lab().describe_evidence(property.id, evidence, lang),
+            None => result.reason(lang).unwrap_or_default(),
+        };
+        Some(Self::from_trace(
+            message,
+            (task.trace_failure)(session.run(), property, step, lang),
+            session,
+            lang,
+        ))
+    }
+
+    /// Returns the steps as an array of objects with the keys `step`, `at_us` and `text`.
+    pub fn steps_json(&self) -> Value {
+        self.steps.iter().map(TracedStep::to_json).collect()
+    }
+}
+
+/// Returns the steps that led to the failure, with display ids, or `None` if the variant cannot trace failures.
+pub fn traced_steps(search: &CauseSearch, lang: Lang) -> Option<Vec<TracedStep>> {
+    let session = search.session();
+    session.variant().coding_task()?;
+    let property = session.properties().iter().find(|property| property.id == search.property());
+    let report = property.and_then(|property| FailureReport::of_violation(session, property, lang));
+    Some(report.map(|report| report.steps).unwrap_or_default())
+}
+
+fn trace(session: &mut Session, id: &str, last: u64, lang: Lang) -> Option<FailureTrace> {
+    session.play_ahead(u64::MAX, last.saturating_sub(session.len()));
+    let state = session.run().state_after(last);
+    let property = state.properties.iter().find(|property| property.id == id)?;
+    Some((session.variant().coding_task()?.trace_failure)(session.run(), property, last, lang))
+}
