@@ -13,8 +13,7 @@
   const updateProgress = () => {
     const completed = new Set(readStorage('stories').split(' '));
     for (const lesson of document.querySelectorAll('[data-lesson]')) {
-      const names = [lesson.dataset.lesson, ...lesson.dataset.formerIds?.split(' ') ?? []];
-      lesson.classList.toggle('done', names.some((name) => completed.has(name)));
+      lesson.classList.toggle('done', completed.has(lesson.dataset.lesson));
     }
     // Only assigned lessons count, not the further ones.
     for (const counter of document.querySelectorAll('.count')) {

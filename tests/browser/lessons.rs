@@ -97,8 +97,7 @@ fn open_question_hides_revealing_verdicts() {
     // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
     let view = View { reduced_motion: true, ..View::DESKTOP };
     let run = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life";
-    // The link uses the lesson's former id, which must keep its step.
-    let mut page = Page::open(&format!("#{run};pstory_quick-restart_2"), view);
+    let mut page = Page::open(&format!("#{run};pstory_generation-numbers_2"), view);
     wait_for_lab(&mut page, "detector");
     wait_for_lesson_text(&mut page);
     page.click(".tools-btn");
@@ -195,11 +194,8 @@ fn fragment_opens_lesson_by_its_id() {
     wait_for_url(&mut page, "story_first-election_1", true);
     page.eval("history.back(), true");
     page.wait_for("document.querySelector('.lesson-list')");
-    let (lab, (old, new)) = faultscope_catalogue::all_labs()
-        .find_map(|lab| Some((lab.id, lab.renamed_lessons.first()?)))
-        .unwrap();
-    page.eval(&format!("location.hash = '{lab}/{old}'"));
-    wait_for_url(&mut page, &format!("story_{new}_1"), true);
+    page.eval("location.hash = 'ring/hash-mod-n'");
+    wait_for_url(&mut page, "story_hash-mod-n_1", true);
     page.eval("location.hash = 'raft/first-elektion'");
     page.wait_for("document.querySelector('.lesson [role=alert]')?.textContent.includes('“first-election”')");
     page.finish();

@@ -45,7 +45,7 @@ pub(crate) fn read_bytes(name: impl AsRef<Path>, max_bytes: u64) -> io::Result<V
     Ok(bytes)
 }
 
-/// Loads a lesson's source from a file or by `LAB/ID`. A retired id resolves to the lesson that replaced it.
+/// Loads a lesson's source from a file or by `LAB/ID`.
 pub(crate) fn load_lesson(name: &str) -> Result<String, CliError> {
     if name == "-" || Path::new(name).exists() {
         return read_file(name);

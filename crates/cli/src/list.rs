@@ -90,12 +90,6 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     let (family, question) = lab.family.title_and_question();
     let variants: Vec<Value> = lab.variants.iter().map(|variant| variant_json(*variant)).collect();
     let lessons = faultscope_glossary::lessons(lab)?;
-    let redirects: Vec<Value> = [(lab.lesson_redirects, false), (lab.renamed_lessons, true)]
-        .iter()
-        .flat_map(|(ids, renamed)| {
-            ids.iter().map(move |(from, to)| json!({"from": from, "to": to, "renamed": renamed}))
-        })
-        .collect();
     let experiments: Vec<Value> = lab
         .experiments
         .iter()
@@ -136,7 +130,6 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "variants": variants,
         "properties": properties,
         "stories": lessons.iter().map(lesson_json).collect::<Vec<_>>(),
-        "redirects": redirects,
         "skills": skills,
         "experiments": experiments,
         "products": products,

@@ -591,23 +591,6 @@ fn lists_core_and_further_lessons() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn retired_lesson_ids_are_redirected() {
-    for lab in labs() {
-        // The conformance tests resolve every old id, so one merged and one renamed lesson suffice here.
-        let redirects = lab["redirects"].as_array().expect("redirects");
-        let first = |renamed: bool| redirects.iter().find(|redirect| redirect["renamed"] == renamed);
-        for redirect in [false, true].into_iter().filter_map(first) {
-            let [old, new] =
-                ["from", "to"].map(|key| format!("{}/{}", as_str(&lab["id"]), as_str(&redirect[key])));
-            assert_eq!(stdout_of(&["lesson", &old]), stdout_of(&["lesson", &new]));
-            let [old, new] = [old, new].map(|name| invoke(&["grade", "--goal", &name]));
-            assert_eq!((old.status, old.stdout), (new.status, new.stdout), "{redirect}");
-        }
-    }
-}
-
-#[test]
 fn search_without_results_fails() {
     let output = invoke(&["search", "xylophone"]);
     assert_eq!((output.status.code(), utf8(&output.stdout).as_str()), (Some(1), ""));

@@ -1,4 +1,4 @@
-//! Tests of each lab's direct controls, hotspots, core lessons and lesson ids.
+//! Tests of each lab's direct controls, hotspots and core lessons.
 
 use std::mem::discriminant;
 
@@ -125,17 +125,4 @@ fn check_hotspots(lab: &'static Lab, session: &Session, options: &RenderOptions)
 pub fn core_path_is_short(lab: &'static Lab) {
     let core = lab.lessons.iter().filter(|lesson| lesson.is_core).count();
     assert!((3..=5).contains(&core), "{} has {core} core lessons", lab.id);
-}
-
-/// `published_lessons.txt` lists lesson ids that links may contain, so no line may ever be removed from it.
-pub fn old_lesson_ids_resolve(lab: &'static Lab) {
-    for id in data_lines(lab, "published_lessons.txt") {
-        assert!(
-            lab.lesson(&id).is_some(),
-            "{id} needs a `renamed` or `redirect` line in the lab's catalogue"
-        );
-    }
-    for (old, new) in lab.lesson_redirects.iter().chain(lab.renamed_lessons) {
-        assert_eq!(lab.lesson(old).map(|lesson| lesson.id), Some(*new));
-    }
 }

@@ -3,11 +3,9 @@
 use std::fs;
 
 use faultscope_framework::render::diagram::render;
-use faultscope_framework::run::predicate::RenamedField;
-use faultscope_framework::run::session::PredicateError;
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::LocalizedText;
-use faultscope_lesson::{LessonErrorKind, PlayedBeat, review, unchecked_numerals};
+use faultscope_lesson::{PlayedBeat, review, unchecked_numerals};
 
 use super::has_workload;
 use super::layout::layout_problems;
@@ -189,64 +187,6 @@ fn is_visible_on_phone(session: &Session, label: &str) -> bool {
     };
     let scene = render(session, &frame);
     scene.marks().any(|mark| matches!(&mark.shape, Shape::Text(text) if text.content == label))
-}
-
-pub fn renamed_fields_are_rejected_with_their_new_name(lab: &'static Lab) {
-    let predicate = |name: &str| {
-        let (path, value) = name.split_once('=').unwrap_or((name, "1"));
-        format!("n1.{} = {value}", path.replace('*', "0"))
-    };
-    let start = |lines: &str| {
-        let text = format!("run {}:{}\nstep\n  text: T\n{lines}", lab.id, lab.variants[0].info().id);
-        Player::new(lab, &Lesson::parse(&text).unwrap_or_else(|error| panic!("{text}: {error}")))
-    };
-    for &(old, new) in lab.renamed_fields {
-        let (stale, current) = (predicate(old), predicate(new));
-        let (session, _) =
-            start(&format!("  until {current}")).unwrap_or_else(|error| panic!("{new}: {error}"));
-        let field = RenamedField { old, new };
-        assert_eq!(session.parse_predicate(&stale), Err(PredicateError::RenamedField(field)));
-        for (lines, line) in [
-            (format!("  until {stale}"), 4),
-            (format!("  assert idle and not {stale}"), 4),
-            (format!("  goal\n    reach {stale}\n    allow crash 1\n    solve do crash.n1"), 4),
-            (format!("  goal\n    reach idle\n    allow crash 1\n    solve until {stale}"), 7),
-        ] {
-            let error = start(&lines).err().unwrap_or_else(|| panic!("{lines} should be rejected"));
-            assert_eq!((error.line, &error.kind), (line, &LessonErrorKind::RenamedField(field)), "{lines}");
-            for message in Lang::ALL.map(|lang| error.message(lang)) {
-                assert!(message.contains(&format!("“{}”", new.replace('=', " = "))), "{message}");
-            }
-        }
-    }
-}
-
-/// A key or value that is both listed as renamed and still in use could not be tested by any lesson.
-pub fn renamed_fields_are_gone_from_states(lab: &'static Lab) {
-    fn contains(state: &Value, path: &[&str], value: Option<&str>) -> bool {
-        match (path, state) {
-            ([], _) => value.is_none_or(|value| state == value),
-            (["*", rest @ ..], Value::Array(list)) => list.iter().any(|it| contains(it, rest, value)),
-            (["*", rest @ ..], Value::Object(map)) => map.values().any(|it| contains(it, rest, value)),
-            ([key, rest @ ..], _) => state.get(key).is_some_and(|it| contains(it, rest, value)),
-        }
-    }
-    for variant in variants(lab) {
-        let spec = trial(lab, variant, 1, 3_000_000).spec();
-        let mut session = Session::open(lab, &spec).expect("the run should open");
-        session.play_ahead(3_000_000, 1_000);
-        session.run().replay(1, session.len(), |sim_state, step| {
-            let Some(node) = step.node.and_then(|id| sim_state.world.node(id)) else { return };
-            let state = Value::Object(variant.state(node));
-            for (old, _) in lab.renamed_fields {
-                let (path, value) = old.split_once('=').map_or((*old, None), |(path, it)| (path, Some(it)));
-                assert!(
-                    !contains(&state, &path.split('.').collect::<Vec<_>>(), value),
-                    "{spec}: {old} in {state}"
-                );
-            }
-        });
-    }
 }
 
 /// A predictable position would let learners answer without reading.

@@ -22,7 +22,6 @@ macro_rules! tests {
                 slow any controls_apply_and_go_into_the_link,
                 fast built_in hotspots_are_in_view_and_apply,
                 fast built_in core_path_is_short,
-                fast any old_lesson_ids_resolve,
             }
             determinism {
                 fast built_in same_seed_gives_same_run,
@@ -98,8 +97,6 @@ macro_rules! tests {
                 fast any core_lessons_are_written_as_beats,
                 fast any lessons_have_a_recap_and_no_unchecked_numerals,
                 slow any handouts_have_every_placeholder_filled,
-                fast any renamed_fields_are_rejected_with_their_new_name,
-                slow any renamed_fields_are_gone_from_states,
                 fast any authors_names_appear_in_text_and_diagram,
                 fast any correct_answers_vary_in_position,
                 fast any quoted_names_match_ui_titles,

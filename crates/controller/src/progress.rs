@@ -8,11 +8,9 @@ use faultscope_lab::{Lab, LessonSource};
 pub struct CompletedLessons(pub String);
 
 impl CompletedLessons {
-    /// Returns whether a lesson is in the set, under any of its ids.
+    /// Returns whether a lesson is in the set.
     pub fn contains(&self, lab: &Lab, lesson: &str) -> bool {
-        let mut entries = self.0.split_ascii_whitespace().filter_map(|entry| entry.split_once('/'));
-        // A challenge may have the id that a lesson once had.
-        entries.any(|(lab_id, id)| lab_id == lab.id && [id, lab.current_lesson_id(id)].contains(&lesson))
+        self.0.split_ascii_whitespace().any(|entry| entry.split_once('/') == Some((lab.id, lesson)))
     }
 
     /// Adds a lesson. Returns whether it is new.
@@ -56,14 +54,5 @@ mod tests {
         assert!(completed.contains(ring, "hot-key") && completed.contains(lock, "lock-delay"));
         assert!(!completed.contains(lock, "hot-key") && !completed.contains(ring, "hot"));
         assert!(!CompletedLessons::default().contains(ring, "hot-key"));
-    }
-
-    #[test]
-    fn progress_follows_a_renamed_lesson_but_not_a_merged_one() {
-        let lock = faultscope_catalogue::lab("lock").unwrap();
-        let counts =
-            |entry: &str| CompletedLessons(entry.to_owned()).contains(lock, "lease-expires-during-pause");
-        assert!(counts("lock/two-holders"));
-        assert!(!counts("lock/ten-clients-pause"));
     }
 }

@@ -357,24 +357,6 @@ impl Generator {
                 format!("/{}", path.display())
             );
         }
-        let is_listed = |id: &str| {
-            core_ids.split_whitespace().chain(more_ids.split_whitespace()).any(|known| known == id)
-        };
-        let id_pairs = |keyword: &str| -> Result<String, CodegenError> {
-            let mut pairs = String::new();
-            for entry in lab.children.iter().filter(|entry| entry.keyword == keyword) {
-                let ids = entry.rest.split_once(' ').filter(|(old, new)| !is_listed(old) && is_listed(new));
-                let message = format!("expected {keyword} REMOVED-LESSON LISTED-LESSON");
-                pairs += &format!("{:?},", ids.ok_or_else(|| CodegenError::new(entry.line, message))?);
-            }
-            Ok(pairs)
-        };
-        let (redirects, renamed) = (id_pairs("redirect")?, id_pairs("renamed")?);
-        let mut renamed_fields = String::new();
-        for entry in lab.children.iter().filter(|entry| entry.keyword == "renamed-field") {
-            let error = || CodegenError::new(entry.line, "expected renamed-field OLD NEW");
-            renamed_fields += &format!("{:?},", entry.rest.split_once(' ').ok_or_else(error)?);
-        }
         let Self {
             properties,
             rules,
@@ -394,7 +376,6 @@ impl Generator {
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], field_labels: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
-             lesson_redirects: &[{redirects}], renamed_lessons: &[{renamed}], renamed_fields: &[{renamed_fields}],\n\
              scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
              variants: &[], tools: &[], experiments: &[], retired_experiments: &[], products: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\", warm_up_us: 1_000_000, opening_exceptions: &[],\n}};\n",
             location_comment(&self.file, lab),
@@ -415,9 +396,6 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
             "keywords",
             "lessons",
             "more-lessons",
-            "redirect",
-            "renamed",
-            "renamed-field",
             "import",
         ],
         "property" => &["en:", "zh:", "description", "evidence", "unmet"],

@@ -135,15 +135,6 @@ pub struct Lab {
     pub field_labels: &'static [(&'static str, &'static str)],
     /// The lesson files, starting with the core path.
     pub lessons: &'static [LessonSource],
-    /// Redirects for merged lessons, as `(old id, current id)`.
-    pub lesson_redirects: &'static [(&'static str, &'static str)],
-    /// Lessons whose id changed, as `(old id, current id)`. Unlike a merged lesson, a renamed one keeps its steps,
-    /// so old links and saved progress still apply to it.
-    pub renamed_lessons: &'static [(&'static str, &'static str)],
-    /// State keys and values that were renamed, as `(old, current)`, so that an error can name the current one.
-    /// Each is a path such as `tasks.*.done`, where `*` stands for any key, or a path and a value such as
-    /// `role=steward`. A predicate that uses an old one is rejected, so it cannot be reused in the lab.
-    pub renamed_fields: &'static [(&'static str, &'static str)],
     /// Lab-specific command-line tools.
     pub tools: &'static [Tool],
     /// Experiments that reproduce published figures and formulas.
@@ -199,16 +190,9 @@ impl Lab {
         self.variants.iter().copied().find(|variant| variant.info().id == id)
     }
 
-    /// Looks up a lesson by id, following a redirect if it was renamed or merged into another.
+    /// Looks up a lesson by id.
     pub fn lesson(&self, id: &str) -> Option<&'static LessonSource> {
-        let id = self.current_lesson_id(id);
-        let id = self.lesson_redirects.iter().find(|(old, _)| *old == id).map_or(id, |(_, new)| new);
         self.lessons.iter().find(|lesson| lesson.id == id)
-    }
-
-    /// Returns the current id of a renamed lesson, and any other id unchanged.
-    pub fn current_lesson_id<'a>(&self, id: &'a str) -> &'a str {
-        self.renamed_lessons.iter().find(|(old, _)| *old == id).map_or(id, |(_, new)| new)
     }
 
     /// Returns the position by which links name each of [`Lab::experiments`].

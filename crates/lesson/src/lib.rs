@@ -140,7 +140,7 @@ mod syntax;
 pub use draft::{Caption, Draft};
 use faultscope_core::NodeId;
 use faultscope_framework::phrases;
-use faultscope_framework::run::predicate::{ParsePredicateError, RenamedField};
+use faultscope_framework::run::predicate::ParsePredicateError;
 use faultscope_lab::i18n::{self, Lang, fill, unknown_name_message};
 use faultscope_lab::open_error::OpenError;
 use faultscope_sim::ParseErrorKind;
@@ -212,8 +212,6 @@ pub enum LessonErrorKind {
     Markup,
     /// The text of a `note` exceeds this limit, in characters.
     NoteTooLong(usize),
-    /// A predicate uses the former name of a state key or value.
-    RenamedField(RenamedField),
     /// A placeholder names a field that has no value at the end of its step or beat.
     NoValue(String),
     /// A setting that has no slider or text field, and the settings that have one.
@@ -299,7 +297,6 @@ impl LessonErrorKind {
             Self::OutsideBeat(word) => fill!(strings::LESSON_OUTSIDE_BEAT, lang, word),
             Self::NoteTooLong(limit) => fill!(strings::LESSON_NOTE_TOO_LONG, lang, limit),
             Self::Markup => strings::LESSON_MARKUP.get(lang).to_owned(),
-            Self::RenamedField(field) => field.message(lang),
             Self::ControlInExercise => strings::LESSON_CONTROL_IN_EXERCISE.get(lang).to_owned(),
             Self::NoValue(key) => fill!(strings::LESSON_NO_VALUE, lang, key),
             Self::UnknownControl(word, known) => {

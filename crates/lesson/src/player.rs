@@ -94,7 +94,7 @@ impl Player {
     ///
     /// # Errors
     /// Returns [`LessonError`] if a run cannot be opened or a step names an unknown property, part or message
-    /// type, or a renamed field.
+    /// type.
     pub fn new(lab: &'static Lab, lesson: &Lesson) -> Result<(Session, Self), LessonError> {
         let mut runs = vec![open_run(lab, lesson, &lesson.run, lesson.run_line)?];
         for step in &lesson.steps {
@@ -568,8 +568,7 @@ fn rewind(session: &mut Session, from: CursorPosition) {
     session.discard_future();
 }
 
-/// Rejects predicates on properties that the variant does not check, and on renamed fields, since they could
-/// never match.
+/// Rejects predicates on properties that the variant does not check, since they could never match.
 fn check_predicates(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
     let known: Vec<&'static str> = session.properties().iter().map(|property| property.id).collect();
     let goal = step.goal.iter();
@@ -591,9 +590,6 @@ fn check_predicates(step: &LessonStep, session: &Session) -> Result<(), LessonEr
             parse_predicate(source, &placeholders).map_err(|kind| LessonError::new(line, kind))?;
         if let Some(id) = predicate.properties().find(|id| !known.contains(id)) {
             return Err(LessonError::new(line, LessonErrorKind::UnknownProperty(id.to_owned(), known)));
-        }
-        if let Some(field) = predicate.renamed_field(session.lab()) {
-            return Err(LessonError::new(line, LessonErrorKind::RenamedField(field)));
         }
     }
     Ok(())

@@ -198,12 +198,6 @@ impl<'a> UnitLab<'a> {
     fn further(&self) -> Vec<&'a SiteLesson> {
         self.lab.lessons.iter().filter(|lesson| !self.assigned.contains(lesson)).collect()
     }
-
-    /// Returns the names, as `LAB/ID`, under which progress may have been saved before a lesson was renamed.
-    fn former_names(&self, lesson: &SiteLesson) -> Vec<String> {
-        let renamed = self.lab.definition.renamed_lessons.iter().filter(|(_, current)| *current == lesson.id);
-        renamed.map(|(former, _)| format!("{}/{former}", self.lab.id)).collect()
-    }
 }
 
 impl Appendix {
@@ -271,14 +265,11 @@ mod tests {
     }
 
     #[test]
-    fn practice_follows_redirects_and_skips_core_lessons() {
-        let page = render_course("  labs a\n  practice a/one a/old\n").unwrap();
+    fn practice_skips_core_lessons() {
+        let page = render_course("  labs a\n  practice a/one a/two\n").unwrap();
         assert!(page.contains("2 lessons · about 10 min") && !page.contains("\"further\""), "{page}");
         assert_eq!(page.matches("data-lesson").count(), 2);
-        assert!(
-            page.contains("\"a/one\" data-former-ids=\"a/first\">") && page.contains("\"a/two\">"),
-            "{page}"
-        );
+        assert!(page.contains("\"a/one\">") && page.contains("\"a/two\">"), "{page}");
     }
 
     #[test]

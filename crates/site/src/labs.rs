@@ -48,9 +48,8 @@ impl SiteLab {
         self.variants.iter().any(|variant| variant.traits.has_editor)
     }
 
-    /// Looks up a lesson by id, following redirects.
+    /// Looks up a lesson by id.
     pub(crate) fn lesson(&self, id: &str) -> Option<&SiteLesson> {
-        let id = self.definition.lesson(id)?.id;
         self.lessons.iter().find(|lesson| lesson.id == id)
     }
 
@@ -104,8 +103,6 @@ pub(crate) fn test_lab() -> SiteLab {
         title: TEXT("A < B", "甲"),
         broken_by: TEXT("w", "坏"),
         lessons: Vec::from_iter(lessons.iter().map(source)).leak(),
-        lesson_redirects: &[("old", "two")],
-        renamed_lessons: &[("first", "one")],
         retired_experiments: &[(1, "retired")],
         ..*base
     }));

@@ -240,7 +240,7 @@ impl Controller {
         limit.is_some()
     }
 
-    /// Looks up one of the lab's lessons, following redirects, or a walkthrough of the variant's counterexample.
+    /// Looks up one of the lab's lessons, or a walkthrough of the variant's counterexample.
     fn find_lesson(&self, id: &str) -> Option<&'static LessonSource> {
         let session = self.run.read();
         let mut walkthroughs = counterexample_lessons::sources(session.variant()).iter().copied();
@@ -258,10 +258,7 @@ impl Controller {
         if let Some((id, step)) = progress::requested_lesson(&panels)
             && let Some(source) = self.find_lesson(id)
         {
-            // If the lesson was merged into another, the link's run and step do not apply, so start from the
-            // beginning.
-            let is_same_lesson = source.id == self.run.read().lab().current_lesson_id(id);
-            return self.load_lesson(source, is_same_lesson.then_some(step));
+            return self.load_lesson(source, Some(step));
         }
         if let Some(param) = progress::find_link_token(&panels) {
             self.notice = Some(SessionEvent::FieldsDropped(vec![param.clone()]).message(lang).into());

@@ -142,9 +142,8 @@ fn open_question_hides_later_steps() {
 
 #[test]
 fn open_question_hides_revealing_verdicts() {
-    // “A restart is noticed” is violated at this step, and the question asks who noticed the restart. The link
-    // uses the lesson's former id, which must keep its step.
-    let link = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life;pstory_quick-restart_2";
+    // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
+    let link = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life;pstory_generation-numbers_2";
     let mut page = Page::open_in(link, None, reduced_motion());
     let shows_violation = |page: &Page| {
         let marks = marks::marks(&page.session(), &Scale::new(page.session().end_us(), 0.0, 900.0), Lang::En);
@@ -170,16 +169,6 @@ fn url_records_lesson_and_step() {
         assert!(!page.has_lesson(), "{}", lab.id);
         assert_eq!(page.session().step(), 10, "{}", lab.id);
     }
-}
-
-#[test]
-fn merged_lesson_redirects_to_its_successor() {
-    let redirect = LABS.iter().find_map(|lab| Some((lab, lab.lesson_redirects.first()?)));
-    let (lab, (old, new)) = redirect.expect("some lesson should have been merged");
-    let mut page = Page::open(&format!("{};pstory_{old}_2", lab.opening));
-    assert!(page.url().contains(&format!("story_{new}_1")), "{}", page.url());
-    let title = page.controller.lesson_state().title(Lang::En);
-    assert_eq!(title.as_deref(), Some(lab.lesson(new).unwrap().title.get(Lang::En)));
 }
 
 #[test]

@@ -586,14 +586,6 @@ fn raft_names_its_leader_timer_in_plain_words() {
 }
 
 #[test]
-fn challenge_with_a_lessons_former_id_can_be_met() {
-    let (lab, mut met) =
-        (faultscope_catalogue::lab("balance").unwrap(), Environment::default().met_challenges);
-    assert_ne!(lab.current_lesson_id("overload"), "overload");
-    assert!(met.insert(lab, "overload") && met.contains(lab, "overload"));
-}
-
-#[test]
 fn variant_that_cannot_use_a_setup_says_so_and_stays_quiet() {
     let mut page = play("ring:ring;size=100;positions=10.55_20_70;key_words=alice+bob");
     page.send(Intent::Variant("jump"));

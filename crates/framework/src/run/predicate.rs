@@ -39,7 +39,7 @@ use faultscope_core::NodeId;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::{SettingValue, Settings};
 use faultscope_lab::units::parse_duration_us;
-use faultscope_lab::{Lab, Variant, liveness_timeout_us, obligation};
+use faultscope_lab::{Variant, liveness_timeout_us, obligation};
 use faultscope_sim::{MonitorStatus, Node, Payload, PropertyKind, SimState, Status, Step, StepKind, World};
 use serde_json::{Map, Value};
 
@@ -83,24 +83,6 @@ impl ParsePredicateError {
             return strings::PREDICATE_INCOMPLETE.fill(lang, &values);
         }
         strings::PREDICATE_UNEXPECTED.fill(lang, &values)
-    }
-}
-
-/// A state key or value that a predicate uses under its former name. See [`Lab::renamed_fields`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RenamedField {
-    /// The former name.
-    pub old: &'static str,
-    /// The current name.
-    pub new: &'static str,
-}
-
-impl RenamedField {
-    /// Returns a localised error message.
-    pub fn message(&self, lang: Lang) -> String {
-        // A predicate needs spaces around its operator.
-        let [old, new] = [self.old, self.new].map(|name| name.replace('=', " = "));
-        strings::RENAMED_FIELD.fill(lang, &[("old", &old), ("new", &new)])
     }
 }
 
@@ -313,14 +295,6 @@ impl Predicate {
         self.conditions.iter().filter_map(|condition| match &condition.kind {
             ConditionKind::Summary(field) => field.path.first().map(String::as_str),
             _ => None,
-        })
-    }
-
-    /// Returns the first key or value in the predicate that `lab` has renamed.
-    pub fn renamed_field(&self, lab: &Lab) -> Option<RenamedField> {
-        self.field_tests().find_map(|field| {
-            let &(old, new) = lab.renamed_fields.iter().find(|(old, _)| field.uses(old))?;
-            Some(RenamedField { old, new })
         })
     }
 
@@ -567,15 +541,6 @@ impl NodeSelector {
 }
 
 impl FieldTest {
-    /// Returns whether the test reads `name`, which is `PATH` or `PATH=VALUE` as in [`Lab::renamed_fields`].
-    fn uses(&self, name: &str) -> bool {
-        let mut parts = name.split('=');
-        let mut keys = self.path.iter();
-        let mut expected = parts.next().unwrap_or_default().split('.');
-        expected.all(|expected| keys.next().is_some_and(|key| expected == "*" || expected == key))
-            && parts.next().is_none_or(|value| self.value.as_str() == Some(value))
-    }
-
     fn matches(&self, value: &Value) -> bool {
         match self.op {
             CompareOp::Equal => *value == self.value,

@@ -7,7 +7,7 @@ use faultscope_lab::schema::Settings;
 use faultscope_sim::{IndexEntry, Status, Step, StepKind};
 
 use super::Session;
-use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher, RenamedField, RunDefinition};
+use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher, RunDefinition};
 use crate::strings;
 
 /// A kind of step at which seeking stops.
@@ -41,8 +41,6 @@ pub enum PredicateError {
     UnknownNode(NodeId),
     /// An unknown state field, and the known fields.
     UnknownField(String, Vec<String>),
-    /// The former name of a state key or value.
-    RenamedField(RenamedField),
     /// An unknown property, and the properties that the variant checks.
     UnknownProperty(String, Vec<&'static str>),
 }
@@ -57,7 +55,6 @@ impl PredicateError {
                 let known: Vec<&str> = known.iter().map(String::as_str).collect();
                 unknown_name_message(strings::UNKNOWN_FIELD, word, &known, lang)
             }
-            Self::RenamedField(field) => field.message(lang),
             Self::UnknownProperty(word, known) => {
                 unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
             }
@@ -222,9 +219,6 @@ impl Session {
         let properties: Vec<&'static str> = self.properties().iter().map(|property| property.id).collect();
         if let Some(id) = predicate.properties().find(|id| !properties.contains(id)) {
             return Err(PredicateError::UnknownProperty(id.to_owned(), properties));
-        }
-        if let Some(field) = predicate.renamed_field(self.lab()) {
-            return Err(PredicateError::RenamedField(field));
         }
         let summary = self.variant.summary(self.run().head(), self.settings());
         if let Some(key) = predicate.summary_keys().find(|key| !summary.contains_key(*key)) {
