@@ -82,6 +82,10 @@ pub trait Reply: PlainData + Serialize {
 pub trait Note: PlainData + Serialize {
     /// Returns a short name, such as `became leader`.
     fn name(&self) -> &'static str;
+    /// Returns every name that [`Note::name`] can return.
+    fn names() -> Vec<&'static str>
+    where
+        Self: Sized;
     /// Returns the protocol rules that were applied, most relevant first. See [`cite!`](crate::cite).
     fn rules(&self) -> CitedRules {
         CitedRules::NONE

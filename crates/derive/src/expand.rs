@@ -21,7 +21,9 @@ impl Trait {
             Self::Message => &[Method::Name, Method::IsReply],
             Self::Timer | Self::Command => &[Method::Name],
             Self::Reply => &[Method::Outcome],
-            Self::Note => &[Method::Name, Method::Rules, Method::IsDecision, Method::IsUnhashed],
+            Self::Note => {
+                &[Method::Name, Method::Names, Method::Rules, Method::IsDecision, Method::IsUnhashed]
+            }
         }
     }
 
@@ -50,6 +52,7 @@ impl Trait {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Method {
     Name,
+    Names,
     IsReply,
     Outcome,
     Rules,
@@ -62,6 +65,7 @@ impl Method {
     fn options(self) -> &'static [&'static str] {
         match self {
             Self::Name => &["name"],
+            Self::Names => &["names"],
             Self::IsReply => &["reply"],
             Self::Outcome => &["ok", "fail", "info", "outcome"],
             Self::Rules => &["cites"],
@@ -73,6 +77,7 @@ impl Method {
     fn signature(self) -> TokenStream {
         match self {
             Self::Name => quote!(fn name(&self) -> &'static str),
+            Self::Names => quote!(fn names() -> ::std::vec::Vec<&'static str>),
             Self::IsReply => quote!(fn is_reply(&self) -> bool),
             Self::Outcome => quote!(fn outcome(&self) -> ::faultscope_core::Outcome),
             Self::Rules => quote!(fn rules(&self) -> ::faultscope_core::CitedRules),
@@ -120,9 +125,14 @@ impl<'a> Variant<'a> {
         Ok(Self { path, ident, fields, results })
     }
 
+    /// Returns the expression that an option gives for `method`, if any.
+    fn result(&self, method: Method) -> Option<&TokenStream> {
+        self.results.iter().find(|(found, _)| *found == method).map(|(_, result)| result)
+    }
+
     fn match_arm(&self, target: Trait, method: Method) -> Result<TokenStream> {
         let path = &self.path;
-        if let Some((_, result)) = self.results.iter().find(|(found, _)| *found == method) {
+        if let Some(result) = self.result(method) {
             let bindings = self.fields.members().filter_map(|member| {
                 let (label, name) = match member {
                     Member::Named(name) => (None, name),
@@ -133,7 +143,7 @@ impl<'a> Variant<'a> {
             return Ok(quote!(#path { #(#bindings,)* .. } => #result,));
         }
         let default = match method {
-            Method::Name => target.default_name(self.ident).into_token_stream(),
+            Method::Name | Method::Names => target.default_name(self.ident).into_token_stream(),
             Method::Rules => quote!(::faultscope_core::CitedRules::NONE),
             Method::IsReply | Method::IsDecision | Method::IsUnhashed => quote!(false),
             Method::Outcome => {
@@ -163,6 +173,11 @@ pub(crate) fn implement(target: Trait, input: &DeriveInput) -> Result<TokenStrea
     let mut methods = TokenStream::new();
     for &method in target.methods() {
         let signature = method.signature();
+        if method == Method::Names {
+            let names = all_names(target, &variants)?;
+            methods.extend(quote!(#signature { #names }));
+            continue;
+        }
         let arms = variants.iter().map(|variant| variant.match_arm(target, method));
         let arms = arms.collect::<Result<TokenStream>>()?;
         methods.extend(quote!(#signature { match *self { #arms } }));
@@ -173,6 +188,34 @@ pub(crate) fn implement(target: Trait, input: &DeriveInput) -> Result<TokenStrea
         #[automatically_derived]
         impl #parameters ::faultscope_core::#target for #name #arguments #bounds { #methods }
     })
+}
+
+/// Generates an expression that lists the names of all variants.
+fn all_names(target: Trait, variants: &[Variant<'_>]) -> Result<TokenStream> {
+    let (mut names, mut lists) = (Vec::new(), Vec::new());
+    for variant in variants {
+        match (variant.result(Method::Names), variant.result(Method::Name).cloned().map(string_literals)) {
+            (Some(list), _) => lists.push(list),
+            (None, None) => names.push(target.default_name(variant.ident).into_token_stream()),
+            (None, Some(literals)) if !literals.is_empty() => names.extend(literals),
+            (None, Some(_)) => {
+                return Err(Error::new(variant.ident.span(), "list what `name` can be: add `names = […]`"));
+            }
+        }
+    }
+    Ok(quote! {
+        const NAMES: &[&str] = &[#(#names),*];
+        [NAMES, #(#lists.as_slice()),*].concat()
+    })
+}
+
+fn string_literals(expression: TokenStream) -> Vec<TokenStream> {
+    let literals = expression.into_iter().flat_map(|token| match token {
+        TokenTree::Literal(literal) if literal.to_string().starts_with('"') => vec![quote!(#literal)],
+        TokenTree::Group(group) => string_literals(group.stream()),
+        _ => Vec::new(),
+    });
+    literals.collect()
 }
 
 fn reject_misplaced(target: Trait, attributes: &[Attribute]) -> Result<()> {

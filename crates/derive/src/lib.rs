@@ -67,6 +67,7 @@ pub fn derive_reply(input: TokenStream) -> TokenStream {
 /// | Option | Meaning | Default |
 /// |---|---|---|
 /// | `name = "voted YES"` | The name | `became leader` for `BecameLeader` |
+/// | `names = ["sent", "received"]` | Every result of a computed `name`, as an array or a `Vec` | The string literals in `name` |
 /// | `cites(StepTimeout, LogDecision)` | The variants of the `Rule` in scope that applied, most relevant first | None |
 /// | `decision` | The note records a final decision | It does not |
 /// | `unhashed` | The note is excluded from the run's fingerprint | It is included |

@@ -23,11 +23,12 @@ fn default_name_follows_the_convention_of_each_trait() {
 
 #[test]
 fn options_become_match_arms() {
-    let source = "enum A { #[note(name = f(*b, c), cites(X, Y), decision)] B { a: u8, b: u8 }, \
+    let source = "enum A { #[note(name = f(*b, c), names = F, cites(X, Y), decision)] B { a: u8, b: u8 }, \
         #[note(unhashed = *_1)] C(u8, bool) }";
     let code = expand(Trait::Note, source).unwrap().replace(' ', "");
     for expected in [
         "{Self::B{refb,..}=>f(*b,c),Self::C{..}=>\"c\",}",
+        "=&[\"c\"];[NAMES,F.as_slice()].concat()",
         "cite![Rule::X,Rule::Y],Self::C{..}=>::faultscope_core::CitedRules::NONE,}",
         "fnis_decision(&self)->bool{match*self{Self::B{..}=>true,Self::C{..}=>false,}}",
         "fnis_unhashed(&self)->bool{match*self{Self::B{..}=>false,Self::C{1:ref_1,..}=>*_1,}}",
@@ -45,6 +46,7 @@ fn misuse_is_an_error() {
             "unknown option `repl`: expected one of `name`, `reply`",
         ),
         (Trait::Timer, "#[timer(decision)] struct A;", "unknown option `decision`"),
+        (Trait::Note, "#[note(name = f())] struct A;", "add `names = […]`"),
         (Trait::Timer, "#[timer(name)] struct A;", "expected a value: `name = …`"),
         (Trait::Timer, "#[timer(name =)] struct A;", "expected an expression after `=`"),
         (Trait::Timer, "#[timer(name = \"a\")] enum A { B }", "move `#[timer]` to a variant"),

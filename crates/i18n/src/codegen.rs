@@ -6,6 +6,7 @@
 
 mod command;
 pub(crate) mod error;
+mod fields;
 mod formatter;
 mod names;
 mod setting;
@@ -176,6 +177,7 @@ struct Generator {
     experiments: String,
     settings: String,
     commands: String,
+    fields: String,
     timer_names: String,
     functions: String,
     property_ids: String,
@@ -250,6 +252,7 @@ impl Generator {
                     "{location}faultscope_lab::GlossaryEntry::new(&{forms:?}, {symbol}, {description}),\n"
                 );
             }
+            "fields" => self.fields += &fields::groups(entry)?,
             "field" => {
                 let (key, word) = entry.rest.split_once(' ').unwrap_or((entry.rest, ""));
                 self.field_labels += &format!("({key:?}, {word:?}),\n");
@@ -308,6 +311,12 @@ impl Generator {
     /// Returns the source of all named constants and functions.
     fn items(&self) -> String {
         let mut items = format!("{}{}{}{}", self.texts, self.functions, self.rule_check, self.commands);
+        if !self.fields.is_empty() {
+            items += &format!(
+                "pub(crate) const FIELDS: &[faultscope_lab::fields::FieldGroup] = &[\n{}];\n",
+                self.fields
+            );
+        }
         if !self.settings.is_empty() {
             // A setting's type, bounds and default may name whatever the including module imports.
             items += &format!(
@@ -405,6 +414,7 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
             &["en:", "zh:", "type", "default", "param", "at-most", "help", "option", "from", "unlisted"]
         }
         "command" => &["en:", "zh:", "target", "takes", "repeats", "unlisted"],
+        "fields" => &["number", "boolean", "node", "text", "choice", "any", "from"],
         "argument" => &["en:", "zh:", "type", "default", "options", "ids"],
         "experiment" => &["en:", "zh:", "question", "method", "source"],
         "scope" => &["modelled", "omitted"],
@@ -542,6 +552,8 @@ rules Rule
             ("let owner =", "lte owner =", 18, "unexpected “lte”"),
             ("owner.name\n", "owner.name\n    let owner = 1\n", 19, "“owner” is already bound"),
             ("text waits  en: waits  zh: 等待", "setting waits\n  from b", 15, "cannot find b.i18n"),
+            ("rules Rule", "fields nodes", 24, "expected fields servers"),
+            ("rules Rule", "fields run\n  choice role", 25, "expected choice PATH"),
             ("\nrule", "\n rule", 8, "indentation"),
         ] {
             assert!(SAMPLE.contains(from), "{from}");

@@ -41,6 +41,7 @@
 //! | `stall ID`† | the struct `stall::Id`, a reason why requests get no reply | |
 //! | `rules TYPE` | a compile-time check of the `rule` blocks against the enum `TYPE` | |
 //! | `format NAME TYPE` | the function `NAME` | see below |
+//! | `fields OWNER` | `FIELDS` | see [Fields](#fields) |
 //! | `variant ID`† | `variant::ID` | `description`†, (`flaw`†, `code`) |
 //! | `setting KEY`† | `setting::KEY` | `help`†, and see [Settings](#settings) |
 //! | `command ID`† | `command::ID`, `command::Parsed::Id` and `command_name::ID` | see [Commands](#commands) |
@@ -146,6 +147,22 @@
 //! | `options ID…` | the enum `argument::Id`, which the block defines |
 //! | `options ID…` and `type ENUM` | the enum's variant of the same name |
 //! | `type INTEGER`, and `options ID…` or `ids EXPRESSION` of type `&[&str]` | the option's 0-based position |
+//!
+//! # Fields
+//!
+//! The blocks `fields servers`, `fields clients` and `fields run` declare what a view's `STATE` and `summary` can return.
+//! A predicate with any other field or value is an error, and a conformance check compares the blocks with real runs.
+//!
+//! ```text
+//! fields servers
+//!   number term next_index.NODE
+//!   node leader votes.INDEX
+//!   choice role = follower, candidate, leader
+//! ```
+//!
+//! Each line has a type and paths. The other types are `boolean`, `text` and `any`, which is any JSON. Every field may also
+//! be `null` or missing. In a path, `INDEX` stands for a position in a list, `NODE` for a node's id, `KEY` for any key, and
+//! `NUMBER` for the digits that end a key. `from NAME` adds the lines of the same block in `NAME.i18n`.
 //!
 //! # Properties, evidence and rules
 //!

@@ -186,7 +186,11 @@ pub fn unknown_name_message(text: LocalizedText, word: &str, known: &[&str], lan
         Some(suggestion) => {
             fill!(strings::WITH_SUGGESTION, lang, what = message, suggestion)
         }
-        None => fill!(strings::WITH_KNOWN_NAMES, lang, what = message, known = known.join(" ")),
+        None if known.is_empty() => message,
+        None => {
+            let separator = if known.iter().any(|name| name.contains(' ')) { ", " } else { " " };
+            fill!(strings::WITH_KNOWN_NAMES, lang, what = message, known = known.join(separator))
+        }
     }
 }
 

@@ -16,6 +16,7 @@ pub mod cursor;
 pub mod diagram;
 pub mod experiment;
 pub mod failure_trace;
+pub mod fields;
 pub mod i18n;
 pub mod impact;
 pub mod interaction;
@@ -675,6 +676,12 @@ pub trait Variant: Sync {
 
     /// See [`LabView::STATE`].
     fn state(&self, node: &Node) -> Map<String, Value>;
+
+    /// See [`LabView::FIELDS`].
+    fn fields(&self) -> &'static [fields::FieldGroup];
+
+    /// Returns every name that a note of the protocol can have.
+    fn note_names(&self) -> Vec<&'static str>;
 
     /// See [`LabView::partial_state`].
     fn partial_state(&self, node: &Node, key: &str) -> Map<String, Value>;

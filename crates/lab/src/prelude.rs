@@ -24,6 +24,7 @@ pub use crate::experiment::{
     Experiment, ProductPreset, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample,
     TrialSeries,
 };
+pub use crate::fields::FieldGroup;
 pub use crate::i18n::{Lang, LocalizedText, fill};
 pub use crate::impact::ImpactMeter;
 pub use crate::interaction::{Hotspot, Interaction};

@@ -1,5 +1,6 @@
 //! Adapts a lab's typed traits to the type-erased [`Variant`].
 
+use faultscope_core::{Note, Protocol};
 use faultscope_sim::{
     FaultKind, InFlight, InFlightMessage, InterchangeableNodes, Node, Payload, Property, PropertyId,
     Recorder, SimState, TypedRecorder, World,
@@ -10,6 +11,7 @@ use crate::appearance::{LegendSymbol, NodeAppearance};
 use crate::coding_task::CodingTask;
 use crate::control::Control;
 use crate::diagram::{Diagram, MessageStyle, parts};
+use crate::fields::FieldGroup;
 use crate::i18n::{Lang, LocalizedText};
 use crate::impact::ImpactMeter;
 use crate::model::{LabAssumptions, VariantRow};
@@ -193,6 +195,14 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>) {
         let empty = M::History::default();
         self.model.draw((&state.world).into(), recorded_history(state).unwrap_or(&empty), diagram);
+    }
+
+    fn fields(&self) -> &'static [FieldGroup] {
+        M::FIELDS
+    }
+
+    fn note_names(&self) -> Vec<&'static str> {
+        <<M::Machine as Protocol>::Note as Note>::names()
     }
 
     fn summary(&self, state: &SimState, settings: &Settings) -> Map<String, Value> {

@@ -7,6 +7,7 @@ use serde_json::{Map, Value};
 use crate::appearance::{LegendSymbol, NodeAppearance};
 use crate::control::Control;
 use crate::diagram::{Diagram, MessageStyle};
+use crate::fields::FieldGroup;
 use crate::i18n::{Lang, LocalizedText};
 use crate::model::LabModel;
 use crate::on_call_console::OnCallConsole;
@@ -61,6 +62,8 @@ pub trait LabView: LabModel {
     /// The result must not contain floats or the keys `step`, `at_us`, `node`, `event` and `status`, and may
     /// change only through the node's own steps.
     const STATE: StateFn<Self::Machine>;
+    /// Every field of [`LabView::STATE`] and [`LabView::summary`], usually generated from the lab's `.i18n` file.
+    const FIELDS: &'static [FieldGroup];
     /// The function that labels an epoch of [`LabView::timeline_epoch`], such as `T3`.
     const EPOCH_LABEL: fn(u64) -> String = |_| String::new();
     /// The names that [`LabView::draw`] gives to [`Diagram::part`], in lower case. Lessons can also name the

@@ -113,7 +113,7 @@ pub enum Note {
     #[note(name = "holds its hand", cites(HoldYourHand))]
     HoldsHand,
     /// A trace event of the coordination service.
-    #[note(name = _0.name(), cites = _0.rules())]
+    #[note(name = _0.name(), names = coordination::Note::names(), cites = _0.rules())]
     Service(coordination::Note),
 }
 

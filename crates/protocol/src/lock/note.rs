@@ -143,7 +143,7 @@ pub enum Note {
     LockDelay,
     /// A note from the coordination service.
     #[serde(untagged)]
-    #[note(name = _0.name(), cites = _0.rules())]
+    #[note(name = _0.name(), names = coordination::Note::names(), cites = _0.rules())]
     Service(coordination::Note),
 }
 

@@ -357,6 +357,7 @@ pub enum Note {
     },
     /// The coordinator started a membership change.
     #[note(name = start_name(*kind))]
+    #[note(names = ["join started", "move started", "leave started", "removal started", "split started"])]
     #[note(cites = if *at_once { cite![Rule::SwitchAtOnce] } else { cite![Rule::PendingRanges] })]
     ChangeStarted {
         /// The type of change.
@@ -374,6 +375,7 @@ pub enum Note {
     },
     /// The coordinator completed a membership change.
     #[note(name = finish_name(*kind), decision, cites(OneChange))]
+    #[note(names = ["join finished", "move finished", "leave finished", "node removed", "split finished"])]
     ChangeFinished {
         /// The type of change.
         kind: ChangeKind,

@@ -27,6 +27,7 @@ pub enum Note {
     Ended { order: Order, is_done: bool },
     /// A service performed an action. `amount` is the balance change it applied, reserved or released.
     #[note(name = action_name(*act), cites = action_rules(*act))]
+    #[note(names = ["executed", "compensated", "reserved", "confirmed", "cancelled"])]
     Acted { order: Order, act: StepAction, amount: i32 },
     /// A service rejected its step for lack of funds or stock.
     #[note(cites(Refusal))]

@@ -13,6 +13,7 @@ impl LabView for BallModel {
 
     const FORMATTERS: Formatters<Player> = Formatters::without_commands(strings::message, strings::note);
     const STATE: StateFn<Player> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("R{epoch}");
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {

@@ -47,6 +47,7 @@ impl LabView for BalanceModel {
     const FORMATTERS: Formatters<Balance> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Balance> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch}↑");
     const PARTS: &'static [&'static str] = &["limiter"];
 

@@ -23,6 +23,7 @@ impl LabView for BroadcastModel {
     const FORMATTERS: Formatters<Process> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Process> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["queues", "counters", "composers"];
     const ANSWER_PARTS: &'static [&'static str] = &["swaps", "hint", "anomalies", "drafts", "reasons"];
 

@@ -23,6 +23,7 @@ impl LabView for GeneralsModel {
     const FORMATTERS: Formatters<General> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<General> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["orders", "relays", "values", "switches", "attempts"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome", "choices"];
 

@@ -26,6 +26,7 @@ impl LabView for CacheModel {
     const FORMATTERS: Formatters<CacheAside> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<CacheAside> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["steps", "latest", "orders", "buttons", "modes"];
     const ANSWER_PARTS: &'static [&'static str] = &["verdict"];
 

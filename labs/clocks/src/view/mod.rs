@@ -27,6 +27,7 @@ impl LabView for LogicalModel {
     const FORMATTERS: Formatters<Process> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Process> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["timelines", "path", "pair", "rule", "gestures"];
     const ANSWER_PARTS: &'static [&'static str] = &["comparison", "preview", "regions"];
 

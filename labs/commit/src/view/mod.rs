@@ -96,6 +96,7 @@ impl LabView for CommitModel {
     const FORMATTERS: Formatters<Commit> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Commit> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = |epoch| {
         query::epoch_to_transaction(epoch).map(|transaction| transaction.to_string()).unwrap_or_default()
     };

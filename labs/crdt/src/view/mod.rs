@@ -25,6 +25,7 @@ impl LabView for CrdtModel {
     const FORMATTERS: Formatters<Replica> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Replica> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["stored", "preview", "buttons"];
     const ANSWER_PARTS: &'static [&'static str] = &["key", "winner", "outcome"];
 

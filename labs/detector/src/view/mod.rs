@@ -25,6 +25,7 @@ impl LabView for DetectorModel {
     const FORMATTERS: Formatters<Member> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Member> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const ANSWER_PARTS: &'static [&'static str] = &["errors"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch} ?");
 

@@ -29,6 +29,7 @@ impl LabView for ElectionModel {
     const FORMATTERS: Formatters<Election> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Election> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const ANSWER_PARTS: &'static [&'static str] = &["woken"];
     const EPOCH_LABEL: fn(u64) -> String = appearance::epoch_label;
 

@@ -28,6 +28,7 @@ impl LabView for FailoverModel {
     const FORMATTERS: Formatters<Failover> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Failover> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["timeline", "rpo", "rto", "replication", "ttl", "wires"];
     const ANSWER_PARTS: &'static [&'static str] = &["losses"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format_epoch(epoch as u32);

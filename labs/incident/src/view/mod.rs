@@ -40,6 +40,7 @@ impl LabView for IncidentModel {
     const FORMATTERS: Formatters<IncidentNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<IncidentNode> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] =
         &["purchases", "replicas", "machines", "streams", "stages", "timeline", "results"];
 

@@ -34,6 +34,7 @@ impl LabView for IsolationModel {
     const FORMATTERS: Formatters<Isolation> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Isolation> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["locks", "graph", "buttons"];
     const ANSWER_PARTS: &'static [&'static str] = &["anomaly"];
 

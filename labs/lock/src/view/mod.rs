@@ -37,6 +37,7 @@ impl LabView for LockModel {
     const FORMATTERS: Formatters<Lock> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Lock> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["timeline"];
     const ANSWER_PARTS: &'static [&'static str] = &["warnings"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("c{epoch}");

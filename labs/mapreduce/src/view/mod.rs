@@ -30,6 +30,7 @@ impl LabView for MapReduceModel {
     const FORMATTERS: Formatters<MapReduce> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<MapReduce> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["inputs", "maps", "shuffle", "reduces", "outputs"];
     const EPOCH_LABEL: fn(u64) -> String = appearance::job_label;
 

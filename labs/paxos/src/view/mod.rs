@@ -38,6 +38,7 @@ impl LabView for PaxosModel {
     const FORMATTERS: Formatters<Paxos> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Paxos> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = diagram::PARTS;
     const ANSWER_PARTS: &'static [&'static str] = diagram::ANSWER_PARTS;
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;

@@ -39,6 +39,7 @@ impl LabView for ChallengeModel<Drawing> {
     const FORMATTERS: Formatters<PlaygroundNode> =
         Formatters::new(describe_message, strings::note, describe_request, describe_reply);
     const STATE: StateFn<PlaygroundNode> = state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = raft_diagram::term_label;
     const PARTS: &'static [&'static str] = &["holdings", "cost"];
 

@@ -42,6 +42,7 @@ impl LabView for QueueModel {
     const FORMATTERS: Formatters<Queue> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Queue> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["watermark", "position", "assignments", "belt"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("E{epoch}");
 

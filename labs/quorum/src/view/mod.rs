@@ -31,6 +31,7 @@ impl LabView for QuorumModel {
     const FORMATTERS: Formatters<Quorum> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Quorum> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["write-quorum", "read-quorum", "overlap"];
     const ANSWER_PARTS: &'static [&'static str] = &["formula"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;

@@ -36,6 +36,7 @@ impl LabView for RaftModel {
     const FORMATTERS: Formatters<Raft> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Raft> = state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = raft_diagram::term_label;
     const PARTS: &'static [&'static str] = &["refills", "roles", "seats", "deciding", "reached", "crown"];
     const ANSWER_PARTS: &'static [&'static str] = &["majority"];

@@ -31,6 +31,7 @@ impl LabView for RecoveryModel {
     const FORMATTERS: Formatters<RecoveryNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<RecoveryNode> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["timelines", "total"];
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
 

@@ -46,6 +46,7 @@ impl LabView for RingModel {
     const FORMATTERS: Formatters<Ring> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Ring> = fields::fields;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("v{epoch}");
     const PARTS: &'static [&'static str] = parts::PARTS;
 

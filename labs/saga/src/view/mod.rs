@@ -32,6 +32,7 @@ impl LabView for SagaModel {
     const FORMATTERS: Formatters<Saga> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Saga> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["compensations", "ledgers", "total"];
     /// Formats the order ID encoded by [`order_epoch`].
     const EPOCH_LABEL: fn(u64) -> String = |epoch| {

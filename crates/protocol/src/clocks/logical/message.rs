@@ -93,6 +93,7 @@ pub enum Note {
     /// An event happened.
     // Only a receipt establishes an order between the events of different processes.
     #[note(name = event_name(*kind), decision = matches!(kind, EventKind::Receive { .. }))]
+    #[note(names = ["local event", "sent", "received"])]
     #[note(cites = event_rules(*kind, timestamp))]
     Event {
         /// What the process did.

@@ -43,6 +43,7 @@ impl LabView for PbftModel {
     const FORMATTERS: Formatters<PbftNode> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<PbftNode> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &[
         "requests",
         "pre-prepares",

@@ -20,6 +20,7 @@ impl LabView for TwoGeneralsModel {
     const FORMATTERS: Formatters<General> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<General> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] =
         &["messages", "last", "second-last", "buttons", "removed", "copies"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome"];

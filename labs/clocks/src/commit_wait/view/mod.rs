@@ -26,6 +26,7 @@ impl LabView for CommitWaitModel {
     const FORMATTERS: Formatters<Server> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Server> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["post", "comment", "replay"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome", "wait"];
 

@@ -20,6 +20,7 @@ impl LabView for NtpModel {
     const FORMATTERS: Formatters<NtpNode> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<NtpNode> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["exchange", "arithmetic", "estimate", "sliders"];
     const ANSWER_PARTS: &'static [&'static str] = &["error", "duration"];
 

@@ -22,6 +22,7 @@ impl LabView for SnowflakeModel {
     const FORMATTERS: Formatters<snowflake::Node> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<snowflake::Node> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
 
     fn summary(&self, world: World<'_>, history: &IdHistory, _: &Settings) -> Map<String, Value> {
         merge_fields([json!({

@@ -25,6 +25,7 @@ impl LabView for SessionsModel {
     const FORMATTERS: Formatters<Sessions> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Sessions> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["states", "markers", "reads", "latest", "allowed", "buttons"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome"];
 

@@ -34,6 +34,7 @@ impl LabView for MonitorModel {
     const FORMATTERS: Formatters<MonitoringNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<MonitoringNode> = state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const PARTS: &'static [&'static str] = &["table", "cause"];
     const ANSWER_PARTS: &'static [&'static str] = &["outcome"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch} !");

@@ -21,6 +21,7 @@ impl LabView for PercolatorModel {
     const FORMATTERS: Formatters<Percolator> =
         Formatters::new(strings::message, strings::note, strings::command, strings::reply);
     const STATE: StateFn<Percolator> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const ANSWER_PARTS: &'static [&'static str] = &["commentary", "outcome"];
 
     fn summary(&self, _: World<'_>, recent: &Recent, _: &Settings) -> Map<String, Value> {

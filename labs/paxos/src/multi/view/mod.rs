@@ -35,6 +35,7 @@ impl LabView for MultiPaxosModel {
     const FORMATTERS: Formatters<MultiPaxosNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<MultiPaxosNode> = fields::state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = epoch_label;
     const PARTS: &'static [&'static str] = diagram::PARTS;
     const ANSWER_PARTS: &'static [&'static str] = diagram::ANSWER_PARTS;

@@ -24,6 +24,7 @@ impl LabView for WorkQueueModel {
     const FORMATTERS: Formatters<WorkQueueNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<WorkQueueNode> = state;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         let name = match node.role() {

@@ -26,6 +26,7 @@ impl LabView for RangeModel {
 
     const FORMATTERS: Formatters<Ring> = RingModel::FORMATTERS;
     const STATE: StateFn<Ring> = RingModel::STATE;
+    const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = RingModel::EPOCH_LABEL;
     // `ranges` has the bars and the split points, and `moving` the second copies of a range that moves.
     const PARTS: &'static [&'static str] =

@@ -4,6 +4,7 @@ mod fields;
 
 use faultscope_core::Message;
 use faultscope_lab::appearance::{NodeAppearance, Outline};
+use faultscope_lab::fields::{FieldGroup, FieldOwner, FieldType};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::view::{Formatters, LabView, StateFn};
 
@@ -19,6 +20,8 @@ impl LabView for LargeClusterModel {
         |note, _| match *note {},
     );
     const STATE: StateFn<BenchNode> = fields::state;
+    const FIELDS: &'static [FieldGroup] =
+        &[FieldGroup { owner: FieldOwner::Servers, value_type: FieldType::Number, paths: "received" }];
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, _: Lang) -> NodeAppearance {
         let received = node.machine().map_or(0, |state| state.received);

@@ -1,0 +1,37 @@
+//! Generates the entries of `FIELDS` from the `fields` blocks.
+
+use super::error::CodegenError;
+use crate::Entry;
+
+/// Returns one `FieldGroup` for each line of a block.
+pub(super) fn groups(block: &Entry<'_>) -> Result<String, CodegenError> {
+    let owner = match block.rest {
+        "servers" => "Servers",
+        "clients" => "Clients",
+        "run" => "Run",
+        _ => {
+            return Err(CodegenError::new(
+                block.line,
+                "expected fields servers, fields clients or fields run",
+            ));
+        }
+    };
+    let mut groups = String::new();
+    for line in block.children.iter().filter(|line| line.keyword != "from") {
+        let text = line.text();
+        let (paths, value_type) = match (line.keyword, text.split_once(" = ")) {
+            ("choice", Some((paths, options))) => {
+                (paths, format!("Choice({:?})", options.replace(", ", ",")))
+            }
+            ("choice", None) | (_, Some(_)) => {
+                return Err(CodegenError::new(line.line, "expected choice PATH… = VALUE, VALUE…"));
+            }
+            (name, None) => (text.as_str(), name[..1].to_uppercase() + &name[1..]),
+        };
+        groups += &format!(
+            "faultscope_lab::fields::FieldGroup {{ owner: faultscope_lab::fields::FieldOwner::{owner}, \
+             value_type: faultscope_lab::fields::FieldType::{value_type}, paths: {paths:?} }},\n"
+        );
+    }
+    Ok(groups)
+}

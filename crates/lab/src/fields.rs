@@ -1,0 +1,123 @@
+//! The fields that a protocol's nodes and summary can have, as the `fields` blocks of its catalogue declare them.
+//!
+//! One run shows only some fields and values. The declaration tells a misspelt one from one that merely does not occur.
+
+use faultscope_core::NodeId;
+use serde_json::Value;
+
+/// What has a field.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FieldOwner {
+    /// The [state](crate::view::LabView::STATE) of a server.
+    Servers,
+    /// The state of a client.
+    Clients,
+    /// The run's [summary](crate::view::LabView::summary).
+    Run,
+}
+
+/// The values that a field can have, besides `null`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FieldType {
+    /// An integer.
+    Number,
+    /// `true` or `false`.
+    Boolean,
+    /// The id of a node.
+    Node,
+    /// Any string.
+    Text,
+    /// One of these strings, which commas separate.
+    Choice(&'static str),
+    /// Any JSON value, such as the state of a user's program.
+    Any,
+}
+
+/// Fields with the same owner and type.
+#[derive(Clone, Copy, Debug)]
+pub struct FieldGroup {
+    /// What has the fields.
+    pub owner: FieldOwner,
+    /// Their type. A field that is in several groups can have the type of any.
+    pub value_type: FieldType,
+    /// Their paths, separated by spaces, such as `term next_index.NODE`. In a path, `INDEX` stands for a position in a
+    /// list, `NODE` for a node's id, `KEY` for any key, and `NUMBER` for the digits that end a key.
+    pub paths: &'static str,
+}
+
+/// What a state, or the value at one of its paths, can contain.
+#[derive(Clone, Debug)]
+pub struct FieldSchema {
+    /// The rest of each declared path, which is empty for the value itself, and its type.
+    paths: Vec<(&'static str, FieldType)>,
+}
+
+impl FieldSchema {
+    /// Returns the schema of a whole state that belongs to any of `owners`.
+    pub fn new(groups: &[FieldGroup], owners: &[FieldOwner]) -> Self {
+        let mut paths = Vec::new();
+        for group in groups.iter().filter(|group| owners.contains(&group.owner)) {
+            for path in group.paths.split(' ') {
+                paths.push((path, group.value_type));
+            }
+        }
+        Self { paths }
+    }
+
+    /// Returns the schema of a value that has no fields.
+    pub fn scalar(value_type: FieldType) -> Self {
+        Self { paths: vec![("", value_type)] }
+    }
+
+    /// Returns the schema of the value with this key or index, or `None` if there can be none.
+    pub fn get(&self, key: &str) -> Option<Self> {
+        let mut paths = Vec::new();
+        for &(path, value_type) in &self.paths {
+            let (first, rest) = path.split_once('.').unwrap_or((path, ""));
+            let is_number = |text: &str| text.parse::<u64>().is_ok();
+            let is_match = match (first, first.strip_suffix("NUMBER")) {
+                (_, Some(prefix)) => key.strip_prefix(prefix).is_some_and(is_number),
+                ("", _) => value_type == FieldType::Any,
+                ("KEY", _) => true,
+                ("INDEX", _) => key == "last" || is_number(key),
+                ("NODE", _) => key.parse::<NodeId>().is_ok(),
+                _ => first == key,
+            };
+            if is_match {
+                paths.push((rest, value_type));
+            }
+        }
+        (!paths.is_empty()).then_some(Self { paths })
+    }
+
+    /// Returns the keys that the value can have, as [declared](FieldGroup::paths).
+    pub fn keys(&self) -> Vec<&'static str> {
+        let mut keys = Vec::new();
+        for (path, _) in &self.paths {
+            let key = path.split('.').next().unwrap_or_default();
+            if !key.is_empty() && !keys.contains(&key) {
+                keys.push(key);
+            }
+        }
+        keys
+    }
+
+    /// Returns the types that the value can have, if it is not a list or an object.
+    pub fn types(&self) -> impl Iterator<Item = FieldType> {
+        self.paths.iter().filter(|(path, _)| path.is_empty()).map(|&(_, value_type)| value_type)
+    }
+
+    /// Returns whether the value can be `scalar`.
+    pub fn accepts(&self, scalar: &Value) -> bool {
+        let has_type = |value_type| match (value_type, scalar) {
+            (FieldType::Any, _)
+            | (FieldType::Number, Value::Number(_))
+            | (FieldType::Boolean, Value::Bool(_))
+            | (FieldType::Text, Value::String(_)) => true,
+            (FieldType::Node, Value::String(text)) => text.parse::<NodeId>().is_ok(),
+            (FieldType::Choice(options), Value::String(text)) => options.split(',').any(|it| it == text),
+            _ => false,
+        };
+        scalar.is_null() || self.types().any(has_type)
+    }
+}
