@@ -1,6 +1,7 @@
 //! Fills the placeholders of a lesson's text, such as `{L}` and `{L.term}`, from a run.
 
 use faultscope_core::NodeId;
+use faultscope_framework::run::names::NodeNames;
 use faultscope_framework::run::predicate::Query;
 use faultscope_framework::run::renaming::push_name;
 use faultscope_framework::run::session::Session;
@@ -53,7 +54,8 @@ impl Placeholder {
         with_names: &dyn Fn(&str) -> String,
         lang: Lang,
     ) -> Self {
-        let Some(query) = Query::parse(source, &|name| named_node(name, bindings)) else {
+        let Some(query) = Query::parse(source, &NodeNames::default(), &|name| named_node(name, bindings))
+        else {
             return Self::Literal;
         };
         match query.value(session.variant(), session.settings(), state) {

@@ -6,9 +6,9 @@
 use faultscope_export::property_kind_name;
 use faultscope_framework::analysis::verdict::PropertyResult;
 use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_lab::i18n::{Lang, describe_syntax_error_kind, fill};
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lesson::progress::LessonProgress;
-use faultscope_sim::{Action, Property};
+use faultscope_sim::Property;
 use serde_json::{Value, json};
 
 use super::Controller;
@@ -62,10 +62,7 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             return Ok(());
         }
         "act" => {
-            let action = Action::parse(argument).map_err(|kind| describe_syntax_error_kind(&kind, lang))?;
-            // Try the action on a fork first, since `on_intent` would report a rejection only in a notice.
-            controller.run.read().fork().apply_action(action.clone()).map_err(|error| error.message(lang))?;
-            Intent::Act(action)
+            Intent::Act(controller.run.read().parse_action(argument).map_err(|error| error.message(lang))?)
         }
         "step" | "time" => {
             let (target, previous) = (number()?, controller.run.read().cursor_position());

@@ -10,6 +10,7 @@ pub mod lesson_link;
 pub mod link;
 pub mod link_recovery;
 pub mod move_log;
+pub mod names;
 pub mod opening;
 pub mod pacing;
 pub mod playback;

@@ -1,8 +1,8 @@
 //! A small predicate language over runs: `any.role = leader and time >= 500ms`.
 //!
 //! Lessons use predicates instead of step numbers so that they survive small protocol changes. A predicate is
-//! one or more conditions joined by `and`, each optionally preceded by `not`. `WHO` is a node (`n3`), or
-//! `any` or `all` of the servers. The conditions are:
+//! one or more conditions joined by `and`, each optionally preceded by `not`. `WHO` is a node's id (`n3`) or name,
+//! or `any` or `all` of the servers. The conditions are:
 //!
 //! ```text
 //! n3.role = leader              a state field, with = != < <= > >=; `status` is up, paused, down or absent
@@ -32,6 +32,7 @@
 
 mod node_fault;
 mod query;
+mod validation;
 
 use std::cell::{OnceCell, RefCell};
 
@@ -45,6 +46,8 @@ use serde_json::{Map, Value};
 
 use self::node_fault::NodeFault;
 pub use self::query::{BodyTest, Query};
+pub(crate) use self::validation::Vocabulary;
+use crate::run::names::{NameError, NodeNames};
 use crate::strings;
 
 /// The word that selects the lab's summary instead of a node.
@@ -83,6 +86,12 @@ impl ParsePredicateError {
             return strings::PREDICATE_INCOMPLETE.fill(lang, &values);
         }
         strings::PREDICATE_UNEXPECTED.fill(lang, &values)
+    }
+}
+
+impl From<ParsePredicateError> for NameError {
+    fn from(error: ParsePredicateError) -> Self {
+        Self::new(&|lang| error.message(lang))
     }
 }
 
@@ -126,9 +135,36 @@ enum NodeSelector {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct FieldTest {
-    path: Vec<String>,
+    path: FieldPath,
     op: CompareOp,
     value: Value,
+    /// The node whose id or name the value is. A name may also be an ordinary value, such as `primary`.
+    node: Option<NodeId>,
+}
+
+/// The keys that lead to a field, of which there is at least one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct FieldPath {
+    keys: Vec<String>,
+    /// The same, with ids in place of nodes' names. A name may also be an ordinary key, such as `leader`.
+    keys_with_ids: Vec<String>,
+}
+
+impl FieldPath {
+    fn parse(path: &str, names: &NodeNames) -> Result<Self, ParsePredicateError> {
+        if path.split('.').any(str::is_empty) {
+            return Err(ParsePredicateError::new(path, "FIELD | FIELD.KEY"));
+        }
+        let with_id = |key: &str| names.node(key).map_or_else(|| key.to_owned(), |node| node.to_string());
+        Ok(Self {
+            keys: path.split('.').map(str::to_owned).collect(),
+            keys_with_ids: path.split('.').map(with_id).collect(),
+        })
+    }
+
+    fn value_in(&self, state: &Map<String, Value>) -> Option<Value> {
+        value_at(state, &self.keys).or_else(|| value_at(state, &self.keys_with_ids))
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -216,6 +252,14 @@ impl Predicate {
     /// # Errors
     /// Returns [`ParsePredicateError`] with the offending token.
     pub fn parse(text: &str) -> Result<Self, ParsePredicateError> {
+        Self::parse_with_names(text, &NodeNames::default())
+    }
+
+    /// Parses a predicate in which `names` may stand for ids.
+    ///
+    /// # Errors
+    /// Returns [`ParsePredicateError`] with the offending token.
+    pub fn parse_with_names(text: &str, names: &NodeNames) -> Result<Self, ParsePredicateError> {
         let tokens = tokenize(text)?;
         let mut tokens = &tokens[..];
         let mut binding = None;
@@ -228,8 +272,10 @@ impl Predicate {
             binding = Some(binding_token.text.clone());
             tokens = before;
         }
-        let conditions: Vec<Condition> =
-            tokens.split(|token| token.is("and")).map(parse_condition).collect::<Result<_, _>>()?;
+        let conditions: Vec<Condition> = tokens
+            .split(|token| token.is("and"))
+            .map(|tokens| parse_condition(tokens, names))
+            .collect::<Result<_, _>>()?;
         Ok(Self { conditions, binding })
     }
 
@@ -285,22 +331,10 @@ impl Predicate {
         })
     }
 
-    /// Returns the top-level key of each field that the predicate tests.
-    pub fn fields(&self) -> impl Iterator<Item = &str> {
-        self.field_tests().filter_map(|field| field.path.first().map(String::as_str))
-    }
-
     /// Returns the top-level key of each figure of the lab's summary that the predicate tests.
     pub fn summary_keys(&self) -> impl Iterator<Item = &str> {
         self.conditions.iter().filter_map(|condition| match &condition.kind {
-            ConditionKind::Summary(field) => field.path.first().map(String::as_str),
-            _ => None,
-        })
-    }
-
-    fn field_tests(&self) -> impl Iterator<Item = &FieldTest> {
-        self.conditions.iter().filter_map(|condition| match &condition.kind {
-            ConditionKind::Field { field, .. } | ConditionKind::Count { field, .. } => Some(field),
+            ConditionKind::Summary(field) => field.path.keys.first().map(String::as_str),
             _ => None,
         })
     }
@@ -401,12 +435,13 @@ impl EvalContext<'_> {
             ConditionKind::Fault { fault, at } => self.fault(*fault, *at),
             ConditionKind::Field { selector, field } => self.field(*selector, field),
             ConditionKind::Summary(field) => {
-                let value = value_at(&self.variant.summary(self.sim_state, self.settings), &field.path);
+                let value = field.path.value_in(&self.variant.summary(self.sim_state, self.settings));
                 (value.is_some_and(|value| field.matches(&value)), None)
             }
-            ConditionKind::Setting(field) => {
-                (setting_value(self.settings, &field.path).is_some_and(|value| field.matches(&value)), None)
-            }
+            ConditionKind::Setting(field) => (
+                setting_value(self.settings, &field.path.keys).is_some_and(|value| field.matches(&value)),
+                None,
+            ),
             ConditionKind::Count { field, op, number } => {
                 let count =
                     self.sim_state.world.servers().filter(|node| self.node_matches(node, field)).count()
@@ -473,7 +508,7 @@ impl EvalContext<'_> {
     }
 
     fn node_matches(&self, node: &Node, field: &FieldTest) -> bool {
-        if field.path[..] == ["status"] {
+        if field.path.keys == ["status"] {
             let status = status_name(node.status).unwrap_or("absent");
             return field.matches(&Value::from(status));
         }
@@ -486,8 +521,8 @@ impl EvalContext<'_> {
         if let Some((.., result)) = self.cache.borrow().iter().find(is_match) {
             return *result;
         }
-        let state = field.path.first().map(|key| self.variant.partial_state(node, key));
-        let value = state.and_then(|state| value_at(&state, &field.path));
+        let state = field.path.keys.first().map(|key| self.variant.partial_state(node, key));
+        let value = state.and_then(|state| field.path.value_in(&state));
         let result = value.is_some_and(|value| field.matches(&value));
         self.cache.borrow_mut().push((self.condition_index, node.id, result));
         result
@@ -542,9 +577,11 @@ impl NodeSelector {
 
 impl FieldTest {
     fn matches(&self, value: &Value) -> bool {
+        let is_node = |node: NodeId| value.as_str().and_then(|id| id.parse().ok()) == Some(node);
+        let is_equal = *value == self.value || self.node.is_some_and(is_node);
         match self.op {
-            CompareOp::Equal => *value == self.value,
-            CompareOp::NotEqual => *value != self.value,
+            CompareOp::Equal => is_equal,
+            CompareOp::NotEqual => !is_equal,
             order => match (value.as_i64(), self.value.as_i64()) {
                 (Some(left), Some(right)) => order.holds(left.cmp(&right)),
                 _ => false,
@@ -644,7 +681,7 @@ fn tokenize(text: &str) -> Result<Vec<Token>, ParsePredicateError> {
     Ok(tokens)
 }
 
-fn parse_condition(tokens: &[Token]) -> Result<Condition, ParsePredicateError> {
+fn parse_condition(tokens: &[Token], names: &NodeNames) -> Result<Condition, ParsePredicateError> {
     let (is_negated, tokens) = match tokens {
         [not, rest @ ..] if not.is("not") => (true, rest),
         _ => (false, tokens),
@@ -652,10 +689,14 @@ fn parse_condition(tokens: &[Token]) -> Result<Condition, ParsePredicateError> {
     let Some((first, rest)) = tokens.split_first() else {
         return Err(ParsePredicateError::new("", CONDITION_SYNTAX));
     };
-    Ok(Condition { is_negated, kind: parse_condition_kind(first, rest)? })
+    Ok(Condition { is_negated, kind: parse_condition_kind(first, rest, names)? })
 }
 
-fn parse_condition_kind(first: &Token, rest: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+fn parse_condition_kind(
+    first: &Token,
+    rest: &[Token],
+    names: &NodeNames,
+) -> Result<ConditionKind, ParsePredicateError> {
     match first.text.as_str() {
         "time" => parse_time(rest),
         "idle" if rest.is_empty() => Ok(ConditionKind::Idle),
@@ -664,48 +705,56 @@ fn parse_condition_kind(first: &Token, rest: &[Token]) -> Result<ConditionKind, 
             let (node, rest) = expect_token(rest, &syntax)?;
             let (other, rest) = expect_token(rest, &syntax)?;
             expect_end(rest)?;
-            let node = node.parse().map_err(|_| ParsePredicateError::new(node, "n1, c1"))?;
-            Ok(ConditionKind::Connected { node, other: parse_selector(other)?, one_way: word == "reaches" })
+            let node = parse_node(node, names, "n1, c1")?;
+            Ok(ConditionKind::Connected {
+                node,
+                other: parse_selector(other, names)?,
+                one_way: word == "reaches",
+            })
         }
         "fault" => {
             let (name, rest) = expect_token(rest, "fault KIND")?;
             let unknown = || ParsePredicateError::new(name, NodeFault::NAMES.map(|it| it.0).join(" | "));
             let (_, fault) = NodeFault::NAMES.into_iter().find(|it| it.0 == name).ok_or_else(unknown)?;
-            Ok(ConditionKind::Fault { fault, at: parse_at_clause(rest)? })
+            Ok(ConditionKind::Fault { fault, at: parse_at_clause(rest, names)? })
         }
-        "count" => parse_count(rest),
+        "count" => parse_count(rest, names),
         "note" => {
             let (name, rest) = expect_token(rest, "note NAME")?;
-            Ok(ConditionKind::Note { name: name.to_owned(), at: parse_at_clause(rest)? })
+            Ok(ConditionKind::Note { name: name.to_owned(), at: parse_at_clause(rest, names)? })
         }
         "event" => {
             let (kind, rest) = expect_token(rest, "event KIND")?;
             if STEP_KINDS.iter().all(|known| known.name() != kind) {
                 return Err(ParsePredicateError::new(kind, STEP_KINDS.map(StepKind::name).join(" | ")));
             }
-            Ok(ConditionKind::Event { kind: kind.to_owned(), at: parse_at_clause(rest)? })
+            Ok(ConditionKind::Event { kind: kind.to_owned(), at: parse_at_clause(rest, names)? })
         }
         "reply" => {
             let (outcome, rest) = expect_token(rest, "reply OUTCOME")?;
             if !["ok", "fail", "info"].contains(&outcome) {
                 return Err(ParsePredicateError::new(outcome, "ok | fail | info"));
             }
-            Ok(ConditionKind::Reply { outcome: outcome.to_owned(), at: parse_at_clause(rest)? })
+            Ok(ConditionKind::Reply { outcome: outcome.to_owned(), at: parse_at_clause(rest, names)? })
         }
-        "message" => parse_message(MessageEvent::Sent, rest),
-        "arrives" => parse_message(MessageEvent::Delivered, rest),
-        "lost" => parse_message(MessageEvent::Lost, rest),
+        "message" => parse_message(MessageEvent::Sent, rest, names),
+        "arrives" => parse_message(MessageEvent::Delivered, rest, names),
+        "lost" => parse_message(MessageEvent::Lost, rest, names),
         "broken" => parse_property(PropertyTest::Violated, rest),
         "met" => parse_property(PropertyTest::Met, rest),
         "due" => parse_property(PropertyTest::Due, rest),
         "unmet" => parse_property(PropertyTest::Unmet, rest),
         "seen" => parse_property(PropertyTest::Seen, rest),
-        other => match other.split_once('.') {
-            Some((RUN, path)) if !first.is_quoted => Ok(ConditionKind::Summary(parse_field(path, rest)?)),
-            Some((SETTING, key)) if !first.is_quoted => Ok(ConditionKind::Setting(parse_field(key, rest)?)),
+        other => match split_field(other, names) {
+            Some((RUN, path)) if !first.is_quoted => {
+                Ok(ConditionKind::Summary(parse_field(path, rest, names)?))
+            }
+            Some((SETTING, key)) if !first.is_quoted => {
+                Ok(ConditionKind::Setting(parse_field(key, rest, names)?))
+            }
             Some((selector, path)) if !first.is_quoted => {
-                let selector = parse_selector(selector)?;
-                let field = parse_field(path, rest)?;
+                let selector = parse_selector(selector, names)?;
+                let field = parse_field(path, rest, names)?;
                 Ok(ConditionKind::Field { selector, field })
             }
             _ => Err(ParsePredicateError::new(other, CONDITION_SYNTAX)),
@@ -741,33 +790,31 @@ fn parse_time(tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
         .ok_or_else(|| ParsePredicateError::new(&time.text, "20us, 500ms, 10s"))
 }
 
-fn parse_count(tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+fn parse_count(tokens: &[Token], names: &NodeNames) -> Result<ConditionKind, ParsePredicateError> {
     let [path, op, value, count_op, number, rest @ ..] = tokens else {
         return Err(ParsePredicateError::new("", "count FIELD = VALUE >= N"));
     };
     expect_end(rest)?;
-    let field = field_test(&path.text, op, value)?;
+    let field = field_test(&path.text, op, value, names)?;
     let count = number.text.parse().map_err(|_| ParsePredicateError::new(&number.text, "0..100"))?;
     Ok(ConditionKind::Count { field, op: CompareOp::parse(count_op)?, number: count })
 }
 
-fn parse_field(path: &str, tokens: &[Token]) -> Result<FieldTest, ParsePredicateError> {
+fn parse_field(path: &str, tokens: &[Token], names: &NodeNames) -> Result<FieldTest, ParsePredicateError> {
     let [op, value, rest @ ..] = tokens else {
         return Err(ParsePredicateError::new("", "WHO.FIELD = VALUE"));
     };
     expect_end(rest)?;
-    field_test(path, op, value)
+    field_test(path, op, value, names)
 }
 
-fn parse_path(path: &str) -> Result<Vec<String>, ParsePredicateError> {
-    if path.split('.').any(str::is_empty) {
-        return Err(ParsePredicateError::new(path, "FIELD | FIELD.KEY"));
-    }
-    Ok(path.split('.').map(str::to_owned).collect())
-}
-
-fn field_test(path: &str, op: &Token, value: &Token) -> Result<FieldTest, ParsePredicateError> {
-    let path = parse_path(path)?;
+fn field_test(
+    path: &str,
+    op: &Token,
+    value: &Token,
+    names: &NodeNames,
+) -> Result<FieldTest, ParsePredicateError> {
+    let path = FieldPath::parse(path, names)?;
     let parsed = match value.text.as_str() {
         text if value.is_quoted => Value::from(text),
         "true" => Value::Bool(true),
@@ -783,38 +830,54 @@ fn field_test(path: &str, op: &Token, value: &Token) -> Result<FieldTest, ParseP
     if !matches!(op, CompareOp::Equal | CompareOp::NotEqual) && !parsed.is_number() {
         return Err(ParsePredicateError::new(&value.text, "0, 1, 2 …"));
     }
-    Ok(FieldTest { path, op, value: parsed })
+    Ok(FieldTest { path, op, value: parsed, node: names.node(&value.text) })
 }
 
-fn parse_selector(token: &str) -> Result<NodeSelector, ParsePredicateError> {
+fn parse_selector(token: &str, names: &NodeNames) -> Result<NodeSelector, ParsePredicateError> {
     match token {
         "any" => Ok(NodeSelector::Any),
         "all" => Ok(NodeSelector::All),
-        node => node
-            .parse()
-            .map(NodeSelector::Node)
-            .map_err(|_| ParsePredicateError::new(token, "n1, c1, any, all")),
+        node => parse_node(node, names, "n1, c1, any, all").map(NodeSelector::Node),
     }
 }
 
-fn parse_at_clause(tokens: &[Token]) -> Result<NodeSelector, ParsePredicateError> {
+/// Parses an id or a name. The error lists the names before the other `choices`.
+fn parse_node(token: &str, names: &NodeNames, choices: &str) -> Result<NodeId, ParsePredicateError> {
+    names
+        .node(token)
+        .ok_or_else(|| ParsePredicateError::new(token, [names.all(), vec![choices]].concat().join(", ")))
+}
+
+/// Splits `WHO.FIELD`. A node's name may itself contain dots.
+fn split_field<'a>(text: &'a str, names: &NodeNames) -> Option<(&'a str, &'a str)> {
+    match names.strip_name(text, ".") {
+        Some((_, rest)) => text.strip_suffix(rest).zip(rest.strip_prefix('.')),
+        None => text.split_once('.'),
+    }
+}
+
+fn parse_at_clause(tokens: &[Token], names: &NodeNames) -> Result<NodeSelector, ParsePredicateError> {
     match tokens {
         [] => Ok(NodeSelector::Any),
         [at, selector, rest @ ..] if at.is("at") => {
             expect_end(rest)?;
-            parse_selector(&selector.text)
+            parse_selector(&selector.text, names)
         }
         [other, ..] => Err(ParsePredicateError::new(&other.text, "at WHO")),
     }
 }
 
-fn parse_message(event: MessageEvent, tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+fn parse_message(
+    event: MessageEvent,
+    tokens: &[Token],
+    names: &NodeNames,
+) -> Result<ConditionKind, ParsePredicateError> {
     let (name, mut rest) = expect_token(tokens, "message TYPE from WHO to WHO")?;
     let (mut from, mut to) = (NodeSelector::Any, NodeSelector::Any);
     while let [direction, selector, after @ ..] = rest {
         match direction.text.as_str() {
-            "from" => from = parse_selector(&selector.text)?,
-            "to" => to = parse_selector(&selector.text)?,
+            "from" => from = parse_selector(&selector.text, names)?,
+            "to" => to = parse_selector(&selector.text, names)?,
             other => return Err(ParsePredicateError::new(other, "from WHO | to WHO")),
         }
         rest = after;

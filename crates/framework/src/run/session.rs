@@ -11,6 +11,7 @@ mod node_names;
 mod node_roles;
 mod random_faults;
 mod run_until;
+mod validation;
 mod violations;
 
 use std::sync::Arc;
@@ -34,10 +35,10 @@ use faultscope_sim::{
     MAX_PANELS, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
 pub use moves::join_moves;
-pub use node_names::{MAX_NODE_NAME_CHARS, NodeName, exported_text, set_node_names};
+pub use node_names::{MAX_NODE_NAME_CHARS, NodeName, authors_names, exported_text, set_node_names};
 pub use node_roles::NodeRoles;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
-pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
+pub use run_until::{Breakpoint, ForwardSearch, StopAt};
 use serde_json::Value;
 pub use violations::DescribedViolation;
 

@@ -2,14 +2,16 @@
 
 use faultscope_core::NodeId;
 use faultscope_lab::Variant;
+use faultscope_lab::fields::FieldOwner;
 use faultscope_lab::schema::Settings;
 use faultscope_sim::{SimState, Status};
 use serde_json::{Map, Value};
 
 use super::{
-    FieldTest, ParsePredicateError, RUN, SETTING, field_test, parse_path, setting_value, status_name,
-    tokenize, value_at,
+    FieldPath, FieldTest, ParsePredicateError, RUN, SETTING, Vocabulary, field_test, setting_value,
+    split_field, status_name, tokenize,
 };
+use crate::run::names::{NameError, NodeNames};
 
 /// A value of a run's state: `time`, `n1.log.len`, `run.missing_keys`, `setting.servers`, `count role = leader` or
 /// `which role = leader`.
@@ -19,32 +21,50 @@ pub struct Query(QueryKind);
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum QueryKind {
     Time,
-    Field(NodeId, Vec<String>),
-    Summary(Vec<String>),
-    Setting(Vec<String>),
+    Field(NodeId, FieldPath),
+    Summary(FieldPath),
+    Setting(FieldPath),
     Count(FieldTest),
     /// The servers that match.
     Which(FieldTest),
 }
 
 impl Query {
-    /// Parses a query. `resolve` returns the node that a name stands for. Returns `None` for any other text.
-    pub fn parse(text: &str, resolve: &dyn Fn(&str) -> Option<NodeId>) -> Option<Self> {
+    /// Parses a query. `resolve` returns the node that a bound name stands for. Returns `None` for any other text.
+    pub fn parse(text: &str, names: &NodeNames, resolve: &dyn Fn(&str) -> Option<NodeId>) -> Option<Self> {
         Some(Self(match &tokenize(text).ok()?[..] {
             [time] if time.is("time") => QueryKind::Time,
             [count, path, op, value] if count.is("count") => {
-                QueryKind::Count(field_test(&path.text, op, value).ok()?)
+                QueryKind::Count(field_test(&path.text, op, value, names).ok()?)
             }
             [which, path, op, value] if which.is("which") => {
-                QueryKind::Which(field_test(&path.text, op, value).ok()?)
+                QueryKind::Which(field_test(&path.text, op, value, names).ok()?)
             }
-            [field] if !field.is_quoted => match field.text.split_once('.')? {
-                (RUN, path) => QueryKind::Summary(parse_path(path).ok()?),
-                (SETTING, key) => QueryKind::Setting(parse_path(key).ok()?),
-                (node, path) => QueryKind::Field(resolve(node)?, parse_path(path).ok()?),
+            [field] if !field.is_quoted => match split_field(&field.text, names)? {
+                (RUN, path) => QueryKind::Summary(FieldPath::parse(path, names).ok()?),
+                (SETTING, key) => QueryKind::Setting(FieldPath::parse(key, names).ok()?),
+                (node, path) => QueryKind::Field(
+                    resolve(node).or_else(|| names.node(node))?,
+                    FieldPath::parse(path, names).ok()?,
+                ),
             },
             _ => return None,
         }))
+    }
+
+    pub(crate) fn check(&self, vocabulary: &Vocabulary<'_>) -> Result<(), NameError> {
+        match &self.0 {
+            QueryKind::Time => Ok(()),
+            QueryKind::Field(node, path) => {
+                vocabulary.check_node(*node)?;
+                vocabulary.field_schema(path, &[FieldOwner::Servers, FieldOwner::Clients]).map(drop)
+            }
+            QueryKind::Summary(path) => vocabulary.field_schema(path, &[FieldOwner::Run]).map(drop),
+            QueryKind::Setting(path) => vocabulary.setting(&path.keys[0]).map(drop),
+            QueryKind::Count(test) | QueryKind::Which(test) => {
+                vocabulary.check_field(test, &[FieldOwner::Servers])
+            }
+        }
     }
 
     /// Returns whether the value is a time in microseconds, which the name of its field shows.
@@ -52,7 +72,8 @@ impl Query {
         match &self.0 {
             QueryKind::Time => true,
             QueryKind::Field(_, path) | QueryKind::Summary(path) | QueryKind::Setting(path) => {
-                path.last().is_some_and(|key| key != "len") && path.iter().any(|key| key.ends_with("_us"))
+                path.keys.last().is_some_and(|key| key != "len")
+                    && path.keys.iter().any(|key| key.ends_with("_us"))
             }
             QueryKind::Count(_) | QueryKind::Which(_) => false,
         }
@@ -66,13 +87,13 @@ impl Query {
 
     /// Returns the value in `state`, or `None` if there is no such node or field.
     pub fn value(&self, variant: &dyn Variant, settings: &Settings, state: &SimState) -> Option<Value> {
-        let field = |id: NodeId, path: &[String]| {
+        let field = |id: NodeId, path: &FieldPath| {
             let node = state.world.node(id)?;
-            if path == ["status"] {
+            if path.keys == ["status"] {
                 return Some(Value::from(status_name(node.status).unwrap_or("absent")));
             }
-            let key = path.first().filter(|_| node.status != Status::Absent)?;
-            value_at(&variant.partial_state(node, key), path)
+            let key = path.keys.first().filter(|_| node.status != Status::Absent)?;
+            path.value_in(&variant.partial_state(node, key))
         };
         let matching = |test: &FieldTest| -> Vec<NodeId> {
             let is_match = |id: &NodeId| field(*id, &test.path).is_some_and(|value| test.matches(&value));
@@ -81,8 +102,8 @@ impl Query {
         match &self.0 {
             QueryKind::Time => Some(state.world.now_us().into()),
             QueryKind::Field(id, path) => field(*id, path),
-            QueryKind::Summary(path) => value_at(&variant.summary(state, settings), path),
-            QueryKind::Setting(path) => setting_value(settings, path),
+            QueryKind::Summary(path) => path.value_in(&variant.summary(state, settings)),
+            QueryKind::Setting(path) => setting_value(settings, &path.keys),
             QueryKind::Count(test) => Some(matching(test).len().into()),
             QueryKind::Which(test) => Some(matching(test).iter().map(ToString::to_string).collect()),
         }
@@ -96,13 +117,13 @@ impl BodyTest {
     /// Parses a path, an operator and a value.
     pub fn parse(text: &str) -> Result<Self, ParsePredicateError> {
         match &tokenize(text)?[..] {
-            [path, op, value] => field_test(&path.text, op, value).map(Self),
+            [path, op, value] => field_test(&path.text, op, value, &NodeNames::default()).map(Self),
             _ => Err(ParsePredicateError::new(text, "body.FIELD = VALUE")),
         }
     }
 
     /// Returns whether the field exists and compares so.
     pub fn holds(&self, fields: &Map<String, Value>) -> bool {
-        value_at(fields, &self.0.path).is_some_and(|value| self.0.matches(&value))
+        self.0.path.value_in(fields).is_some_and(|value| self.0.matches(&value))
     }
 }

@@ -11,6 +11,7 @@ use faultscope_lab::{Lab, node_name, text_setting};
 use faultscope_sim::{MonitorStatus, Property, RunSpec};
 
 use super::{BranchInfo, Session};
+use crate::run::names::NodeNames;
 use crate::run::renaming::{Renamer, is_quoted_word, push_name};
 
 /// The maximum length of a node's name in a run spec, in characters.
@@ -45,6 +46,15 @@ fn with_spec_names(mut names: Vec<NodeName>, encoded: &[(NodeId, String)]) -> Ve
         }
     }
     names
+}
+
+/// Returns the names that a lesson and its run spec give to nodes, in every language, before the run is open.
+pub fn authors_names(of_lesson: &[NodeName], spec: &RunSpec) -> NodeNames {
+    NodeNames::new(&in_all_languages(&with_spec_names(of_lesson.to_vec(), &spec.names)))
+}
+
+fn in_all_languages(names: &[NodeName]) -> Vec<(String, NodeId)> {
+    names.iter().flat_map(|it| Lang::ALL.map(|lang| (it.name.get(lang).to_owned(), it.node))).collect()
 }
 
 /// A custom name that an author gave to a node.
@@ -82,6 +92,19 @@ impl Session {
     /// Returns the names that a lesson or the run spec gives to nodes.
     pub fn custom_names(&self) -> &[NodeName] {
         &self.names.custom
+    }
+
+    /// Returns the names that may stand for ids: the author's, and the lab's English ones for the other nodes.
+    pub fn node_names(&self) -> NodeNames {
+        let (mut names, world) = (in_all_languages(&self.names.custom), &self.run().head().world);
+        // A display id may be the id of another node.
+        for node in world.nodes().filter(|_| !self.traits().has_display_ids) {
+            let name = self.variant.node_name(world, node, Lang::En);
+            if self.names.custom.iter().all(|it| it.node != node.id && it.name.en != name) {
+                names.push((name, node.id));
+            }
+        }
+        NodeNames::new(&names)
     }
 
     /// Replaces a lesson's names for nodes. Other nodes keep those of the run spec.

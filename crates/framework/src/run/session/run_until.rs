@@ -2,13 +2,11 @@
 
 use faultscope_core::NodeId;
 use faultscope_lab::Variant;
-use faultscope_lab::i18n::{Lang, unknown_name_message};
 use faultscope_lab::schema::Settings;
-use faultscope_sim::{IndexEntry, Status, Step, StepKind};
+use faultscope_sim::{IndexEntry, Step, StepKind};
 
 use super::Session;
-use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher, RunDefinition};
-use crate::strings;
+use crate::run::predicate::{Predicate, PredicateMatcher, RunDefinition};
 
 /// A kind of step at which seeking stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,37 +27,6 @@ pub enum Breakpoint {
     Violation,
     /// The next step that applies the rule with this id.
     Rule(&'static str),
-}
-
-/// An error from parsing a predicate or validating it against a run.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{}", self.message(Lang::En))]
-pub enum PredicateError {
-    /// The predicate has a syntax error.
-    Syntax(ParsePredicateError),
-    /// The predicate names a node that the run does not have.
-    UnknownNode(NodeId),
-    /// An unknown state field, and the known fields.
-    UnknownField(String, Vec<String>),
-    /// An unknown property, and the properties that the variant checks.
-    UnknownProperty(String, Vec<&'static str>),
-}
-
-impl PredicateError {
-    /// Returns a localised error message.
-    pub fn message(&self, lang: Lang) -> String {
-        match self {
-            Self::Syntax(error) => error.message(lang),
-            Self::UnknownNode(node) => strings::UNKNOWN_NODE.fill(lang, &[("node", &node.to_string())]),
-            Self::UnknownField(word, known) => {
-                let known: Vec<&str> = known.iter().map(String::as_str).collect();
-                unknown_name_message(strings::UNKNOWN_FIELD, word, &known, lang)
-            }
-            Self::UnknownProperty(word, known) => {
-                unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
-            }
-        }
-    }
 }
 
 /// The number of steps replayed at a time.
@@ -205,50 +172,6 @@ impl Session {
             last = first - 1;
         }
         false
-    }
-
-    /// Parses a predicate and checks that its nodes, properties and top-level fields exist in this run.
-    ///
-    /// # Errors
-    /// Returns [`PredicateError`] with the offending token.
-    pub fn parse_predicate(&self, text: &str) -> Result<Predicate, PredicateError> {
-        let predicate = Predicate::parse(text).map_err(PredicateError::Syntax)?;
-        if let Some(node) = predicate.nodes().find(|&node| self.run().head().world.node(node).is_none()) {
-            return Err(PredicateError::UnknownNode(node));
-        }
-        let properties: Vec<&'static str> = self.properties().iter().map(|property| property.id).collect();
-        if let Some(id) = predicate.properties().find(|id| !properties.contains(id)) {
-            return Err(PredicateError::UnknownProperty(id.to_owned(), properties));
-        }
-        let summary = self.variant.summary(self.run().head(), self.settings());
-        if let Some(key) = predicate.summary_keys().find(|key| !summary.contains_key(*key)) {
-            return Err(PredicateError::UnknownField(key.to_owned(), summary.keys().cloned().collect()));
-        }
-        let fields = self.state_keys();
-        let is_unknown = |key: &&str| !fields.is_empty() && fields.iter().all(|known| known != key);
-        let unknown_key = predicate.fields().find(is_unknown).map(str::to_owned);
-        match unknown_key {
-            Some(key) => Err(PredicateError::UnknownField(key, fields)),
-            None => Ok(predicate),
-        }
-    }
-
-    /// Returns the top-level state keys at the last simulated step. Empty if no node has started.
-    fn state_keys(&self) -> Vec<String> {
-        let mut fields = Vec::new();
-        let world = &self.run().head().world;
-        let nodes = world.nodes().filter(|node| node.status != Status::Absent);
-        for node in nodes {
-            for (key, _) in self.variant.state(node) {
-                if !fields.contains(&key) {
-                    fields.push(key);
-                }
-            }
-        }
-        if !fields.is_empty() {
-            fields.push("status".to_owned());
-        }
-        fields
     }
 
     /// Seeks to the next step at which a predicate becomes true, within `max_steps` steps and simulating as

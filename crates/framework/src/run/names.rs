@@ -1,0 +1,163 @@
+//! The names by which authors refer to nodes, and the error for any name that a run does not have.
+
+use std::sync::Arc;
+
+use faultscope_core::NodeId;
+use faultscope_lab::i18n::{
+    Lang, LocalizedString, LocalizedText, describe_syntax_error_kind, excerpt, fill, unknown_name_message,
+};
+use faultscope_lab::open_error::OpenError;
+use faultscope_sim::{Action, ParseErrorKind};
+
+use crate::strings;
+
+/// A mistake in an action or a predicate, such as a misspelt node, message type, field or value.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", .0.en)]
+pub struct NameError(LocalizedString);
+
+impl NameError {
+    pub(crate) fn new(describe: &dyn Fn(Lang) -> String) -> Self {
+        Self(LocalizedString::from_fn(describe))
+    }
+
+    /// Creates the error that says `text` of a `{word}`, with the closest of the `known` ones, or else all of them.
+    pub(crate) fn unknown(text: LocalizedText, word: &str, known: &[&str]) -> Self {
+        Self::new(&|lang| unknown_name_message(text, word, known, lang))
+    }
+
+    /// Returns an [unknown](Self::unknown) name's error unless `word` is `known`.
+    pub(crate) fn check(text: LocalizedText, word: &str, known: &[&str]) -> Result<(), Self> {
+        if known.contains(&word) { Ok(()) } else { Err(Self::unknown(text, word, known)) }
+    }
+
+    /// Creates the error for a node that the run does not have.
+    pub fn no_node(node: &dyn std::fmt::Display) -> Self {
+        Self::new(&|lang| fill!(strings::UNKNOWN_NODE, lang, word = excerpt(&node.to_string())))
+    }
+
+    /// Returns a localised message.
+    pub fn message(&self, lang: Lang) -> String {
+        self.0.get(lang).to_owned()
+    }
+}
+
+impl From<OpenError> for NameError {
+    fn from(error: OpenError) -> Self {
+        Self::new(&|lang| error.message(lang))
+    }
+}
+
+impl From<ParseErrorKind> for NameError {
+    fn from(kind: ParseErrorKind) -> Self {
+        Self::new(&|lang| describe_syntax_error_kind(&kind, lang))
+    }
+}
+
+/// The names that may stand for nodes' ids. A hyphen may stand for a space in a name. Clones are cheap.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct NodeNames(Arc<Vec<(String, NodeId)>>);
+
+impl NodeNames {
+    /// Leaves out a name that several nodes share, or that is itself an id.
+    pub(crate) fn new(given: &[(String, NodeId)]) -> Self {
+        let mut names = Vec::new();
+        for (name, node) in given {
+            let is_shared = given.iter().any(|(other, id)| other == name && id != node);
+            let entry = (name.replace(' ', "-"), *node);
+            if !is_shared && !name.is_empty() && name.parse::<NodeId>().is_err() && !names.contains(&entry) {
+                names.push(entry);
+            }
+        }
+        Self(Arc::new(names))
+    }
+
+    /// Returns every name, with hyphens for spaces.
+    pub fn all(&self) -> Vec<&str> {
+        self.0.iter().map(|(name, _)| name.as_str()).collect()
+    }
+
+    /// Returns the node with this id or name.
+    pub fn node(&self, word: &str) -> Option<NodeId> {
+        word.parse().ok().or_else(|| Some(self.strip_name(word, "")?.0))
+    }
+
+    /// Splits off the longest name that starts `text`, and ends with it or before one of the `separators`.
+    pub(crate) fn strip_name<'a>(&self, text: &'a str, separators: &str) -> Option<(NodeId, &'a str)> {
+        let matches = self.0.iter().filter_map(|(name, node)| {
+            let (start, rest) = text.split_at_checked(name.len())?;
+            let is_whole = rest.chars().next().is_none_or(|next| separators.contains(next));
+            (is_whole && start.replace(' ', "-") == *name).then_some((*node, rest))
+        });
+        matches.min_by_key(|(_, rest)| rest.len())
+    }
+
+    /// Puts ids in place of the names in an action, or in its first words: `cut.oslo_bergen` becomes `cut.n1_n2`.
+    pub fn in_action(&self, text: &str) -> String {
+        const SEPARATORS: &str = "._-";
+        let is_command = text.starts_with("do.");
+        // A name may also be a number or a keyword, which an action that is already valid means as such.
+        if self.0.is_empty() || (!is_command && Action::parse(text).is_ok()) {
+            return text.to_owned();
+        }
+        let (mut written, mut rest) = (String::new(), text);
+        while let Some(end) = rest.find(|ch| SEPARATORS.contains(ch) && (ch == '.' || !is_command)) {
+            written.push_str(&rest[..=end]);
+            rest = &rest[end + 1..];
+            let is_command_name = is_command && written.matches('.').count() == 2;
+            let named = self.strip_name(rest, if is_command { "." } else { SEPARATORS });
+            if let Some((node, after)) = named.filter(|_| !is_command_name) {
+                written.push_str(&node.to_string());
+                rest = after;
+            }
+        }
+        written + rest
+    }
+
+    /// Parses an action in which names may stand for ids.
+    ///
+    /// # Errors
+    /// Returns the action's syntax or, if only a node is wrong, the names.
+    pub fn parse_action(&self, text: &str) -> Result<Action, NameError> {
+        let text = self.in_action(text);
+        Action::parse(&text).map_err(|kind| {
+            let is_misspelt_node = |word: &&str| {
+                let with_id =
+                    |separator| text.replacen(&format!("{separator}{word}"), &format!("{separator}n99"), 1);
+                word.parse::<NodeId>().is_err()
+                    && ['.', '_'].into_iter().any(|it| Action::parse(&with_id(it)).is_ok())
+            };
+            match text.split(['.', '_']).skip(1).find(is_misspelt_node) {
+                Some(word) if !self.0.is_empty() => {
+                    NameError::unknown(strings::UNKNOWN_NODE, word, &self.all())
+                }
+                _ => kind.into(),
+            }
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_stand_for_ids_in_actions() {
+        let given = ["db", "db-2", "Bank A", "10.0.0.1", "add", "n1", "7", "twin", "twin"].map(str::to_owned);
+        let names = NodeNames::new(&Vec::from_iter(given.into_iter().zip((1..).map(NodeId::server))));
+        for (text, expected) in [
+            ("cut.db_db-2.Bank-A", "cut.n1_n2.n3"),
+            ("drop.db-2-db.3", "drop.n2-n1.3"),
+            ("crash.Bank A", "crash.n3"),
+            ("crash.10.0.0.1", "crash.n4"),
+            ("do.add.add.db", "do.n5.add.n1"),
+            ("crash.n1.7", "crash.n1.7"),
+            ("cut.$db_db", "cut.$db_n1"),
+            ("crash.twin", "crash.twin"),
+        ] {
+            assert_eq!(names.in_action(text), expected);
+        }
+        let error = names.parse_action("cut.db_Bank-a").unwrap_err();
+        assert_eq!(error.to_string(), "this run has no node Bank-a; did you mean “Bank-A”?");
+    }
+}

@@ -1,0 +1,187 @@
+//! Rejects a predicate that names something which no run of the protocol can have.
+
+use faultscope_core::NodeId;
+use faultscope_lab::fields::{FieldOwner, FieldSchema, FieldType};
+use faultscope_lab::i18n::{Lang, excerpt, fill};
+use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::{Setting, SettingKind};
+use faultscope_lab::{Lab, Variant};
+use faultscope_sim::{Property, PropertyKind};
+use serde_json::Value;
+
+use super::{ConditionKind, FieldPath, FieldTest, NodeSelector, Predicate, PropertyTest};
+use crate::run::names::NameError;
+use crate::strings;
+
+/// What a predicate on one run may name.
+pub(crate) struct Vocabulary<'a> {
+    pub(crate) lab: &'a Lab,
+    pub(crate) variant: &'a dyn Variant,
+    pub(crate) properties: &'a [Property],
+    /// Every node that the run has or may get.
+    pub(crate) nodes: Vec<NodeId>,
+}
+
+impl Vocabulary<'_> {
+    pub(crate) fn check_predicate(&self, predicate: &Predicate) -> Result<(), NameError> {
+        use FieldOwner::{Clients, Run, Servers};
+
+        predicate.nodes().try_for_each(|node| self.check_node(node))?;
+        predicate.conditions.iter().try_for_each(|condition| match &condition.kind {
+            ConditionKind::Field { selector: NodeSelector::Node(id), field } => {
+                // A server also stands in for a name that is not bound yet, which may become a client's.
+                self.check_field(field, if id.is_client() { &[Clients] } else { &[Servers, Clients] })
+            }
+            ConditionKind::Field { field, .. } | ConditionKind::Count { field, .. } => {
+                self.check_field(field, &[Servers])
+            }
+            ConditionKind::Summary(field) => self.check_field(field, &[Run]),
+            ConditionKind::Setting(field) => self.check_setting(field),
+            ConditionKind::Note { name, .. } => self.check_note(name),
+            ConditionKind::Message { name, .. } => self.check_message_type(name),
+            ConditionKind::Property { test, id } => self.check_property(*test, id),
+            ConditionKind::Time(_)
+            | ConditionKind::Idle
+            | ConditionKind::Connected { .. }
+            | ConditionKind::Fault { .. }
+            | ConditionKind::Event { .. }
+            | ConditionKind::Reply { .. } => Ok(()),
+        })
+    }
+
+    pub(crate) fn check_node(&self, node: NodeId) -> Result<(), NameError> {
+        if self.nodes.contains(&node) { Ok(()) } else { Err(NameError::no_node(&node)) }
+    }
+
+    pub(crate) fn check_note(&self, name: &str) -> Result<(), NameError> {
+        NameError::check(strings::UNKNOWN_NOTE, name, &self.variant.note_names())
+    }
+
+    pub(crate) fn check_message_type(&self, name: &str) -> Result<(), NameError> {
+        // The types of a user's program are not known in advance.
+        if self.variant.info().traits.is_untested {
+            return Ok(());
+        }
+        let known = Vec::from_iter(self.lab.kinds.iter().map(|kind| kind.name));
+        NameError::check(strings::UNKNOWN_MESSAGE_TYPE, name, &known)
+    }
+
+    fn check_property(&self, test: PropertyTest, id: &str) -> Result<(), NameError> {
+        let Some(property) = self.properties.iter().find(|property| property.id == id) else {
+            let known = Vec::from_iter(self.properties.iter().map(|property| property.id));
+            return Err(NameError::unknown(strings::UNKNOWN_PROPERTY, id, &known));
+        };
+        let expected = match (property.kind, test) {
+            (PropertyKind::Always, PropertyTest::Violated)
+            | (PropertyKind::Sometimes, PropertyTest::Seen)
+            | (PropertyKind::Eventually, PropertyTest::Met | PropertyTest::Due | PropertyTest::Unmet) => {
+                return Ok(());
+            }
+            (PropertyKind::Always, _) => "broken",
+            (PropertyKind::Sometimes, _) => "seen",
+            (PropertyKind::Eventually, _) => "met | due | unmet",
+        };
+        Err(NameError::new(&|lang| fill!(strings::WRONG_PROPERTY_TEST, lang, id, expected)))
+    }
+
+    /// Returns the schema of the field at `path`.
+    pub(super) fn field_schema(
+        &self,
+        path: &FieldPath,
+        owners: &[FieldOwner],
+    ) -> Result<FieldSchema, NameError> {
+        let mut schema = FieldSchema::new(self.variant.fields(), owners);
+        for (depth, (written, with_id)) in path.keys.iter().zip(&path.keys_with_ids).enumerate() {
+            let mut known = schema.keys();
+            if let Some(node) = with_id.parse().ok().filter(|_| known.contains(&"NODE")) {
+                self.check_node(node)?;
+            }
+            let built_in = match depth {
+                0 if owners != [FieldOwner::Run] => {
+                    Some(("status", FieldType::Choice("up,paused,down,absent")))
+                }
+                1.. if !known.is_empty() => Some(("len", FieldType::Number)),
+                _ => None,
+            };
+            known.extend(built_in.map(|(key, _)| key));
+            schema = match built_in {
+                Some((key, value_type)) if key == written => FieldSchema::scalar(value_type),
+                _ => schema
+                    .get(written)
+                    .or_else(|| schema.get(with_id))
+                    .ok_or_else(|| NameError::unknown(strings::UNKNOWN_FIELD, written, &known))?,
+            };
+        }
+        Ok(schema)
+    }
+
+    pub(super) fn check_field(&self, test: &FieldTest, owners: &[FieldOwner]) -> Result<(), NameError> {
+        self.check_value(test, &self.field_schema(&test.path, owners)?)
+    }
+
+    fn check_value(&self, test: &FieldTest, schema: &FieldSchema) -> Result<(), NameError> {
+        if let Some(node) = test.node.filter(|_| schema.types().any(|it| it == FieldType::Node)) {
+            return self.check_node(node);
+        }
+        if schema.accepts(&test.value) {
+            return Ok(());
+        }
+        let (word, path) = (test.written_value(), test.path.keys.join("."));
+        let expected = match schema.types().last() {
+            Some(FieldType::Choice(_)) => {
+                let options = schema
+                    .types()
+                    .filter_map(|it| if let FieldType::Choice(list) = it { Some(list) } else { None });
+                let known = Vec::from_iter(options.flat_map(|list| list.split(',')));
+                return Err(NameError::unknown(strings::UNKNOWN_VALUE, &word, &known));
+            }
+            Some(FieldType::Boolean) => "true | false".to_owned(),
+            Some(FieldType::Number) => "0, 1, 2 …".to_owned(),
+            Some(FieldType::Node) => "n1, c1, null".to_owned(),
+            Some(FieldType::Text | FieldType::Any) => format!("{path} = \"{word}\""),
+            None => format!("{path}.len | {path}.{}", schema.keys().join(&format!(" | {path}."))),
+        };
+        Err(wrong_value(test, &|_| expected.clone()))
+    }
+
+    pub(super) fn setting(&self, key: &str) -> Result<Setting, NameError> {
+        let schema = self.variant.settings();
+        let unknown =
+            || OpenError::UnknownSetting(key.to_owned(), schema.iter().map(|setting| setting.key).collect());
+        Ok(*schema.iter().find(|setting| setting.key == key).ok_or_else(unknown)?)
+    }
+
+    fn check_setting(&self, test: &FieldTest) -> Result<(), NameError> {
+        let (setting, rest) = (self.setting(&test.path.keys[0])?, &test.path.keys[1..]);
+        if !rest.is_empty() {
+            NameError::check(strings::UNKNOWN_FIELD, &rest.join("."), setting.kind.rules())?;
+            return self.check_value(test, &FieldSchema::scalar(FieldType::Boolean));
+        }
+        match setting.kind {
+            SettingKind::Number { .. } => self.check_value(test, &FieldSchema::scalar(FieldType::Number)),
+            SettingKind::FreeText { .. } => self.check_value(test, &FieldSchema::scalar(FieldType::Text)),
+            // Any other value is compared as a run spec writes it.
+            _ if setting
+                .parse(&test.written_value())
+                .is_some_and(|it| it.to_string() == test.written_value()) =>
+            {
+                self.check_value(test, &FieldSchema::scalar(FieldType::Text))
+            }
+            _ => Err(wrong_value(test, &|lang| setting.expected(lang))),
+        }
+    }
+}
+
+fn wrong_value(test: &FieldTest, expected: &dyn Fn(Lang) -> String) -> NameError {
+    let (path, value) = (test.path.keys.join("."), excerpt(&test.written_value()));
+    NameError::new(&|lang| fill!(strings::WRONG_VALUE, lang, path, value, expected = expected(lang)))
+}
+
+impl FieldTest {
+    fn written_value(&self) -> String {
+        match &self.value {
+            Value::String(text) => text.clone(),
+            other => other.to_string(),
+        }
+    }
+}
