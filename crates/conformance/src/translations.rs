@@ -97,7 +97,7 @@ fn assert_extremes_run(lab: &'static Lab, variant: &dyn Variant, setting: &Setti
         SettingKind::Lists => vec![LISTS.to_owned()],
         SettingKind::Code => ["solution", "js"].map(str::to_owned).into(),
         SettingKind::FreeText { max_words, .. } => {
-            vec!["-".to_owned(), vec!["a"; max_words as usize].join("+")]
+            vec!["-".to_owned(), Vec::from_iter((0..max_words).map(|index| format!("a{index}"))).join("+")]
         }
     };
     let limits = maximized_limits(variant, setting);

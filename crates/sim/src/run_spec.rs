@@ -211,6 +211,12 @@ fn is_setting_value(value: &str) -> bool {
     value.split('+').take(MAX_VALUE_WORDS + 1).enumerate().all(is_valid)
 }
 
+/// Returns whether `value` may have been typed by hand, such as `10,40`. Only the lab can say what its setting expects.
+fn is_typed_value(value: &str) -> bool {
+    value.len() <= MAX_VALUE_WORD_LEN
+        && !value.contains(|ch: char| ch.is_control() || "\"#&'<=>\\`".contains(ch))
+}
+
 pub(crate) fn is_word(word: &str) -> bool {
     is_word_within(word, MAX_WORD_LEN)
 }
@@ -233,11 +239,14 @@ fn parse_field(spec: &mut RunSpec, seen: &mut SeenFields, field: &str) -> Result
         return Ok(());
     }
     if let Some((key, value)) = field.split_once('=') {
-        if !is_word(key) || !is_setting_value(value) {
+        if !is_word(key) {
             return Err(unknown());
         }
         if let Ok(node) = key.parse() {
             return add_name(spec, node, value);
+        }
+        if !is_setting_value(value) && !is_typed_value(value) {
+            return Err(ParseErrorKind::BadArguments("KEY=WORD+WORD"));
         }
         if spec.settings.iter().any(|(existing, _)| existing == key) {
             return Err(ParseErrorKind::DuplicateField(key.to_owned()));
@@ -291,11 +300,14 @@ fn add_name(spec: &mut RunSpec, node: NodeId, name: &str) -> Result<(), ParseErr
     if spec.names.iter().any(|(named, _)| *named == node) {
         return Err(ParseErrorKind::DuplicateField(node.to_string()));
     }
+    if spec.names.iter().any(|(_, other)| other == name) {
+        return Err(ParseErrorKind::DuplicateField(abbreviate(name)));
+    }
     if spec.names.len() == MAX_SETTINGS {
         return Err(ParseErrorKind::TooManySettings(MAX_SETTINGS));
     }
-    if name.len() > MAX_VALUE_WORD_LEN {
-        return Err(ParseErrorKind::BadArguments("NODE=SHORT-NAME"));
+    if name.len() > MAX_VALUE_WORD_LEN || !is_setting_value(name) {
+        return Err(ParseErrorKind::BadArguments("NODE=short-lower-case-name"));
     }
     spec.names.push((node, name.to_owned()));
     Ok(())

@@ -61,9 +61,8 @@ fn split_words(text: &str) -> impl Iterator<Item = &str> + Clone {
 fn read_names(text: &str) -> Vec<String> {
     let names = (1..).map(NodeId::server).zip(split_words(text));
     let is_ambiguous = names.clone().any(|(own, name)| name.parse::<NodeId>().is_ok_and(|id| id != own));
-    let mut seen = VecSet::new();
     let choose = |(own, name): (NodeId, &str)| match name {
-        _ if name == "-" || !seen.insert(name.to_uppercase()) => own.to_string(),
+        "-" => own.to_string(),
         _ if is_ambiguous => name.to_uppercase(),
         _ => name.to_owned(),
     };
