@@ -37,14 +37,14 @@ if (document.documentElement.dataset.embed !== undefined) {
   const applyOptions = async () => {
     if (options.has('clip')) await run(`clip ${options.get('clip')}`);
     if (options.has('exercise')) await run(`exercise ${options.get('exercise')}`);
-    const [start, end] = ['start', 'end'].map((name) => (options.has(name) ? microseconds(options.get(name)) : undefined));
-    if (options.has('clip') && (start ?? end) !== undefined) throw new Error('“start” and “end” do not apply to a lesson; name its steps in “clip”');
-    if (end <= (start ?? state.timeUs)) throw new Error('the clip’s end must be after its start');
-    if (options.has('speed')) {
-      const speed = Number(options.get('speed'));
-      if (!(speed > 0)) throw new Error(`invalid speed “${options.get('speed')}”; expected a number such as 0.1`);
-      await run(`speed ${Math.round(100 * Math.log10(speed))}`);
+    if (['start', 'end', 'speed'].some((name) => options.has(name))) {
+      const lines = ['start', 'end', 'speed', 'clip', 'lesson'].filter((name) => options.has(name)).map((name) => `${name} ${options.get(name)}`);
+      // A later `start` replaces this one.
+      if (options.has('end')) lines.unshift(`start ${state.timeUs}us`);
+      await run(`check-attributes ${lines.join('\n')}`);
     }
+    const [start, end] = ['start', 'end'].map((name) => (options.has(name) ? microseconds(options.get(name)) : undefined));
+    if (options.has('speed')) await run(`speed ${Math.round(100 * Math.log10(Number(options.get('speed'))))}`);
     if (!state.lesson) {
       if (start !== undefined) await run(`start ${start}`);
       if (end !== undefined) await run(`end ${end}`);

@@ -60,6 +60,9 @@
   const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'title', ...DISPLAY_ATTRIBUTES];
   // A line that sets up the run, which only the frame can read.
   const SETUP_LINE = /^(variant|set|names|look|do|until|control|setup|experiment)(\s|$)/m;
+  // The values that the element understands. The frame explains any other; see `block/attributes.rs`.
+  /** @type {Record<string, RegExp>} */
+  const CHOICES = { theme: /^(light|dark)$/, lang: /^(en|zh)(-|$)/, loading: /^(lazy|click)$/, loop: /^(true|false)?$/ };
   // The author's colours: each is a custom property with the prefix `--faultscope-`.
   const COLOR_PROPERTIES = ['accent', 'ok', 'warn', 'danger', ...[1, 2, 3, 4, 5, 6, 7, 8].map((number) => `node-${number}`)];
   const URL_ATTRIBUTES = ['src', 'single', 'lesson-src', 'poster', 'poster-dark'];
@@ -493,6 +496,7 @@
       /** @param {string} name @param {string} value @param {number} index */
       const set = (name, value, index) => {
         if (name === 'height' && !/^[1-9]\d*(px)?$/.test(value)) options.invalid ??= ['height', index + 1, value];
+        else if (CHOICES[name]?.test(value) === false) options.blockText = source;
         else options[name] = value;
       };
       /** @param {boolean} namesRun Whether the source names its lab or run, which the attributes do otherwise. */

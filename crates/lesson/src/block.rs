@@ -11,6 +11,7 @@
 //! the lab's opening scenario, unless it has a `setup` or an `experiment` line.
 //! `docs/reference/embeds.md` describes the lines.
 
+mod attributes;
 mod error;
 mod exercise;
 mod experiment;
@@ -27,6 +28,7 @@ use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 
+pub use self::attributes::{check_attributes, parse_time_us};
 pub use self::error::BlockError;
 pub use self::exercise::exercise_step;
 pub use self::experiment::ExperimentPlan;

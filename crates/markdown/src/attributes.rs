@@ -1,7 +1,6 @@
-//! Checks the values of attributes.
+//! Checks the attributes that the page reads before it opens a block.
 
 use faultscope_lab::cli_tool::unknown_name_message;
-use faultscope_lab::units::{parse_duration_us, parse_scaled};
 use faultscope_practice::PracticeLink;
 
 /// Returns whether a URL is relative, or has a scheme that `static/js/fault-scope.js` accepts and something after it.
@@ -24,8 +23,6 @@ pub(crate) fn check_value(key: &str, value: &str) -> Result<(), String> {
         "lesson-src" | "poster" | "poster-dark" if !is_allowed_url(value) => {
             ("URL", "a path, or an http:, https:, file: or blob: URL")
         }
-        "start" | "end" if parse_time_us(value).is_none() => ("time", "one like 350ms or 1.5s"),
-        "speed" if parse_scaled(value, 6).is_none_or(|speed| speed == 0) => ("speed", "a number such as 0.1"),
         "clip"
             if value != "false"
                 && faultscope_lesson::LessonClip::parse_steps(value, usize::MAX).is_none() =>
@@ -52,9 +49,4 @@ pub(crate) fn check_practice_link(fragment: &str) -> Result<(), String> {
 
 fn is_height(text: &str) -> bool {
     !text.starts_with(['0', '+']) && text.strip_suffix("px").unwrap_or(text).parse::<u32>().is_ok()
-}
-
-/// Parses the time of a `start` or `end` attribute, such as `1.5s`.
-pub(crate) fn parse_time_us(text: &str) -> Option<u64> {
-    parse_duration_us(text).filter(|_| text == "0" || (text.is_ascii() && text.ends_with('s')))
 }

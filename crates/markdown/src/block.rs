@@ -11,7 +11,8 @@ use faultscope_lab::Lab;
 use faultscope_lab::cli_tool::unknown_name_message;
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::block::{
-    Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, Embed, ExperimentPlan, Figure, RUN_ATTRIBUTES, exercise_step,
+    Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, Embed, ExperimentPlan, Figure, RUN_ATTRIBUTES,
+    check_attributes, exercise_step,
 };
 use faultscope_lesson::{Lesson, LessonClip, import};
 use faultscope_practice::PracticeLink;
@@ -77,6 +78,7 @@ impl FencedBlock {
             let (key, value) = split_attribute(if has_steps { text } else { text.trim() });
             check_value(key, value).map_err(|what| format!("{file}: line {line}: {what}"))?;
         }
+        check_attributes(&source).map_err(|error| format!("{file}: {error}"))?;
         let content = if Block::is_needed(&source) {
             read_lines(file, &source).map_err(|what| format!("{file}: {what}"))?
         } else if has_steps {
@@ -97,6 +99,16 @@ impl FencedBlock {
                 self.steps(&Lesson::parse(source).map_err(|error| format!("{name}: {error}"))?).map(drop)
             }
             _ if is_exercise => Err(self.error_at("exercise", &"“exercise” needs a lesson; add “lesson ID”")),
+            BlockContent::Run(_) if self.attribute("clip").is_some() => {
+                Err(self.error_at("clip", &"“clip” needs a lesson; for a run, use “start” and “end”"))
+            }
+            // Without a `start`, the clip starts at the run's cursor.
+            BlockContent::Run(link) if self.attribute("start").is_none() => {
+                let Some(end) = self.attribute("end") else { return Ok(()) };
+                let start_us = catalogue::open(link).map_or(0, |session| session.now_us());
+                check_attributes(&format!("start {start_us}us\nend {end}"))
+                    .map_err(|it| self.error_at("end", &it.what.en))
+            }
             BlockContent::Experiment(plan) => {
                 let run = ExperimentRun::open(plan.experiment, &plan.settings, Some(plan.trials), plan.seed);
                 run.map(drop).map_err(|error| self.error_at("set", &error))
@@ -218,13 +230,21 @@ fn read_attributes(
             None => Ok(BlockContent::Run(fragment.to_owned())),
         };
     }
-    let link = import::spec_from_text(run).and_then(|link| import::resolve_link(&link));
+    // An embed shows a lab's *Play* as its opening scenario.
+    let link = import::spec_from_text(fragment.trim_start_matches("play:"))
+        .and_then(|link| import::resolve_link(&link));
     let (spec, attached) = link.map_err(|error| error_at(line, error.to_string()))?;
     if let Some(source) = attached {
         return Ok(BlockContent::Lesson { name: format!("{name}: the link on line {line}"), source });
     }
     let lab = match catalogue::lab(&spec) {
         Some(lab) => lab,
+        None if !spec.contains([':', '.', ';']) => {
+            let error = catalogue::parse_block(source).err().map(|error| format!("{name}: {error}"));
+            return Err(
+                error.unwrap_or_else(|| error_at(line, catalogue::unknown_lab_error(&spec).to_string()))
+            );
+        }
         None => catalogue::open(&spec).map_err(|error| error_at(line, error.to_string()))?.lab(),
     };
     let Some((id, line)) = lesson_id else { return Ok(BlockContent::Run(spec)) };
@@ -269,6 +289,16 @@ mod tests {
             ("start soon", "invalid time"),
             ("height 50%", "invalid height"),
             ("height 0\nstep", "invalid height"),
+            ("end 1s\nstart 2s", "after its start"),
+            ("end 1ms\nrun raft:basic;t50", "after its start"),
+            ("start 1s\nlesson first-election", "do not apply to a lesson"),
+            ("clip 2", "needs a lesson"),
+            ("theme pink", "light | dark"),
+            ("theme pink\ncontrol write", "light | dark"),
+            ("lang cn", "en | zh"),
+            ("loading clik", "lazy | click"),
+            ("loop no", "true | false"),
+            ("speed 11", "invalid speed"),
             ("speed 0", "invalid speed"),
             ("poster data:,", "invalid URL"),
             ("lesson-src https://", "invalid URL"),

@@ -7,12 +7,12 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::{FigurePhase, RenderOptions, ScreenClass};
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::block::ExperimentPlan;
+use faultscope_lesson::block::parse_time_us;
 use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_practice::PracticeLink;
 use faultscope_scene::Scene;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 
-use crate::attributes::parse_time_us;
 use crate::block::{BlockContent, FencedBlock};
 
 /// The most steps that are simulated to reach a clip's start, as in an embed.

@@ -7,6 +7,7 @@ use faultscope_export::property_kind_name;
 use faultscope_framework::analysis::verdict::PropertyResult;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lesson::block::check_attributes;
 use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::Property;
 use serde_json::{Value, json};
@@ -85,6 +86,9 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
                 controller.run.edit(|current| *current = session);
             }
             return seek(controller, |session| session.go_to(position, u64::MAX));
+        }
+        "check-attributes" => {
+            return check_attributes(argument).map_err(|error| error.what.get(lang).to_owned());
         }
         "clip" => return (controller.lesson_code.open_beat_clip)(controller, argument),
         "exercise" => return (controller.lesson_code.show_only_exercise)(controller, argument),

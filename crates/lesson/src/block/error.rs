@@ -12,7 +12,8 @@ use crate::{LessonError, strings};
 pub struct BlockError {
     /// The one-based line number.
     pub line: usize,
-    what: LocalizedString,
+    /// The message, without the line number.
+    pub what: LocalizedString,
 }
 
 impl BlockError {
@@ -60,6 +61,12 @@ impl<'a> Line<'a> {
     /// Creates the error that says `text`, which may quote a `{word}`.
     pub(super) fn refusal(self, text: LocalizedText, word: &str) -> BlockError {
         self.error(&|lang| text.fill(lang, &[("word", &excerpt(word))]))
+    }
+
+    /// Creates the error that the value is not what is `expected` after the keyword.
+    pub(super) fn invalid_value(self, expected: &dyn Fn(Lang) -> String) -> BlockError {
+        let (key, value) = (self.keyword, excerpt(self.value));
+        self.error(&|lang| fill!(strings::BLOCK_INVALID_VALUE, lang, key, value, expected = expected(lang)))
     }
 
     pub(super) fn open_error(self, error: &OpenError) -> BlockError {

@@ -7,6 +7,7 @@ use faultscope_lab::{Lab, VariantInfo};
 use faultscope_sim::RunSpec;
 use percent_encoding::percent_decode_str;
 
+use super::attributes::check_attributes;
 use super::error::{BlockError, Line};
 use crate::{is_lesson, strings};
 
@@ -72,6 +73,7 @@ impl<'a> Block<'a> {
     /// # Errors
     /// Returns the first line that is unknown, repeated or out of place, or that names no lab or run.
     pub fn parse(text: &'a str, labs: Vec<&str>) -> Result<Self, BlockError> {
+        check_attributes(text)?;
         let lines = read_lines(text);
         let is_source = |line: &&Line<'_>| matches!(line.keyword, "lab" | "run");
         let has_controls = lines.iter().any(|line| line.keyword == "control");

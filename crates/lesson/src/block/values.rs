@@ -1,6 +1,6 @@
 //! The keys and values of `set` lines, which have units, commas and spaces where a run spec has none.
 
-use faultscope_lab::i18n::{Lang, excerpt, fill};
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit};
 use faultscope_lab::text_setting::on_one_line;
 use faultscope_lab::units::{format_scaled, parse_duration_us, parse_scaled};
@@ -26,17 +26,7 @@ pub(super) fn read(setting: &Setting, line: Line<'_>) -> Result<SettingValue, Bl
         }
         SettingKind::Choice { .. } | SettingKind::Code => line.value.to_owned(),
     };
-    setting.parse(&text).ok_or_else(|| {
-        line.error(&|lang| {
-            fill!(
-                strings::BLOCK_INVALID_VALUE,
-                lang,
-                key = line.keyword,
-                value = excerpt(line.value),
-                expected = expected(setting, &text, lang)
-            )
-        })
-    })
+    setting.parse(&text).ok_or_else(|| line.invalid_value(&|lang| expected(setting, &text, lang)))
 }
 
 /// Converts a number or a range, such as `0.5s` or `150-300ms`, to the setting's unit. One number can stand for a range.
