@@ -118,7 +118,7 @@ pub(crate) struct RunSelection {
     /// Protocol variant (default: the lab's first).
     #[arg(long)]
     pub(crate) variant: Option<String>,
-    /// Override a setting (may be repeated).
+    /// Override a setting, such as servers=3 or latency=10ms (may be repeated).
     #[arg(long, value_name = "KEY=VALUE")]
     pub(crate) set: Vec<String>,
     /// Program for the playground's servers: JavaScript, or a Maelstrom program for Node.js or WASI (.wasm).
@@ -718,7 +718,7 @@ pub(crate) fn parse_settings(set: &[String]) -> Result<Vec<(String, String)>, Cl
                 "--set {key} was given more than once; keep only one value"
             )));
         }
-        pairs.push((key.to_owned(), value.to_owned()));
+        pairs.push((key.trim().to_owned(), value.trim().to_owned()));
     }
     Ok(pairs)
 }

@@ -4,12 +4,13 @@ use faultscope_catalogue::{experiment, experiments};
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun, chart};
 use faultscope_lab::experiment::TrialSample;
 use faultscope_lab::open_error::OpenError;
+use faultscope_lesson::block::{SEED_KEY, TRIALS_KEY, find_setting};
 use faultscope_scene::{ColorToken, SvgOptions, svg};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 
 use crate::arguments::{ExperimentArgs, ExperimentFormat, parse_settings};
 use crate::prelude::*;
-use crate::progress;
+use crate::{progress, settings};
 
 /// Width of a chart in pixels.
 const CHART_WIDTH: f64 = 760.0;
@@ -22,10 +23,19 @@ pub(crate) fn execute(args: &ExperimentArgs, out: &mut dyn Write) -> Result<CliO
         list(lang, out)?;
         return Ok(CliOutcome::Passed);
     };
-    let pairs = parse_settings(&args.set)?;
-    let suggestion = suggest_setting(name, &pairs);
-    let experiment_run = faultscope_catalogue::open_experiment(name, &pairs, args.trials, args.seed)
-        .map_err(|error| {
+    let (given, schema) =
+        (parse_settings(&args.set)?, experiment(name).map_or_else(Vec::new, |it| (it.settings)()));
+    let (mut pairs, mut trials, mut seed) = (Vec::new(), args.trials, args.seed);
+    for (key, value) in &given {
+        match find_setting(&schema, None, key) {
+            None if key == SEED_KEY => seed = settings::parse_number(key, value)?,
+            None if key == TRIALS_KEY => trials = Some(settings::parse_number(key, value)?),
+            setting => settings::push_pair(&mut pairs, setting, (key, value))?,
+        }
+    }
+    let suggestion = suggest_setting(name, &given);
+    let experiment_run =
+        faultscope_catalogue::open_experiment(name, &pairs, trials, seed).map_err(|error| {
             match &suggestion {
                 // An out-of-range error already includes its own suggestion.
                 Some(suggestion) if !matches!(error, ExperimentError::Setting(OpenError::BadSetting(..))) => {
@@ -70,7 +80,7 @@ fn list(lang: Lang, out: &mut dyn Write) -> Result<(), CliError> {
 /// Suggests a correction for the first setting with an implausible value.
 fn suggest_setting(name: &str, pairs: &[(String, String)]) -> Option<String> {
     let settings = (experiment(name)?.settings)();
-    pairs.iter().find_map(|(key, value)| {
+    pairs.iter().filter(|(_, value)| !value.ends_with('s')).find_map(|(key, value)| {
         let setting = settings.iter().find(|setting| setting.key == key)?;
         Some(format!("{key}={}", setting.suggestion(value)?))
     })

@@ -5,6 +5,7 @@
 //! `history`, which exits with 3 if it is inconclusive. This crate is independent of any protocol: labs, variants,
 //! tools and strings all come from the catalogue.
 
+mod address;
 mod arguments;
 mod bench;
 mod check;
@@ -31,6 +32,7 @@ mod rules;
 mod run;
 mod script;
 mod search;
+mod settings;
 mod strings;
 mod suggestions;
 mod swarm;

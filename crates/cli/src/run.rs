@@ -1,18 +1,18 @@
 //! `faultscope run`: simulates one run and prints it in the requested format.
 
-use faultscope_catalogue::{self as catalogue, LABS};
+use faultscope_catalogue as catalogue;
 use faultscope_export::{AnimationOptions, ENCODED_DIAGRAM_SIZE, GIF_FRAME_MS, Timeline};
 use faultscope_framework::analysis::check::Trial;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
+use faultscope_framework::run::end_time;
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::step_range::StepRange;
-use faultscope_framework::run::{end_time, link};
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::config_builder;
 use faultscope_lab::i18n::excerpt;
 use faultscope_lab::units::format_seconds;
-use faultscope_lab::{Variant, config_builder};
 use faultscope_lesson::import;
 use faultscope_raster::Rasterizer;
 use faultscope_sim::MAX_SPEC_BYTES;
@@ -20,7 +20,7 @@ use faultscope_sim::MAX_SPEC_BYTES;
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
 use crate::input::{read_bytes, read_file};
 use crate::prelude::*;
-use crate::{gif_export, program, progress, script, suggestions};
+use crate::{address, gif_export, program, progress, script, settings, suggestions};
 
 /// The latest end time allowed without `--until`: one hour.
 const MAX_IMPLICIT_UNTIL_US: u64 = 3_600_000_000;
@@ -208,7 +208,8 @@ fn build_spec(args: &RunArgs) -> Result<RunSpec, CliError> {
         spec.fingerprint = None; // It belongs to the unmodified run.
     }
     if let Some(name) = &args.script {
-        spec.actions.extend(script::parse(name, &read_file(name)?)?);
+        let nodes = open_without_actions(&spec)?.node_names();
+        spec.actions.extend(script::parse(name, &read_file(name)?, &nodes)?);
     }
     if args.faults == FaultsArg::Random {
         let session = open_without_actions(&spec)?;
@@ -234,13 +235,11 @@ pub(crate) fn open_without_actions(spec: &RunSpec) -> Result<Session, CliError> 
 
 /// Resolves a lab id, run spec, URL or file, and applies the variant and setting overrides.
 pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError> {
-    let input = match read_spec_file(&selection.lab)? {
-        Some(spec) => spec,
-        None => import::spec_from_text(&selection.lab)
-            .map_err(|error| CliError::Input(error.message(Lang::En)))?,
+    let input = read_spec_file(&selection.lab)?.unwrap_or_else(|| selection.lab.clone());
+    let mut spec = match catalogue::lab(&input) {
+        Some(lab) => RunSpec::new(lab.id, lab.variants[0].info().id),
+        None => address::run_at(&input)?.ok_or_else(|| unknown_lab_error(input.trim_start_matches('#')))?,
     };
-    let is_spec = input.contains([':', ';']) || link::decompress(&input) != Ok(None);
-    let mut spec = if is_spec { link::decode_link(&input)? } else { default_spec(&input)? };
     let original = spec.clone();
     if let Some(variant) = &selection.variant {
         spec.variant.clone_from(variant);
@@ -248,15 +247,11 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
     if selection.variant.is_some() || !selection.set.is_empty() {
         spec.fingerprint = None; // It belongs to the unmodified run.
     }
-    for (key, value) in parse_settings(&selection.set)? {
-        check_setting(&spec, &key, &value)?;
-        spec.settings.retain(|(existing, _)| *existing != key);
-        spec.settings.push((key, value));
-    }
+    let given = settings::apply(&mut spec, &parse_settings(&selection.set)?)?;
     if let Some(file) = &selection.node {
         program::file::set_node(&mut spec, file)?;
     }
-    check_overridden_settings(&spec, &parse_settings(&selection.set)?)?;
+    check_overridden_settings(&spec, &given)?;
     program::check_action_targets(original, &spec, selection.node.is_some())?;
     Ok(spec)
 }
@@ -279,34 +274,6 @@ fn check_overridden_settings(spec: &RunSpec, given: &[(String, String)]) -> Resu
     Ok(())
 }
 
-/// Rejects a setting that belongs only to other variants, and warns about an implausible value. Other errors
-/// are reported when the run is opened.
-fn check_setting(spec: &RunSpec, key: &str, value: &str) -> Result<(), CliError> {
-    let Some(lab) = faultscope_catalogue::lab(&spec.lab) else { return Ok(()) };
-    let Some(variant) = lab.variant(&spec.variant) else { return Ok(()) };
-    let find_setting =
-        |variant: &dyn Variant| variant.settings().into_iter().find(|setting| setting.key == key);
-    if let Some(setting) = find_setting(variant) {
-        if let (Some(_), Some(suggestion)) = (setting.parse(value), setting.suggestion(value)) {
-            eprintln!(
-                "faultscope: {key}={value} is in microseconds; for milliseconds, use {key}={suggestion}"
-            );
-        }
-        return Ok(());
-    }
-    let others: Vec<&str> = lab
-        .variants
-        .iter()
-        .filter(|other| find_setting(**other).is_some())
-        .map(|other| other.info().id)
-        .collect();
-    if others.is_empty() {
-        return Ok(());
-    }
-    let (id, others) = (&spec.variant, others.join(", "));
-    Err(CliError::Input(format!("--set {key} has no effect with variant {id}; it applies only to {others}")))
-}
-
 /// Reads a run spec from a file, or from stdin for `-`. Returns `None` if `name` is a lab or not a file.
 fn read_spec_file(name: &str) -> Result<Option<String>, CliError> {
     let is_file = name == "-" || (faultscope_catalogue::lab(name).is_none() && Path::new(name).is_file());
@@ -316,15 +283,6 @@ fn read_spec_file(name: &str) -> Result<Option<String>, CliError> {
     let file_error = |message: String| CliError::Input(format!("{name}: {message}"));
     let bytes = read_bytes(name, MAX_SPEC_BYTES as u64).map_err(|error| file_error(error.to_string()))?;
     import::spec_from_bytes(&bytes).map(Some).map_err(|error| file_error(error.message(Lang::En)))
-}
-
-fn default_spec(id: &str) -> Result<RunSpec, CliError> {
-    if LABS.is_empty() {
-        return Err(CliError::Input("this build contains no labs".to_owned()));
-    }
-    let lab = faultscope_catalogue::lab(id).ok_or_else(|| unknown_lab_error(id))?;
-    let first = lab.variants.first().map_or("", |variant| variant.info().id);
-    Ok(RunSpec::new(lab.id, first))
 }
 
 /// Builds the error for an argument that is not a lab, run spec or file.

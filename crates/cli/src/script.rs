@@ -7,10 +7,9 @@
 //! @500ms do n1 put x 1      # spaces may replace dots, and times may have a unit
 //! ```
 
-use faultscope_lab::i18n;
-use faultscope_lab::i18n::Lang;
+use faultscope_framework::run::names::NodeNames;
 use faultscope_lab::units::parse_duration_us;
-use faultscope_sim::{Action, ActionTime, MAX_ACTIONS, ScheduledAction};
+use faultscope_sim::{ActionTime, MAX_ACTIONS, ScheduledAction};
 
 /// An error in a script, with its 1-based line number.
 #[derive(Debug, thiserror::Error)]
@@ -22,7 +21,7 @@ pub(crate) struct ScriptError {
 }
 
 /// Parses a script. `name` identifies the file in error messages.
-pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<ScheduledAction>, ScriptError> {
+pub(crate) fn parse(name: &str, text: &str, nodes: &NodeNames) -> Result<Vec<ScheduledAction>, ScriptError> {
     let mut actions = Vec::new();
     for (index, line) in text.lines().enumerate() {
         let line = line.split('#').next().unwrap_or_default().trim();
@@ -33,12 +32,12 @@ pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<ScheduledAction>, Scri
         if actions.len() == MAX_ACTIONS {
             return Err(error(format!("the script exceeds the limit of {MAX_ACTIONS} actions")));
         }
-        actions.push(parse_line(line).map_err(error)?);
+        actions.push(parse_line(line, nodes).map_err(error)?);
     }
     Ok(actions)
 }
 
-fn parse_line(line: &str) -> Result<ScheduledAction, String> {
+fn parse_line(line: &str, nodes: &NodeNames) -> Result<ScheduledAction, String> {
     let rest = line
         .strip_prefix('@')
         .ok_or("expected @ followed by a time and an action, such as @153200 crash.n2")?;
@@ -56,8 +55,7 @@ fn parse_line(line: &str) -> Result<ScheduledAction, String> {
         }
     };
     let tokens: Vec<&str> = rest.split_whitespace().collect();
-    let action =
-        Action::parse(&tokens.join(".")).map_err(|kind| i18n::describe_syntax_error_kind(&kind, Lang::En))?;
+    let action = nodes.parse_action(&tokens.join(".")).map_err(|error| error.to_string())?;
     Ok(ScheduledAction { time: ActionTime { at_us, after_steps }, action })
 }
 
@@ -76,7 +74,7 @@ mod tests {
     #[test]
     fn parses_dots_and_spaces_as_separators() {
         let text = "# faults\n@153200 crash.n2\n\n@400000+1restart.n2 # back\n@500ms do n1 put x 1\n@7\tcrash n1 1\n@2s+3 heal";
-        let actions = parse("s", text).expect("the script should parse");
+        let actions = parse("s", text, &NodeNames::default()).expect("the script should parse");
         let tokens: Vec<String> = actions.iter().map(ToString::to_string).collect();
         let expected = [
             "@153200crash.n2",
@@ -98,7 +96,7 @@ mod tests {
             ("@5+x crash.n1", "s:1: invalid step count “+”"),
             ("@99999999999999999 heal", "invalid time"),
         ] {
-            let error = parse("s", text).expect_err(text).to_string();
+            let error = parse("s", text, &NodeNames::default()).expect_err(text).to_string();
             assert!(error.contains(expected), "{text}: {error}");
         }
     }

@@ -29,7 +29,7 @@ pub(crate) fn whole_lab(args: &CheckArgs) -> Option<&'static Lab> {
 pub(crate) fn execute(args: &CheckArgs, lab: &Lab, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let given = parse_settings(&args.selection.set)?;
     let has_given = |variant: &&dyn Variant| {
-        given.iter().all(|(key, _)| variant.settings().iter().any(|setting| setting.key == key))
+        given.iter().all(|(key, _)| crate::settings::setting_of(*variant, key).is_some())
     };
     let correct =
         lab.variants.iter().copied().filter(|variant| variant.info().correctness == Correctness::Correct);

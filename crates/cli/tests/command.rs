@@ -1,6 +1,8 @@
 //! End-to-end tests of the CLI's output and exit codes. Most pick their labs from the catalogue rather than
 //! naming a protocol.
 
+#[path = "command/addresses.rs"]
+mod addresses;
 #[path = "command/binaries.rs"]
 mod binaries;
 #[path = "command/block_checks.rs"]

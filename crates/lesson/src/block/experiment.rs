@@ -11,7 +11,8 @@ use super::run::SEED_KEY;
 use super::values::{self, short_key};
 use crate::strings;
 
-const TRIALS_KEY: &str = "trials";
+/// The key that sets the number of trials per series.
+pub const TRIALS_KEY: &str = "trials";
 /// The most trials per series that a block may ask of its reader's device.
 const MAX_TRIALS: u64 = 100_000;
 
@@ -60,7 +61,7 @@ impl ExperimentPlan {
     fn set(&mut self, line: Line<'_>) -> Result<(), BlockError> {
         let (key, schema) = (line.keyword.replace('-', "_"), (self.experiment.settings)());
         let number = line.value.parse().ok();
-        match schema.iter().find(|it| it.key == key || short_key(it.key) == key) {
+        match values::find_setting(&schema, None, &key) {
             Some(setting) if self.settings.iter().any(|(given, _)| given == setting.key) => {
                 return Err(line.refusal(SYNTAX_DUPLICATE, &key));
             }

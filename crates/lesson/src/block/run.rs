@@ -14,13 +14,12 @@ use faultscope_sim::{Action, RunSpec};
 
 use super::error::{BlockError, COMMAS, Line};
 use super::lines::{Block, read_variants};
-use super::values::{self, short_key};
+use super::values::{self, SIZE_KEY, short_key};
 use crate::narrator::Script;
 use crate::strings;
 
-/// The key that stands for the size of any lab.
-const SIZE_KEY: &str = "servers";
-pub(super) const SEED_KEY: &str = "seed";
+/// The key that sets the seed.
+pub const SEED_KEY: &str = "seed";
 
 /// A run spec, and which of its settings the author gave.
 #[derive(Clone)]
@@ -155,8 +154,7 @@ impl<'a> Builder<'a> {
         let (block, size) = (self.block, size_setting(variant, &settings));
         for line in block.lines("set").map(Line::inner).chain(block.line("look")) {
             let (key, count) = (line.keyword.replace('-', "_"), config.servers.len().to_string());
-            let exact = schema.iter().find(|it| it.key == key).or(size.as_ref().filter(|_| key == SIZE_KEY));
-            match exact.or_else(|| schema.iter().find(|it| short_key(it.key) == key)) {
+            match values::find_setting(&schema, size.as_ref(), &key) {
                 Some(setting) if self.line_of(setting.key).is_some() => {
                     return Err(line.refusal(SYNTAX_DUPLICATE, &key));
                 }

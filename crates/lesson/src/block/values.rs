@@ -8,6 +8,24 @@ use faultscope_lab::units::{format_scaled, parse_duration_us, parse_scaled};
 use super::error::{BlockError, Line};
 use crate::strings;
 
+/// The key that stands for the size of any lab.
+pub const SIZE_KEY: &str = "servers";
+
+/// Returns the setting that `key` names, with or without its unit. `size` is the one that [`SIZE_KEY`] stands for.
+pub fn find_setting<'a>(schema: &'a [Setting], size: Option<&'a Setting>, key: &str) -> Option<&'a Setting> {
+    let key = key.replace('-', "_");
+    let exact = schema.iter().find(|it| it.key == key).or(size.filter(|_| key == SIZE_KEY));
+    exact.or_else(|| schema.iter().find(|it| short_key(it.key) == key))
+}
+
+/// Reads a value as in the line `set KEY VALUE`.
+///
+/// # Errors
+/// Returns an English message with the setting's syntax.
+pub fn read_value(setting: &Setting, key: &str, value: &str) -> Result<SettingValue, String> {
+    read(setting, Line { number: 1, keyword: key, value }).map_err(|error| error.what.en)
+}
+
 /// Returns a key without its unit, since the value has one.
 pub(super) fn short_key(key: &str) -> &str {
     key.strip_suffix("_us").or_else(|| key.strip_suffix("_ppm")).unwrap_or(key)

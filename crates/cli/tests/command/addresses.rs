@@ -1,0 +1,73 @@
+//! The page's addresses, and a block's notation for settings, as arguments.
+
+use faultscope_framework::run::lesson_link::encode;
+
+use super::{assert_rejected, stdout_of, temp_file};
+
+fn link(args: &[&str]) -> String {
+    stdout_of(&[&["run", "--until", "1ms", "--format", "link"], args].concat())
+}
+
+#[test]
+fn every_address_of_a_run_opens() {
+    let lesson = encode("run raft:basic;s7\nstep\n  text: Hello");
+    let block = encode("lab raft\nset servers 4\ncontrol write");
+    for (fragment, part) in [
+        ("setup:raft:basic;r1;s1;logs=1.2_1_1;t4", "logs=1.2_1_1"),
+        ("setup:ring", "positions="),
+        ("ring", "reads=slow"),
+        ("play:ring", "reads=none"),
+        ("ring/hash-mod-n", "ring:mod-n"),
+        ("raft:basic;s7&vs=prevote", "raft:basic;r1;s7"),
+        (&format!("raft:basic;s8&lesson={lesson}"), ";s8"),
+        (&format!("lesson={lesson}"), ";s7"),
+        (&format!("block={block}"), "servers=4"),
+    ] {
+        for page in ["", "https://example.org/?lang=zh"] {
+            let link = link(&[&format!("{page}#{fragment}")]);
+            assert!(link.contains(part), "{fragment}: {link}");
+        }
+    }
+    assert_eq!(link(&["https://example.org/?lesson=hash-mod-n#ring"]), link(&["#ring/hash-mod-n"]));
+    assert_rejected(&["run", "#practice:ring"], &["not a run"]);
+}
+
+#[test]
+fn set_takes_what_a_block_takes() {
+    for (lab, given, field) in [
+        ("raft", "logs=1 2, 1, 1", "logs=1.2_1_1"),
+        ("raft", "latency=10ms", "latency_us=10000-10000"),
+        ("raft", "loss=0.5%", "loss_ppm=5000"),
+        ("raft", "seed=7", ";s7"),
+        ("ring", "servers=7", "nodes=7"),
+        ("ring", "virtual-nodes=3", "virtual_nodes=3"),
+        ("ring", "positions=10,40,75", "positions=10_40_75"),
+        ("crdt", "servers=3", "crdt:"),
+    ] {
+        let link = link(&[lab, "--set", given]);
+        assert!(link.contains(field), "{given}: {link}");
+    }
+    assert_rejected(&["run", "raft", "--set", "latency=10"], &["“latency” cannot be “10”", "ms"]);
+    assert_rejected(&["run", "crdt", "--set", "servers=4"], &["always has 3"]);
+    assert_rejected(&["run", "ring", "--set", "servers=4", "--set", "nodes=5"], &["more than once"]);
+}
+
+#[test]
+fn bad_value_in_a_run_spec_gets_the_syntax_of_its_setting() {
+    assert_rejected(&["run", "ring:ring;positions=10,40,75"], &["positions=10,40,75: expected", "_"]);
+    assert_rejected(&["run", "raft:basic;servers=Five"], &["servers=Five: expected 1.."]);
+    assert_rejected(&["run", "raft:basic;servers="], &["expected 1.."]);
+}
+
+#[test]
+fn repeated_name_in_a_run_spec_is_refused() {
+    for spec in ["ring:ring;positions=10_50;names=a+a", "raft:basic;n1=a;n2=a"] {
+        assert_rejected(&["run", spec], &["“a” appears twice"]);
+    }
+}
+
+#[test]
+fn script_takes_the_names_of_nodes() {
+    let script = temp_file("named.script", b"@500 crash oslo");
+    assert!(link(&["raft:basic;n2=oslo", "--script", &script]).contains("@500crash.n2"));
+}
