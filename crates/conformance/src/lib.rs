@@ -15,6 +15,7 @@ pub mod experiments;
 pub mod explain;
 pub mod exports;
 pub mod faults;
+pub mod fields;
 pub mod first_write;
 pub mod focus;
 pub mod fuzz;

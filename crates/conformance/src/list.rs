@@ -58,6 +58,10 @@ macro_rules! tests {
                 slow built_in mixed_faults_expose_naive_variants,
                 slow built_in mixed_faults_keep_to_the_assumptions,
             }
+            fields {
+                fast any fields_and_notes_are_declared,
+                fast any only_misspelt_fields_and_values_are_rejected,
+            }
             first_write {
                 slow built_in crash_before_first_write_is_tolerated,
             }

@@ -1,0 +1,95 @@
+//! The catalogue declares the fields that runs have, so that predicates accept those and no others.
+
+use faultscope_lab::fields::{FieldOwner, FieldSchema, FieldType};
+use faultscope_sim::Status;
+
+use crate::lesson_runs::played_runs;
+use crate::prelude::*;
+
+/// The number of states of each run that are compared with the declaration.
+const STATES_PER_RUN: u64 = 60;
+
+/// Collects the paths below `path` whose key or value the schema lacks.
+fn find_undeclared(schema: &FieldSchema, path: &str, value: &Value, found: &mut BTreeMap<String, Value>) {
+    let children: Vec<(String, &Value)> = match value {
+        Value::Object(map) => map.iter().map(|(key, child)| (key.clone(), child)).collect(),
+        Value::Array(list) => list.iter().map(|child| ("0".to_owned(), child)).collect(),
+        scalar if schema.accepts(scalar) => return,
+        scalar => return found.extend([(path.to_owned(), scalar.clone())]),
+    };
+    for (key, child) in children {
+        let path = format!("{path}.{key}");
+        match schema.get(&key) {
+            Some(schema) => find_undeclared(&schema, &path, child, found),
+            None => found.extend([(path, child.clone())]),
+        }
+    }
+}
+
+pub fn fields_and_notes_are_declared(lab: &'static Lab) {
+    const UNTIL_US: u64 = 3_000_000;
+    let with_faults = variants(lab).map(|variant| {
+        let mut session =
+            Session::open(lab, &trial(lab, variant, 1, UNTIL_US).spec()).expect("the run should open");
+        session.play_ahead(UNTIL_US, 2_000);
+        session
+    });
+    let mut found = BTreeMap::new();
+    for session in with_faults.chain(lab.lessons.iter().flat_map(|lesson| played_runs(lab, lesson.text))) {
+        let (variant, interval) = (session.variant(), session.len() / STATES_PER_RUN + 1);
+        let (id, notes) = (variant.info().id, variant.note_names());
+        let mut check = |owner: FieldOwner, fields| {
+            let schema = FieldSchema::new(variant.fields(), &[owner]);
+            find_undeclared(&schema, &format!("{id}: {owner:?}"), &Value::Object(fields), &mut found);
+        };
+        session.run().replay(1, session.len(), |state, step| {
+            assert!(step.notes.iter().all(|note| notes.contains(&note.name())), "{id}: {:?}", step.notes);
+            if step.number % interval == 0 || step.kind == StepKind::Crash {
+                check(FieldOwner::Run, variant.summary(state, session.settings()));
+                for node in state.world.nodes().filter(|node| node.status != Status::Absent) {
+                    check(
+                        if node.id.is_client() { FieldOwner::Clients } else { FieldOwner::Servers },
+                        variant.state(node),
+                    );
+                }
+            }
+        });
+    }
+    assert!(found.is_empty(), "add these to the catalogue's `fields` blocks: {found:?}");
+}
+
+/// Every declared field and value is valid before the first step, and none is with another letter.
+pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
+    for variant in variants(lab) {
+        let session = open_at_start(lab, &qualified_name(lab, variant)).expect("the run should open");
+        let is_valid = |text: &str| session.parse_predicate(text).is_ok();
+        for group in variant.fields() {
+            let owner = if group.owner == FieldOwner::Run { "run" } else { "n1" };
+            let values = match group.value_type {
+                FieldType::Number => "1",
+                FieldType::Boolean => "true",
+                FieldType::Node => "n1",
+                FieldType::Choice(options) => options,
+                FieldType::Text | FieldType::Any => "text",
+            };
+            for path in group.paths.split(' ') {
+                let path = path.replace("NODE", "n1").replace("INDEX", "last").replace("NUMBER", "1");
+                assert!(!is_valid(&format!("{owner}.q{path} = null")), "q{path}");
+                for value in values.split(',') {
+                    if matches!(group.value_type, FieldType::Choice(_)) {
+                        assert!(is_valid(&format!("{owner}.{path} = {value:?}")), "{path} = {value}");
+                        assert!(!is_valid(&format!("{owner}.{path} = \"{value}q\"")), "{path} = {value}q");
+                    } else {
+                        assert!(is_valid(&format!("{owner}.{path} = {value}")), "{path} = {value}");
+                    }
+                }
+            }
+        }
+        for note in variant.note_names() {
+            assert!(
+                is_valid(&format!("note \"{note}\"")) && !is_valid(&format!("note \"{note}q\"")),
+                "{note}"
+            );
+        }
+    }
+}
