@@ -6,10 +6,10 @@ use faultscope_lab::Lab;
 
 use crate::platform::storage;
 
-const LESSONS_KEY: &str = "faultscope.stories";
+const LESSONS_KEY: &str = "faultscope.lessons";
 const CHALLENGES_KEY: &str = "faultscope.challenges";
 const STREAKS_KEY: &str = "faultscope.streaks";
-const INSPECT_KEY: &str = "faultscope.whole";
+const INSPECT_KEY: &str = "faultscope.inspect";
 
 /// Returns the lessons that the user has completed.
 pub(crate) fn completed_lessons() -> CompletedLessons {

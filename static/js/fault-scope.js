@@ -460,7 +460,7 @@
       // A lesson's link names it after the lab, or in the query.
       const [, lab, lesson] = [options.lesson, this.#fragment()].map((id) => /^([\w-]+)\/([\w-]+)$/.exec(id)).find(Boolean) ?? [];
       if (lesson) Object.assign(options, { run: lab, lesson });
-      options.lesson ??= /^[^#]*[?&](?:lesson|story)=([\w-]+)/.exec(options.run ?? '')?.[1];
+      options.lesson ??= /^[^#]*[?&]lesson=([\w-]+)/.exec(options.run ?? '')?.[1];
       if (badUrl) options.invalid ??= ['url', badUrl, options[badUrl].slice(0, 100)];
       const height = Number.parseInt(options.height, 10);
       this.#viewport.style.setProperty('--height', `${height}px`);

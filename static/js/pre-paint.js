@@ -23,11 +23,10 @@
   const theme = preference('theme', 'theme');
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
   // See src/state/progress.rs.
-  if (!isEmbedded && readStorage('whole') === 'yes') root.dataset.inspect = '';
+  if (!isEmbedded && readStorage('inspect') === 'yes') root.dataset.inspect = '';
   if (isEmbedded) root.dataset.embed = String(params);
   if (parent !== window) root.dataset.framed = '';
-  // `story` is an alias.
-  const lesson = params.get('lesson') || params.get('story');
+  const lesson = params.get('lesson');
   if (lesson) root.dataset.lesson = lesson;
   root.dataset.start = location.hash.length > 1 ? 'run' : 'home';
 }

@@ -11,7 +11,7 @@
     }
   };
   const updateProgress = () => {
-    const completed = new Set(readStorage('stories').split(' '));
+    const completed = new Set(readStorage('lessons').split(' '));
     for (const lesson of document.querySelectorAll('[data-lesson]')) {
       lesson.classList.toggle('done', completed.has(lesson.dataset.lesson));
     }

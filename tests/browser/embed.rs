@@ -427,7 +427,7 @@ fn theme_and_language_follow_host_page() {
     assert!(full_page_link.as_str().unwrap().contains("打开"), "{full_page_link}");
     assert_eq!(
         // Ignore the key that the harness sets.
-        page.eval("Object.keys(inside('fault-scope').defaultView.localStorage).filter(key => key !== 'faultscope.whole')"),
+        page.eval("Object.keys(inside('fault-scope').defaultView.localStorage).filter(key => key !== 'faultscope.inspect')"),
         json!([]),
         "an embed should store nothing"
     );

@@ -22,7 +22,7 @@ fn press_move(page: &mut Page, name: &str) {
 fn wrong_move_gets_a_verdict_and_another_try() {
     let source = faultscope_catalogue::lab("ring").unwrap().lesson("hash-ring").unwrap();
     let lesson = Lesson::parse(source.text).unwrap();
-    let link = format!("{};pstory_{}_{}", lesson.run, lesson.id, lesson.steps.len());
+    let link = format!("{};plesson_{}_{}", lesson.run, lesson.id, lesson.steps.len());
     for view in [View::DESKTOP, View::PHONE, View { width: 844, height: 390, ..View::PHONE }] {
         let mut page = Page::open_run(&link, View { reduced_motion: true, ..view });
         wait_for_lesson_text(&mut page);

@@ -125,7 +125,7 @@ fn links_to_other_runs_show_no_frame() {
         format!("#{id}:{default}&vs={other}"),
         format!("#{id}&lesson=abc"),
         format!("?lesson=unknown#{id}"),
-        format!("?lesson={lesson}#{id}:{default};r1;s7;pstory_{lesson}_2"),
+        format!("?lesson={lesson}#{id}:{default};r1;s7;plesson_{lesson}_2"),
         format!("?embed#{id}"),
         "#unknown".to_owned(),
     ];

@@ -21,7 +21,7 @@ checks![
 ];
 
 fn wait_for_lesson(page: &mut Page, lesson: &str) {
-    page.fast_forward_until(&format!("location.hash.includes('story_{lesson}_')"));
+    page.fast_forward_until(&format!("location.hash.includes('lesson_{lesson}_')"));
 }
 
 fn featured_runs_fill_first_screen_and_open_first_lessons() {

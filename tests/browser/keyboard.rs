@@ -79,7 +79,7 @@ fn nodes_are_two_keys_from_lesson_buttons() {
 
 fn focus_leads_from_task_to_moves_and_from_recap_to_play() {
     let lesson = Lesson::parse(raft().lessons[0].text).unwrap();
-    let link = format!("#{};pstory_{}_{}", lesson.run, lesson.id, lesson.steps.len() - 1);
+    let link = format!("#{};plesson_{}_{}", lesson.run, lesson.id, lesson.steps.len() - 1);
     let mut page = Page::open(&link, View { reduced_motion: true, ..View::DESKTOP });
     wait_for_lesson_text(&mut page);
     page.click(".lesson-nav .primary");

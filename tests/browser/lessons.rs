@@ -7,7 +7,7 @@ use faultscope_lesson::Player;
 use crate::prelude::*;
 
 checks![
-    Once(query_parameter_and_its_alias_open_lesson),
+    Once(query_parameter_opens_lesson),
     Once(fragment_opens_lesson_by_its_id),
     Once(lesson_animates_between_steps),
     Once(phone_keeps_its_stage_and_the_previous_sentence),
@@ -49,7 +49,7 @@ fn lesson_animates_between_steps() {
         assert!(player.next(&mut session).unwrap(), "time should pass in {}", lesson.id);
         session.now_us() > from_us + 1_000 && player.step().unwrap().pace != Pace::Instant
     });
-    let mut page = Page::open_run(&format!("{};pstory_{}_{}", lesson.run, lesson.id, step.unwrap()), view);
+    let mut page = Page::open_run(&format!("{};plesson_{}_{}", lesson.run, lesson.id, step.unwrap()), view);
     wait_for_lab(&mut page, lab.id);
     page.wait_for("document.querySelector('.lesson-nav')");
     // The clock is among the tools.
@@ -76,7 +76,7 @@ fn phone_keeps_its_stage_and_the_previous_sentence() {
     let asking = lesson.steps.iter().position(|step| step.question.is_some()).unwrap();
     let exercise = lesson.steps.len() - 1;
     for (index, end) in [(asking, ".unanswered"), (exercise, ".move-bar")] {
-        let mut page = Page::open_run(&format!("{};pstory_{}_{index}", lesson.run, lesson.id), View::PHONE);
+        let mut page = Page::open_run(&format!("{};plesson_{}_{index}", lesson.run, lesson.id), View::PHONE);
         wait_for_lesson_text(&mut page);
         page.tap(".lesson-nav .primary");
         page.wait_for("document.querySelector('.lesson.animating')");
@@ -97,7 +97,7 @@ fn open_question_hides_revealing_verdicts() {
     // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
     let view = View { reduced_motion: true, ..View::DESKTOP };
     let run = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life";
-    let mut page = Page::open(&format!("#{run};pstory_generation-numbers_2"), view);
+    let mut page = Page::open(&format!("#{run};plesson_generation-numbers_2"), view);
     wait_for_lab(&mut page, "detector");
     wait_for_lesson_text(&mut page);
     page.click(".tools-btn");
@@ -133,11 +133,11 @@ fn on_call_step_shows_only_operator_console() {
     let landscape = View { width: 844, height: 390, ..View::PHONE };
     for view in [View::DESKTOP, View::PHONE, landscape] {
         let view = View { reduced_motion: true, ..view };
-        let mut page = Page::open(&format!("#{};pstory_{}_{index}", lesson.run, lesson.id), view);
+        let mut page = Page::open(&format!("#{};plesson_{}_{index}", lesson.run, lesson.id), view);
         wait_for_lab(&mut page, &lesson.run.lab);
         wait_for_lesson_text(&mut page);
         page.wait_for("document.querySelector('.console dd') && document.querySelector('.move-bar button')");
-        wait_for_url(&mut page, &format!("story_{}_{index}", lesson.id), true);
+        wait_for_url(&mut page, &format!("lesson_{}_{index}", lesson.id), true);
         wait_for_url(&mut page, "@", false);
         assert_eq!(page.eval(&count_visible_js(".diagram-canvas")), 1, "{view:?}");
         assert_eq!(page.eval("faultscope_targets()"), "{}", "the dashboard should have no nodes or messages");
@@ -163,7 +163,7 @@ fn url_records_lesson_and_step() {
     wait_for_lesson_text(&mut page);
     let (clock_readings, _) = measure_transition(&mut page);
     assert!(clock_readings <= 2, "reduced motion showed {clock_readings} distinct clock readings");
-    let url_token = format!("story_{}_2", lab.lessons[0].id);
+    let url_token = format!("lesson_{}_2", lab.lessons[0].id);
     wait_for_url(&mut page, &url_token, true);
     let before = (page.eval("document.querySelector('.narration').textContent"), current_step(&mut page));
     reload(&mut page, lab.id);
@@ -180,22 +180,20 @@ fn url_records_lesson_and_step() {
     page.finish();
 }
 
-fn query_parameter_and_its_alias_open_lesson() {
+fn query_parameter_opens_lesson() {
     let (lab, lesson) = ("raft", raft().lessons[0].id);
-    for name in ["lesson", "story"] {
-        let mut page = Page::open(&format!("?{name}={lesson}#{lab}"), View::DESKTOP);
-        wait_for_url(&mut page, &format!("story_{lesson}_1"), true);
-        page.finish();
-    }
+    let mut page = Page::open(&format!("?lesson={lesson}#{lab}"), View::DESKTOP);
+    wait_for_url(&mut page, &format!("lesson_{lesson}_1"), true);
+    page.finish();
 }
 
 fn fragment_opens_lesson_by_its_id() {
     let mut page = Page::open("#raft/first-election", View::DESKTOP);
-    wait_for_url(&mut page, "story_first-election_1", true);
+    wait_for_url(&mut page, "lesson_first-election_1", true);
     page.eval("history.back(), true");
     page.wait_for("document.querySelector('.lesson-list')");
     page.eval("location.hash = 'ring/hash-mod-n'");
-    wait_for_url(&mut page, "story_hash-mod-n_1", true);
+    wait_for_url(&mut page, "lesson_hash-mod-n_1", true);
     page.eval("location.hash = 'raft/first-elektion'");
     page.wait_for("document.querySelector('.lesson [role=alert]')?.textContent.includes('“first-election”')");
     page.finish();

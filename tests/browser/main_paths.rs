@@ -105,7 +105,7 @@ fn playground_has_the_paths_of_a_lab() {
     // The editor takes the place of the list of lessons.
     let lesson = Lesson::parse(lab.lessons[0].text).unwrap();
     follow_first_lesson(
-        Page::open_run(&format!("{};pstory_{}_1", lesson.run, lesson.id), View::DESKTOP),
+        Page::open_run(&format!("{};plesson_{}_1", lesson.run, lesson.id), View::DESKTOP),
         lab,
     );
 }

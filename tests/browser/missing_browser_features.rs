@@ -136,9 +136,9 @@ fn missing_or_invalid_lesson_shows_inline_error() {
     for (response, keyword) in [
         ("Promise.reject(new TypeError('offline'))", ".json"),
         ("Promise.resolve(new Response('gone', { status: 404 }))", ".json"),
-        ("Promise.resolve(new Response('no stories at all'))", ".json"),
+        ("Promise.resolve(new Response('no lessons at all'))", ".json"),
         ("Promise.resolve(new Response('{}'))", ".json"),
-        ("Promise.resolve(new Response(JSON.stringify({ 'first-election': 'no story at all' })))", "1"),
+        ("Promise.resolve(new Response(JSON.stringify({ 'first-election': 'no lesson at all' })))", "1"),
     ] {
         let mut page = open_lab_with_script(&mock_fetch(response), View::DESKTOP);
         page.click(".lesson-list ol button");

@@ -18,7 +18,7 @@ checks![
 
 /// A script that makes the user a first-time visitor.
 pub(crate) const FIRST_VISIT_JS: &str =
-    "try { localStorage.removeItem('faultscope.whole') } catch { /* No storage. */ }";
+    "try { localStorage.removeItem('faultscope.inspect') } catch { /* No storage. */ }";
 
 /// An expression that lists the lessons that are visible without opening *More*.
 const VISIBLE_LESSONS_JS: &str = "[...document.querySelectorAll('.lesson-list [data-lesson]')]
@@ -152,12 +152,12 @@ fn drawer_is_persisted_and_reversible() {
     page.click(".toolbar > .view-switch [data-view=play]");
     page.click(".inspect-handle");
     page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
-    assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "yes");
+    assert_eq!(page.eval("localStorage.getItem('faultscope.inspect')"), "yes");
     assert_eq!(page.eval("document.querySelector('.view-switch [aria-pressed=true]').dataset.view"), "play");
     // The handle keeps the focus.
     page.key("Enter");
     page.wait_for("!document.querySelector('.sidebar') && document.querySelector('.play-panel')");
-    assert_eq!(page.eval("localStorage.getItem('faultscope.whole')"), "no");
+    assert_eq!(page.eval("localStorage.getItem('faultscope.inspect')"), "no");
     page.click(".toolbar > .view-switch [data-view=learn]");
     page.wait_for("document.querySelector('.intro')?.checkVisibility()");
     page.finish();
@@ -220,7 +220,7 @@ fn first_question_fits_smallest_phone() {
 fn first_time_visitor_completes_goal_on_phone() {
     let view = View { width: 360, height: 640, ..View::PHONE };
     let mut page =
-        Page::open_with_script("#raft:basic;r1;s1;clients=0;pstory_first-election_7", view, FIRST_VISIT_JS);
+        Page::open_with_script("#raft:basic;r1;s1;clients=0;plesson_first-election_7", view, FIRST_VISIT_JS);
     page.wait_for("document.querySelector('main.view-learn .move-bar')?.textContent.includes('Freeze')");
     let toggle_pause = |page: &mut Page| {
         page.settle();

@@ -332,7 +332,7 @@ fn every_answer_and_move_is_in_view() {
                     _ => continue,
                 };
                 page.eval(&format!(
-                    "location.hash = '{};pstory_{}_{}'",
+                    "location.hash = '{};plesson_{}_{}'",
                     lesson.run_at(index),
                     lesson.id,
                     index + 1

@@ -102,7 +102,7 @@ fn dropped_lesson_opens_as_plain_text() {
     ));
     page.wait_for("faultscope_scene_svg().includes('Virginia')");
     // The address bar keeps the lesson.
-    page.fast_forward_until("location.hash.includes('pstory_lesson_1')");
+    page.fast_forward_until("location.hash.includes('plesson_lesson_1')");
     let link = page.eval("location.hash.slice(1)");
     assert_eq!(import::resolve_link(link.as_str().unwrap()).unwrap().1.as_deref(), Some(LESSON));
     page.finish();

@@ -44,7 +44,6 @@ pub(crate) enum Command {
     /// Show what fails when each protocol rule is disabled.
     Rules(RulesArgs),
     /// Print lessons and check their assertions, also in Markdown files.
-    #[command(alias = "story")]
     Lesson(LessonArgs),
     /// Check a lab's narrator file and its challenges, and print its sentences.
     #[command(hide = true)]
@@ -193,7 +192,7 @@ pub(crate) struct RunArgs {
     /// Draw a cut across the space-time diagram, e.g. n1=30ms,n2=50ms.
     ///
     /// Unlisted nodes use the first time given. A description of the cut is printed to stderr.
-    #[arg(long, alias = "across", value_name = "NODE=TIME", value_delimiter = ',', value_parser = parse_node_time)]
+    #[arg(long, value_name = "NODE=TIME", value_delimiter = ',', value_parser = parse_node_time)]
     pub(crate) cut: Vec<(NodeId, u64)>,
     /// Output the summary as JSON.
     #[arg(long)]
@@ -283,7 +282,7 @@ pub(crate) struct ExploreArgs {
     #[arg(long, value_name = "N", value_parser = parse_budget)]
     pub(crate) crashes: Option<TransitionBudget>,
     /// Maximum number of nodes down at once (default: 1).
-    #[arg(long, alias = "down", value_name = "N", value_parser = parse_u32)]
+    #[arg(long, value_name = "N", value_parser = parse_u32)]
     pub(crate) max_down: Option<u32>,
     /// Maximum dropped messages per path, or 'any' (default: 0).
     #[arg(long, value_name = "N", value_parser = parse_budget)]
@@ -301,16 +300,16 @@ pub(crate) struct ExploreArgs {
     #[arg(long, value_name = "N", value_parser = parse_budget)]
     pub(crate) commands: Option<TransitionBudget>,
     /// Maximum transitions per path.
-    #[arg(long, alias = "depth", value_name = "N", value_parser = parse_u32)]
+    #[arg(long, value_name = "N", value_parser = parse_u32)]
     pub(crate) max_depth: Option<u32>,
     /// Maximum number of messages in flight.
-    #[arg(long, alias = "messages", value_name = "N", value_parser = parse_u32)]
+    #[arg(long, value_name = "N", value_parser = parse_u32)]
     pub(crate) max_in_flight: Option<u32>,
     /// Maximum number of unique states (default: 10000000).
-    #[arg(long, alias = "states", value_name = "N", value_parser = parse_u64)]
+    #[arg(long, value_name = "N", value_parser = parse_u64)]
     pub(crate) max_states: Option<u64>,
     /// Memory limit in MB.
-    #[arg(long, alias = "memory", value_name = "MB", default_value_t = 1024, value_parser = parse_u64)]
+    #[arg(long, value_name = "MB", default_value_t = 1024, value_parser = parse_u64)]
     pub(crate) max_memory: u64,
     /// Durability model for disk writes (default: the variant's, or immediate).
     #[arg(long, value_enum)]

@@ -538,7 +538,7 @@ fn markdown_blocks_are_checked_with_their_line_numbers() {
         temp_file(name, format!("# Title\n\n```faultscope\n{block}\n```\n").as_bytes())
     };
     let (good, bad) = (page("good.md", "n1.status = up"), page("bad.md", "n1.status = down"));
-    assert!(stdout_of(&["story", &good]).contains("1. Caption"));
+    assert!(stdout_of(&["lesson", &good]).contains("1. Caption"));
     let output = invoke(&["lesson", &bad, &good]);
     assert_eq!(output.status.code(), Some(1));
     assert!(utf8(&output.stderr).contains("bad.md: line 7: "), "{}", utf8(&output.stderr));
@@ -657,13 +657,13 @@ fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
     let (lab, variant) = find_variant("right");
     let lesson = |predicate: &str| {
         format!(
-            "story x\ntitle\n  en: X\n  zh: 测试\nrun {lab}:{variant}\nstep\n  {predicate}\n  en: X\n  zh: 测试\n"
+            "lesson x\ntitle\n  en: X\n  zh: 测试\nrun {lab}:{variant}\nstep\n  {predicate}\n  en: X\n  zh: 测试\n"
         )
     };
     let file = |name: &str, predicate: &str| temp_file(name, lesson(predicate).as_bytes());
     let (good, violated, bad) = (
         file("good", "until time >= 1ms"),
-        file("broken", "claim time >= 1ms"),
+        file("broken", "assert time >= 1ms"),
         file("bad", "unitl time >= 1ms"),
     );
     assert!(stdout_of(&["lesson", &good]).contains("1. X"));
@@ -841,23 +841,6 @@ fn repeated_argument_is_reported_where_it_is_unexpected() {
 
 #[test]
 #[ignore = "slow"]
-fn aliases_are_accepted() {
-    let (lab, _) = find_variant("right");
-    assert_eq!(stdout_of(&["story", "--help"]), stdout_of(&["lesson", "--help"]));
-    for (subcommand, alias, option) in [
-        ("run", "--across", "--cut"),
-        ("explore", "--down", "--max-down"),
-        ("explore", "--states", "--max-states"),
-        ("explore", "--messages", "--max-in-flight"),
-        ("explore", "--memory", "--max-memory"),
-        ("explore", "--depth", "--max-depth"),
-    ] {
-        assert_rejected(&[subcommand, &lab, alias, "x"], &[&format!("invalid value 'x' for '{option} ")]);
-    }
-}
-
-#[test]
-#[ignore = "slow"]
 fn rejects_options_without_effect() {
     let (lab, _) = find_variant("right");
     for (args, option) in [
@@ -944,7 +927,7 @@ fn reports_detected_format_of_invalid_file() {
         ("page.html", &b"<!doctype html><title>\x1b[31mx</title>"[..], "an HTML page"),
         ("data.json", b"{\"a\": 1}", "JSON"),
         ("a.png", b"\x89PNG\r\n\x1a\n", "an image"),
-        ("a.story", b"story x\ntitle\n", "faultscope lesson"),
+        ("a.lesson", b"lesson x\ntitle\n", "faultscope lesson"),
         ("a.log", b"12:00 INFO started\n12:01 WARN slow\n", "a log"),
     ] {
         assert_rejected(&["run", &temp_file(name, bytes)], &[name, detected, "provide a UTF-8 run spec"]);

@@ -5,7 +5,7 @@ use faultscope_framework::run::predicate::Predicate;
 use faultscope_i18n::Entry;
 use faultscope_sim::Action;
 
-use super::syntax::{EntryExt, canonical};
+use super::syntax::EntryExt;
 use super::{LessonError, LessonErrorKind};
 
 /// An `until`, `do` or `assert` line. It is kept as source text because names are bound only during playback.
@@ -44,7 +44,7 @@ pub(super) fn parse_directive(
     entry: &Entry<'_>,
     bindings: &mut Bindings,
 ) -> Result<Option<Directive>, LessonError> {
-    let (kind, syntax) = match canonical(entry.keyword) {
+    let (kind, syntax) = match entry.keyword {
         "until" => (DirectiveKind::Until, "until PREDICATE"),
         "do" => (DirectiveKind::Do, "do ACTION"),
         "assert" => (DirectiveKind::Assert, "assert PREDICATE"),

@@ -7,7 +7,7 @@ use faultscope_sim::{Action, ParseErrorKind};
 
 use super::directive::{Bindings, Directive, DirectiveKind, build_directive, parse_predicate};
 use super::model::{Goal, Offer};
-use super::syntax::{EntryExt, canonical, parse_translations, set_once};
+use super::syntax::{EntryExt, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_US, Miss};
 
 /// The time limit of a goal that specifies none, in microseconds.
@@ -23,7 +23,7 @@ pub(super) fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal,
     // Names bound in a solution are local to it.
     let mut local_bindings = Bindings(bindings.0.clone());
     for entry in &block.children {
-        match canonical(entry.keyword) {
+        match entry.keyword {
             "reach" => {
                 let source = entry.expect_argument("reach PREDICATE")?;
                 parse_predicate(source, &bindings.0).map_err(|kind| entry.error(kind))?;

@@ -291,7 +291,7 @@ mod tests {
 
     #[test]
     fn goal_at_start_accepts_actions_during_boot() {
-        let lesson = "story first\ntitle\n  en: First\n  zh: 一\nrun ball:again;r1;s1\nstep\n  until time >= 1\n  en: You.\n  zh: 你。\n  \
+        let lesson = "lesson first\ntitle\n  en: First\n  zh: 一\nrun ball:again;r1;s1\nstep\n  until time >= 1\n  en: You.\n  zh: 你。\n  \
                      goal\n    reach lost Ball\n    within 1s\n    allow crash 1\n    solve do crash.n2\n";
         let task = Assignment::new(&LAB, &Lesson::parse(lesson).unwrap(), None)
             .unwrap_or_else(|_| panic!("the lesson should have a goal"));

@@ -105,7 +105,7 @@ impl DetectedFormat {
             '@' => Some(Self::Script),
             '(' if begins("(?<") => Some(Self::Export),
             _ if begins("sequenceDiagram") => Some(Self::Export),
-            _ if (begins("lesson ") || begins("story ")) && text.lines().count() > 1 => Some(Self::Lesson),
+            _ if begins("lesson ") && text.lines().count() > 1 => Some(Self::Lesson),
             _ if text.lines().count() > 1 && has_words() => Some(Self::MultilineText),
             _ => None,
         }
@@ -263,7 +263,7 @@ mod tests {
             (b"<!DOCTYPE html>\n<a href='#a:b'>a run</a>", DetectedFormat::Html),
             (b"<svg xmlns='http://www.w3.org/2000/svg'/>", DetectedFormat::Image),
             (b"lesson x\ntitle\n  en: X\n", DetectedFormat::Lesson),
-            (b"story x\ntitle\n  en: X\n", DetectedFormat::Lesson),
+            (b"lesson x\ntitle\n  en: X\n", DetectedFormat::Lesson),
             (b"@153200 crash.n2\n@400ms heal\n", DetectedFormat::Script),
             (b"name,age\nada,36\n", DetectedFormat::MultilineText),
             (b"user:0\tn1\nuser:1\tn2\n", DetectedFormat::MultilineText),
@@ -301,7 +301,7 @@ mod tests {
             ImportError::Empty,
             ImportError::TooLarge(300_000),
             ImportError::NotText,
-            ImportError::WrongFormat(DetectedFormat::Lesson, "story x".to_owned()),
+            ImportError::WrongFormat(DetectedFormat::Lesson, "lesson x".to_owned()),
             ImportError::Run(OpenError::UnknownLab("nowhere".to_owned(), vec!["ball"])),
         ];
         for error in errors {

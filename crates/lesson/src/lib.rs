@@ -104,10 +104,6 @@
 //!   the diagram, until the goal is reached or the reader gives up.
 //!
 //! An `until` fails the lesson after 60 s of virtual time or 200,000 steps.
-//!
-//! These aliases are also accepted: `story` for `lesson`, `claim` for `assert`, `spot` for `highlight`,
-//! `veil` for `mask`, `dark` for `hide-diagram`, `right` for `correct`, `why` for `explanation` and
-//! `pace cut` for `pace instant`.
 
 pub mod attempt;
 mod beat_parser;

@@ -11,7 +11,7 @@ use super::directive::{Bindings, parse_directive, resolve_node};
 use super::goal_parser::parse_goal;
 use super::model::{Beat, Choice, Lesson, LessonStep, Question, Spotlight};
 use super::sentence::append_sentence;
-use super::syntax::{EntryExt, Translations, canonical, parse_translations, set_once};
+use super::syntax::{EntryExt, Translations, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
 
 /// The id of a lesson that specifies none.
@@ -46,7 +46,7 @@ impl Lesson {
         let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
         let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
         for entry in &entries {
-            match canonical(entry.keyword) {
+            match entry.keyword {
                 "lesson" => set_once(&mut id, entry.expect_argument("lesson ID")?.to_owned(), entry)?,
                 "title" => set_once(&mut title, parse_translations(entry, entry.rest)?, entry)?,
                 "name" => node_names.push(parse_node_name(entry, &node_names)?),
@@ -115,7 +115,7 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
         if translations.accept(entry)? {
             continue;
         }
-        match canonical(entry.keyword) {
+        match entry.keyword {
             "watch" => {
                 let names = entry.expect_argument("watch TYPE…")?.split_whitespace();
                 step.watched_types.extend(names.map(|name| (entry.line, name.to_owned())));
@@ -174,7 +174,7 @@ fn parse_events<'block, 'text>(
     step.has_beats = block.children.iter().any(|entry| entry.keyword == "beat");
     let mut others = Vec::new();
     for entry in &block.children {
-        let is_misplaced = match canonical(entry.keyword) {
+        let is_misplaced = match entry.keyword {
             "until" | "do" | "assert" => !step.beats.is_empty(),
             "text:" | "en:" | "zh:" | "result" | "highlight" | "pace" => step.has_beats,
             "focus" | "note" | "hold" => true,
@@ -240,7 +240,7 @@ fn parse_question(block: &Entry<'_>, has_beats: bool, bindings: &Bindings) -> Re
         if translations.accept(entry)? || (has_beats && spotlight.accept(entry, bindings)?) {
             continue;
         }
-        match canonical(entry.keyword) {
+        match entry.keyword {
             "correct" | "wrong" => options.push(parse_choice(entry)?),
             _ => return Err(entry.unknown_keyword(&["text:", "en:", "zh:", "correct", "wrong"])),
         }
@@ -258,17 +258,13 @@ fn parse_choice(block: &Entry<'_>) -> Result<Choice, LessonError> {
         if translations.accept(entry)? {
             continue;
         }
-        match canonical(entry.keyword) {
+        match entry.keyword {
             "explanation" => set_once(&mut explanation, parse_translations(entry, entry.rest)?, entry)?,
             _ => return Err(entry.unknown_keyword(&["text:", "en:", "zh:", "explanation"])),
         }
     }
     let explanation = explanation.ok_or_else(|| block.error(LessonErrorKind::Missing("explanation")))?;
-    Ok(Choice {
-        is_correct: canonical(block.keyword) == "correct",
-        text: translations.finish(block)?,
-        explanation,
-    })
+    Ok(Choice { is_correct: block.keyword == "correct", text: translations.finish(block)?, explanation })
 }
 
 #[cfg(test)]
@@ -354,25 +350,6 @@ step
             let narration = &lesson.steps[0].narration;
             assert_eq!((narration.get(Lang::En), narration.get(Lang::Zh)), (english, chinese));
             assert_eq!(lesson.title.get(Lang::Zh), "Ours");
-        }
-    }
-
-    #[test]
-    fn aliases_parse_like_their_keywords() {
-        let text = format!("{VALID_LESSON}  assert time >= 1\n  mask n1\n  hide-diagram\n  pace instant\n");
-        let lesson = Lesson::parse(&text).expect("the lesson should parse");
-        for (keyword, alias) in [
-            ("lesson", "story"),
-            ("highlight", "spot"),
-            ("mask", "veil"),
-            ("hide-diagram", "dark"),
-            ("assert", "claim"),
-            ("correct", "right"),
-            ("explanation", "why"),
-            ("instant", "cut"),
-        ] {
-            assert!(text.contains(keyword), "{keyword}");
-            assert_eq!(Lesson::parse(&text.replace(keyword, alias)).as_ref(), Ok(&lesson), "{alias}");
         }
     }
 

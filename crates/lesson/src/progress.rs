@@ -15,8 +15,8 @@ use faultscope_sim::RunSpec;
 use crate::exercise::Exercise;
 use crate::{Goal, GoalStatus, Lesson, LessonError, Player, Question, Referee};
 
-/// The prefix of the link token that names a lesson and step, as in `story_first-election_2`.
-const LINK_TOKEN_PREFIX: &str = "story_";
+/// The prefix of the link token that names a lesson and step, as in `lesson_first-election_2`.
+const LINK_TOKEN_PREFIX: &str = "lesson_";
 
 /// The state of an open lesson.
 #[derive(Clone)]
@@ -728,7 +728,7 @@ mod tests {
         let resumed = LessonProgress::resume(LESSON, 2, &mut reopened).unwrap();
         assert_eq!((resumed.position(), resumed.narration(Lang::Zh)), (1, progress.narration(Lang::Zh)));
         assert_eq!(reopened.cursor_position(), session.cursor_position());
-        for other in ["story_", "story_lost-ball_x", "lanes"] {
+        for other in ["lesson_", "lesson_lost-ball_x", "lanes"] {
             assert!(requested_lesson(&[other.to_owned()]).is_none(), "{other}");
         }
     }

@@ -1,23 +1,9 @@
-//! What all blocks of a lesson file share: keywords, arguments and translations.
+//! What all blocks of a lesson file share: arguments and translations.
 
 use faultscope_i18n::Entry;
 use faultscope_lab::i18n::LocalizedString;
 
 use super::{LessonError, LessonErrorKind};
-
-/// Resolves an alias to its keyword.
-pub(super) fn canonical(keyword: &str) -> &str {
-    match keyword {
-        "story" => "lesson",
-        "spot" => "highlight",
-        "veil" => "mask",
-        "dark" => "hide-diagram",
-        "claim" => "assert",
-        "right" => "correct",
-        "why" => "explanation",
-        _ => keyword,
-    }
-}
 
 /// Validation helpers for the entries of a lesson file.
 pub(super) trait EntryExt<'a> {

@@ -13,7 +13,6 @@
 //! | `s42` | The seed. |
 //! | `t213` | The cursor's step. |
 //! | `plog.lanes` | The open panels, which are opaque to this crate. |
-//! | `ln1.500.250` | The positions of nodes, which older links have. They are ignored. |
 //! | `f…` | The fingerprint after loading the spec, as 16 hexadecimal digits. |
 //! | `manual` | Manual scheduling. |
 //! | `key=value` | A setting. Multiple words are joined by `+`. |
@@ -286,7 +285,6 @@ fn parse_field(spec: &mut RunSpec, seen: &mut SeenFields, field: &str) -> Result
             spec.panels = parse_panels(digits).ok_or_else(unknown)??;
             Ok(())
         }
-        "l" if is_position_list(digits) => Ok(()),
         "f" => {
             ensure_first(spec.fingerprint.is_some())?;
             spec.fingerprint = Some(parse_fingerprint(digits)?);
@@ -325,14 +323,6 @@ fn parse_panels(text: &str) -> Option<Result<Vec<String>, ParseErrorKind>> {
 /// Returns whether `word` is a valid panel id: 1 to 48 lower-case letters, digits, `-` or `_`.
 pub fn is_panel_id(word: &str) -> bool {
     is_word(word)
-}
-
-/// Returns whether `text` lists nodes with two coordinates each, as in `n1.500.250.n2.0.1000`.
-fn is_position_list(text: &str) -> bool {
-    let is_coordinate = |word| parse_number::<u16>(word).is_ok();
-    Vec::from_iter(text.split('.')).chunks(3).all(|words| {
-        matches!(*words, [node, x, y] if node.parse::<NodeId>().is_ok() && is_coordinate(x) && is_coordinate(y))
-    })
 }
 
 /// Parses exactly 16 lower-case hexadecimal digits, so that equal runs have equal specs.
@@ -462,10 +452,7 @@ mod tests {
             error(&format!("raft:basic{settings}")).kind,
             ParseErrorKind::TooManySettings(MAX_SETTINGS)
         );
-        assert_eq!("raft:basic;ln1.500.250.c1.0.1000".parse(), Ok(RunSpec::new("raft", "basic")));
-        for bad in ["ln1", "ln1.5", "ln1.5.-5", "ln0.5.5", "l5.5.n1", "ln1.5.5."] {
-            assert_eq!(error(&format!("raft:basic;{bad}")).offset, 11, "{bad}");
-        }
+        assert_eq!(error("raft:basic;ln1.500.250").offset, 11);
         for bad in ["f", "fabc", "f0123456789ABCDEF", "f+123456789abcdef", "f0123456789abcdef0"] {
             assert_eq!(error(&format!("raft:basic;{bad}")).offset, 11, "{bad}");
         }

@@ -107,7 +107,6 @@ mod tests {
     #[test]
     fn myth_must_reference_existing_lesson_or_experiment() {
         assert!(page_with_myth("a/one").unwrap().contains("?lesson=one#a"));
-        assert!(page_with_myth("a/old").unwrap().contains("?lesson=two#a"));
         // The test lab has retired the experiment at position 1.
         let second = format!("a/{}", test_lab().definition.experiments[1].id);
         assert!(page_with_myth(&second).unwrap().contains("\"./#a:x;pexperiments_2\""));

@@ -58,7 +58,7 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
                 <label class="drop">
                     { icon(Icon::File) }
                     <span>{ strings::DROP_HERE.get(lang) }{ " " }<u>{ strings::CHOOSE_FILE.get(lang) }</u></span>
-                    <input class="visually-hidden" type="file" accept=".run,.lesson,.story,.txt,.faultscope,.wasm,.js,.mjs,.cjs,.ts,text/plain" {onchange} />
+                    <input class="visually-hidden" type="file" accept=".run,.lesson,.txt,.faultscope,.wasm,.js,.mjs,.cjs,.ts,text/plain" {onchange} />
                 </label>
             </div>
             <h3><span>{ strings::OPEN_A_RUN.get(lang) }</span></h3>

@@ -3,7 +3,7 @@
 addEventListener('faultscope-started', () => { window.programStarted = true; });
 
 // Mark the user as a returning visitor, who has left the Inspect drawer open. Links to lessons ignore this.
-try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame has no storage. */ }
+try { localStorage.setItem('faultscope.inspect', 'yes'); } catch { /* This frame has no storage. */ }
 
 {
   let initialState;

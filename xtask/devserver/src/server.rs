@@ -201,7 +201,7 @@ fn media_type(file: &Path) -> &'static str {
         Some("png") => "image/png",
         Some("json") => "application/json",
         Some("webmanifest") => "application/manifest+json",
-        Some("txt" | "lesson" | "story") => "text/plain; charset=utf-8",
+        Some("txt" | "lesson") => "text/plain; charset=utf-8",
         _ => "application/octet-stream",
     }
 }

@@ -11,16 +11,16 @@ fn lesson_player_checks_claims_and_goals() {
     let variant = lab.variants[0];
     let run = format!("{}:{};r1;s5", lab.id, variant.info().id);
     let lesson = |lines: &str| {
-        let head = format!("story x\ntitle\n  en: X\n  zh: 测试\nrun {run}\n");
+        let head = format!("lesson x\ntitle\n  en: X\n  zh: 测试\nrun {run}\n");
         Lesson::parse(&format!("{head}step\n{lines}\n  en: {{N}}\n  zh: 测试\n"))
             .unwrap_or_else(|error| panic!("{error}"))
     };
     let verdict = |lines: &str| {
         Player::verify(lab, &lesson(lines)).map_err(|error| (error.line, error.is_failed_claim()))
     };
-    let crash = "  until event deliver at n1 as N\n  do crash.$N\n  claim $N.status = down";
+    let crash = "  until event deliver at n1 as N\n  do crash.$N\n  assert $N.status = down";
     assert_eq!(verdict(crash), Ok(()));
-    assert_eq!(verdict(&format!("{crash}\n  claim n2.status = down")), Err((10, true)));
+    assert_eq!(verdict(&format!("{crash}\n  assert n2.status = down")), Err((10, true)));
     assert_eq!(
         verdict(&format!("{crash}\n  until n1.status = up")),
         Err((10, true)),

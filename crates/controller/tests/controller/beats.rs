@@ -373,7 +373,7 @@ fn time_does_not_pass_after_an_action_at_a_question() {
 #[test]
 fn question_hides_only_what_it_masks() {
     let masks = |step: &str| {
-        let question = "ask\n    text: Q\n    correct\n      text: A\n      why B\n    wrong\n      text: C\n      why D";
+        let question = "ask\n    text: Q\n    correct\n      text: A\n      explanation B\n    wrong\n      text: C\n      explanation D";
         let mut page =
             open_in(&format!("run raft:basic;r1;s1\nstep\n  {step}\n  {question}"), reduced_motion());
         let masks = (page.lesson().masked_parts().join(" "), page.session().hides_verdicts());

@@ -447,7 +447,7 @@ fn on_call_step_hides_the_fault_until_the_diagram_is_revealed() {
         let mut page = Page::open(&lesson_link(&lesson, index));
         page.send(Intent::SetViewMode(ViewMode::Inspect));
         let url = page.url();
-        assert!(url.contains(&format!("story_{}_{}", lesson.id, index + 1)) && !url.contains('@'), "{url}");
+        assert!(url.contains(&format!("lesson_{}_{}", lesson.id, index + 1)) && !url.contains('@'), "{url}");
         assert!(page.controller.is_on_call() && page.controller.visible_mode() == ViewMode::Learn);
         page.key("f");
         assert_eq!(page.controller.layout().overlay, None, "the fault sheet would reveal the fault");

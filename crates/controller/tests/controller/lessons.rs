@@ -127,7 +127,7 @@ fn open_question_hides_later_steps() {
         let question = lessons_of(lab)
             .find_map(|lesson| Some((lesson.steps.iter().position(|step| step.question.is_some())?, lesson)));
         let Some((index, lesson)) = question else { continue };
-        let link = format!("{}:{};pstory_{}_{}", lab.id, lab.variants[0].info().id, lesson.id, index + 1);
+        let link = format!("{}:{};plesson_{}_{}", lab.id, lab.variants[0].info().id, lesson.id, index + 1);
         for link in [link, lesson_link(&lesson, index)] {
             let page = Page::open_in(&link, None, reduced_motion());
             assert!(page.lesson().is_question_open() && !page.lesson().is_in_transition(), "{link}");
@@ -143,7 +143,7 @@ fn open_question_hides_later_steps() {
 #[test]
 fn open_question_hides_revealing_verdicts() {
     // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
-    let link = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life;pstory_generation-numbers_2";
+    let link = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life;plesson_generation-numbers_2";
     let mut page = Page::open_in(link, None, reduced_motion());
     let shows_violation = |page: &Page| {
         let marks = marks::marks(&page.session(), &Scale::new(page.session().end_us(), 0.0, 900.0), Lang::En);
@@ -159,7 +159,7 @@ fn url_records_lesson_and_step() {
     for lab in LABS {
         let mut page = open_lesson(lab, reduced_motion());
         page.leave_step();
-        assert!(page.url().contains(&format!("story_{}_2", lab.lessons[0].id)), "{}", page.url());
+        assert!(page.url().contains(&format!("lesson_{}_2", lab.lessons[0].id)), "{}", page.url());
         let before = (page.narration(), page.session().step());
         page.reload();
         assert_eq!((page.narration(), page.session().step()), before, "{}", lab.id);
@@ -179,14 +179,14 @@ fn changing_variant_closes_lesson() {
     assert!(!page.has_lesson());
     let mut page = open_lesson(lab, reduced_motion());
     page.send(Intent::Variant(other));
-    assert!(!page.has_lesson() && !page.url().contains("story_"));
+    assert!(!page.has_lesson() && !page.url().contains("lesson_"));
 }
 
 #[test]
 fn requested_lesson_opens_or_is_reported_as_unknown() {
     let (lab, id) = (raft(), raft().lessons[0].id);
     let mut page = Page::open_in(lab.opening, Some(id), Environment::default());
-    assert!(page.url().contains(&format!("story_{id}_1")), "{}", page.url());
+    assert!(page.url().contains(&format!("lesson_{id}_1")), "{}", page.url());
     let page = Page::open_in(lab.opening, Some("nonesuch"), Environment::default());
     assert!(
         matches!(page.controller.lesson_state(), LessonState::Failed(reason) if reason.contains("nonesuch"))

@@ -67,7 +67,7 @@ fn going_back_from_a_lesson_returns_to_the_running_lab() {
     started.send_lesson(LessonIntent::Open(id));
     for mut page in [started, Page::open_in("raft", Some(id), Environment::default())] {
         page.settle();
-        assert!(page.url().contains("story_") && page.history_len() == 2, "{}", page.url());
+        assert!(page.url().contains("lesson_") && page.history_len() == 2, "{}", page.url());
         page.go_back();
         assert!(page.is_playing() && !page.has_lesson() && page.url() == "raft");
     }

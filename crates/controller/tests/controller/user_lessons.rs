@@ -29,7 +29,7 @@ fn lesson_plays_from_its_link_and_stays_in_the_url() {
     let mut page = open(LESSON, Environment::default());
     assert_eq!((page.narration().as_str(), page.controller.lesson_origin()), (NARRATION, LessonOrigin::User));
     let url = page.url();
-    assert!(url.contains("pstory_lesson_1"), "{url}");
+    assert!(url.contains("plesson_lesson_1"), "{url}");
     assert_eq!(import::resolve_link(&url).unwrap().1.as_deref(), Some(LESSON));
     assert_eq!(page.history_len(), 1, "going back would start the lesson again");
     page.reload();

@@ -71,6 +71,6 @@ pub enum Pace {
 
 impl Pace {
     /// The keywords that select a non-default pace in a lesson file.
-    pub const KEYWORDS: [(&str, Self); 4] =
-        [("slow", Self::Slow), ("quick", Self::Quick), ("instant", Self::Instant), ("cut", Self::Instant)];
+    pub const KEYWORDS: [(&str, Self); 3] =
+        [("slow", Self::Slow), ("quick", Self::Quick), ("instant", Self::Instant)];
 }

@@ -17,7 +17,7 @@ pub(super) fn below_diagram(world: World<'_>, settings: &Settings) -> Vec<Contro
     let is_healthy = heal.kind == ControlKind::Button(Vec::new());
     vec![
         level_switch(params, settings),
-        story_switch(params, settings),
+        lesson_switch(params, settings),
         Control { label: text::SCHEDULE, kind: ControlKind::TextField(setting::SCHEDULE.key) },
         if is_healthy { Control::crash(text::CRASH, &world, Some(DATABASE)) } else { heal },
     ]
@@ -53,7 +53,7 @@ fn level_switch(params: &Params, settings: &Settings) -> Control {
 }
 
 /// Offers the stories or, while a typed schedule replaces them, the way back.
-fn story_switch(params: &Params, settings: &Settings) -> Control {
+fn lesson_switch(params: &Params, settings: &Settings) -> Control {
     let typed = settings.read(setting::SCHEDULE);
     if !typed.is_empty() {
         let set = |text| Interaction::Set(setting::SCHEDULE.key, text_setting::encode(text));

@@ -109,7 +109,7 @@ fn diagram_judges_the_schedule_as_written() {
 }
 
 #[test]
-fn story_switch_leaves_a_typed_schedule() {
+fn lesson_switch_leaves_a_typed_schedule() {
     let page = play("read-uncommitted", "w1(x=11) r2(x) c1 c2");
     assert_shows(&page, "dirty read: x=11");
     assert_shows(&switch(&page, 1), "on call");
