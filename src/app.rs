@@ -1,6 +1,5 @@
 //! The root component, which routes between the pages and owns the language and theme.
 
-use faultscope_catalogue as catalogue;
 use faultscope_controller::intent::{HistoryInput, ThemeChoice};
 use faultscope_controller::url::{Route, expand_lab_id};
 use gloo::events::{EventListener, EventListenerOptions};
@@ -82,9 +81,7 @@ pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
 
 async fn open_initial(spec: String) -> Option<SharedRun> {
     let loader = lazy_runs::load_runs().await.ok()?;
-    while let Some(lab) = loader.unloaded_lab(&spec) {
-        catalogue::load_lab(&lab).await.ok()?;
-    }
+    loader.load(spec.clone()).await.ok()?;
     if loader.needs_binary(&spec) {
         return None;
     }
@@ -337,7 +334,7 @@ impl App {
         };
         match lazy_runs::runs() {
             None => Some(Chunk::Runs),
-            Some(loader) => loader.unloaded_lab(&spec).map(Chunk::Lab),
+            Some(loader) => (!loader.is_loaded(&spec)).then_some(Chunk::Link(loader, spec)),
         }
     }
 }
@@ -348,7 +345,8 @@ enum Chunk {
     Page(LazyPage),
     History,
     Runs,
-    Lab(String),
+    /// The code that this link needs.
+    Link(&'static dyn lazy_runs::RunLoader, String),
 }
 
 /// Loads a chunk, then sends `msg` again. The page does not change in the meantime.
@@ -360,7 +358,7 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
             Chunk::Page(page) => page.load().await,
             Chunk::History => lazy_history::load_history().await,
             Chunk::Runs => lazy_runs::load_runs().await.map(drop),
-            Chunk::Lab(lab) => catalogue::load_lab(&lab).await.map(drop),
+            Chunk::Link(loader, text) => loader.load(text).await,
         };
         link.send_message(match result {
             Ok(()) => msg,

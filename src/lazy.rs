@@ -3,7 +3,7 @@
 //! The program is split into chunks at functions marked `wasm_split`, and `static/js/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk.
 //!
-//! The other such functions are in the labs' `catalogue` and `playground::model::code` modules, the other `lazy_*`
+//! The other such functions are in the catalogue, the other `lazy_*`
 //! modules, `src/worker.rs`, `src/pages/figure/chart.rs`,
 //! `src/pages/lab/embedded.rs` and `src/components/panels/animation_files.rs`.
 //! `cargo xtask sizes` checks each chunk's budget.

@@ -212,6 +212,6 @@ async fn load(file: &File, allows_script: bool) -> Result<Loaded, LocalizedStrin
         (encode_binary(&digest), digest)
     };
     // Opening the run loads its challenge.
-    let lab = catalogue::load_lab(&format!("{}:", CODING_LAB.id)).await.ok().flatten();
+    let lab = catalogue::load_lab(CODING_LAB.id).await.ok().flatten();
     Ok(Loaded { lab: lab.ok_or_else(|| error(LoadFailure::last().message()))?, code, digest })
 }

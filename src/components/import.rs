@@ -106,7 +106,7 @@ pub(crate) async fn read_and_validate(source: ImportSource) -> Result<Intent, Im
         Intent::Open(text) => text,
         intent => return Ok(intent),
     };
-    catalogue::load_lab_for(&text).await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
+    catalogue::load_for_link(&text).await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
     validate_spec(text).map(Intent::Open).map_err(import_failure)
 }
 

@@ -24,7 +24,7 @@ pub(crate) fn lab_link(lab: &'static str, to: Destination, class: &'static str, 
         let anchor = event.target_dyn_into::<Element>().and_then(|target| target.closest("a").ok().flatten());
         let to = to.clone();
         spawn_local(async move {
-            if let (Some(anchor), Ok(_)) = (anchor, catalogue::load_lab(&format!("{lab}:")).await) {
+            if let (Some(anchor), Ok(_)) = (anchor, catalogue::load_lab(lab).await) {
                 // Setting `href` cannot fail.
                 let _ = anchor.set_attribute("href", &to.url(lab));
             }
@@ -37,7 +37,7 @@ pub(crate) fn lab_link(lab: &'static str, to: Destination, class: &'static str, 
 pub(crate) fn open(destination: Destination, lab: &'static str) {
     spawn_local(async move {
         // If the lab fails to load, navigating tries again and reports the error.
-        let _ = catalogue::load_lab(&format!("{lab}:")).await;
+        let _ = catalogue::load_lab(lab).await;
         destination.lesson(lab).into_iter().for_each(embed::request_lesson);
         route::navigate(&destination.fragment(lab));
     });

@@ -10,7 +10,6 @@ pub(crate) mod embedded;
 pub(crate) mod figure;
 mod layout;
 pub(crate) mod lazy_panels;
-mod lazy_variants;
 pub(crate) mod listeners;
 
 use diagrams::Diagrams;
@@ -67,8 +66,6 @@ pub(crate) struct LabPageProps {
 pub(crate) struct PageKind {
     new_controller: fn(SessionHandle, Environment) -> (Controller, Vec<Effect>),
     view: fn(&LabPage, &Context<LabPage>) -> Html,
-    /// Returns the next chunk that a lesson's text needs, if any.
-    pending_for_lesson: fn(&str) -> Option<String>,
 }
 
 impl PageKind {
@@ -78,7 +75,6 @@ impl PageKind {
             Controller::new(run, embed::take_requested_lesson().as_deref(), environment)
         },
         view: LabPage::view_lab,
-        pending_for_lesson: faultscope_catalogue::pending_for_lesson,
     };
 }
 
@@ -107,8 +103,6 @@ pub(crate) enum Msg {
     ScriptApiLoaded(&'static ScriptApi),
     /// A command from the embedding page.
     Command(String),
-    /// The download that began while this run was open has ended, successfully or not.
-    VariantLoaded(SessionHandle),
 }
 
 /// The lab page.
@@ -125,8 +119,6 @@ pub(crate) struct LabPage {
     /// The connection to the embedding page, if there is one.
     embed: Option<EmbedHost>,
     window_listeners: Option<WindowListeners>,
-    /// The message that waits for a variant's code, and those that must not overtake it.
-    deferred: Vec<Msg>,
 }
 
 /// The timeline and the space-time diagram, which follow the cursor outside Yew.
@@ -161,7 +153,6 @@ impl Component for LabPage {
             is_painted: false,
             embed: host::is_embedded().then(|| EmbedHost::new(ctx)),
             window_listeners: None,
-            deferred: Vec::new(),
         };
         page.perform(ctx, effects);
         if let Some(input) = lab_views::take_requested_view() {
@@ -172,7 +163,17 @@ impl Component for LabPage {
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        self.defer_until_loaded(ctx, msg).is_some_and(|msg| self.handle(ctx, msg))
+        self.is_painted = false;
+        match msg {
+            Msg::Input(input) => self.send(ctx, input),
+            Msg::Pointer(event, is_main) => self.on_gesture(ctx, event, is_main),
+            Msg::Resized => self.on_resize(ctx),
+            Msg::ScriptApiLoaded(api) => {
+                self.embed.iter_mut().for_each(|embed| embed.script_api = Some(api));
+                true
+            }
+            Msg::Command(command) => self.on_command(ctx, &command),
+        }
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &LabPageProps) -> bool {
@@ -229,22 +230,6 @@ impl Component for LabPage {
 }
 
 impl LabPage {
-    /// Handles a message. Returns whether the page should re-render.
-    fn handle(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        self.is_painted = false;
-        match msg {
-            Msg::Input(input) => self.send(ctx, input),
-            Msg::Pointer(event, is_main) => self.on_gesture(ctx, event, is_main),
-            Msg::Resized => self.on_resize(ctx),
-            Msg::ScriptApiLoaded(api) => {
-                self.embed.iter_mut().for_each(|embed| embed.script_api = Some(api));
-                true
-            }
-            Msg::Command(command) => self.on_command(ctx, &command),
-            Msg::VariantLoaded(opened) => self.resume_deferred(ctx, &opened),
-        }
-    }
-
     /// Passes an input to the controller and performs its effects. Returns whether the page should re-render.
     fn send(&mut self, ctx: &Context<Self>, input: Input) -> bool {
         let is_frame = matches!(input, Input::Frame(_));

@@ -20,8 +20,10 @@ type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;
 
 /// The interface to the chunk that opens runs.
 pub(crate) trait RunLoader {
-    /// Returns the next argument for `catalogue::load_lab` that a link needs, if any.
-    fn unloaded_lab(&self, link: &str) -> Option<String>;
+    /// Returns whether the code that a link needs has loaded.
+    fn is_loaded(&self, link: &str) -> bool;
+    /// Loads the code that a link needs.
+    fn load(&self, link: String) -> LocalBoxFuture<Result<(), ChunkLoadError>>;
     /// Returns whether a link names a compiled program that is not loaded yet.
     fn needs_binary(&self, link: &str) -> bool;
     /// Renders the card that loads a compiled program.

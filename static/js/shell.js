@@ -1,8 +1,7 @@
 // For a link to a run, shows only the linked lab in the app shell.
 
 {
-  // Only the playground's variants have chunks, and it opens with `echo`.
-  const [, lab, variant = 'echo'] = /^#(?:play:)?([a-z-]+)(?::([\w-]*)|\/|$)/.exec(location.hash) ?? [];
+  const [, lab] = /^#(?:play:)?([a-z-]+)(?:[:/]|$)/.exec(location.hash) ?? [];
   const card = lab && document.querySelector(`.shell .lab-card[href="#${lab}"]`);
   if (card) {
     const summary = document.createElement('div');
@@ -30,7 +29,7 @@
     // The pattern takes only what `atob` accepts. See `lesson_link.rs` in the framework.
     const [, block] = /^#block=\d+\.((?:[\w-]{4})*(?:[\w-]{2,3})?)/.exec(location.hash) ?? [];
     if (block) return ['figure', /^(?:lab|run) +([a-z-]+)/m.exec(atob(block.replaceAll('-', '+').replaceAll('_', '/')))?.[1]];
-    return location.hash.length > 1 ? ['runs', lab, `${lab}_${variant.replaceAll('-', '_')}`] : ['home'];
+    return location.hash.length > 1 ? ['runs', lab] : ['home'];
   };
 
   // Prefetch this URL's chunks while the main module downloads. `static/js/chunk-loader.js` consumes the responses.

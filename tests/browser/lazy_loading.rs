@@ -2,8 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use faultscope_framework::run::link;
-
 use super::embed::EmbedFixture;
 use super::harness::{Server, dist_dir, serve, workspace_dir};
 use super::lab_page::load_previews;
@@ -15,9 +13,7 @@ checks![
     Once(offline_navigation_resumes_when_back_online),
     Once(chunk_from_another_build_is_rejected),
     Once(failed_sheet_load_can_be_retried),
-    Once(link_loads_only_its_challenges),
-    Once(failed_challenge_load_can_be_retried),
-    Once(lesson_loads_its_challenge),
+    Once(lesson_opens_its_challenge),
     Once(figures_load_only_their_own_code_and_only_once),
     Once(embed_starts_although_the_one_that_was_loading_is_removed),
     Once(home_prefetches_labs_on_idle_or_hover)
@@ -122,50 +118,7 @@ fn failed_sheet_load_can_be_retried() {
     drop(page.close()); // The missing chunk causes an expected console error.
 }
 
-fn link_loads_only_its_challenges() {
-    let long_spec = format!("playground:g-counter;r1;s1{}", ";@900000heal".repeat(200));
-    let compressed = link::encode_link(&long_spec.parse().unwrap());
-    assert!(!compressed.contains(':'), "{compressed}");
-    for (link, expected) in [
-        ("playground", &["playground_echo"][..]),
-        ("playground:txn-rw-register;r1;s1", &["playground_txn_rw_register"]),
-        (&compressed, &["playground_g_counter"]),
-        ("playground:kafka;r1;s1&vs=raft", &["playground_kafka", "playground_raft"]),
-    ] {
-        let mut page = Page::open(&format!("#{link}"), View::DESKTOP);
-        wait_for_lab(&mut page, "playground");
-        page.settle();
-        let files = requested_chunks(&mut page);
-        let mut chunks: Vec<&str> = files.iter().filter_map(|file| file.split('-').next()).collect();
-        chunks.retain(|chunk| chunk.starts_with("playground_"));
-        assert_eq!(chunks, expected, "{link}");
-        assert!(!text_content(&mut page, "body").contains("could not be downloaded"), "{link}");
-        page.finish();
-    }
-}
-
-fn failed_challenge_load_can_be_retried() {
-    let folder = TempDir::with_site_copy();
-    let site = serve(folder.path().to_owned());
-    let file = chunk_path(folder.path(), "playground_kafka");
-    let backup = file.with_extension("aside");
-    fs::rename(&file, &backup).unwrap();
-    let mut page = Page::open_url(&site.origin(), &format!("{}#playground:echo", site.url()), View::DESKTOP);
-    let field = "document.querySelector('.code-task select')";
-    let choose =
-        format!("{field}.value = 'kafka', {field}.dispatchEvent(new Event('change', {{ bubbles: true }}))");
-    page.wait_for(field);
-    page.eval(&choose);
-    page.wait_for("document.body.textContent.includes('“kafka” could not be downloaded')");
-    assert_eq!(page.eval(&format!("{field}.value")), json!("echo"));
-
-    fs::rename(&backup, &file).unwrap();
-    page.eval(&choose);
-    page.wait_for(&format!("{field}?.value === 'kafka' && location.hash.includes('playground:kafka')"));
-    drop(page.close()); // The missing chunk causes an expected console error.
-}
-
-fn lesson_loads_its_challenge() {
+fn lesson_opens_its_challenge() {
     let mut page = Page::open("#playground:echo", View::DESKTOP);
     page.wait_for("document.querySelector('.code-task .text-btn')");
     page.click(".code-task .text-btn");

@@ -1,5 +1,5 @@
 //! `cargo xtask sizes`: reports raw and compressed file sizes, and checks the transfer budgets for the home
-//! page, a lab, a figure, a chapter and an embed before it is clicked.
+//! page, a lab, the playground, a figure, a chapter and an embed before it is clicked.
 //!
 //! The single-file build duplicates the site, so it is not measured. Nor are the shell's first frames, which the app
 //! does not wait for, or the social cards, which it never loads.
@@ -20,13 +20,18 @@ use fs_err as fs;
 use crate::workspace::APP_NAME;
 use crate::{brotli, chunks, html, workspace};
 
+/// The chunk of the playground, which holds all its challenges and so has its own budgets.
+const PLAYGROUND: &str = "playground";
+
 /// For each entry point: its name, its page, the chunks it needs besides the main module, and its budget in
-/// Brotli-compressed bytes. "LAB" stands for any lab's chunk together with that of any one of its variants.
-const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 5] = [
+/// Brotli-compressed bytes. "LAB" stands for the chunk of any lab but the playground.
+const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 7] = [
     ("home", HOME_PAGE, &["home"], 200_000),
     ("lab, first render", HOME_PAGE, &["runs", "LAB"], 740_000),
     ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 890_000),
-    ("lab with a binary", HOME_PAGE, &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 1_010_000),
+    ("playground, first render", HOME_PAGE, &["runs", PLAYGROUND], 840_000),
+    ("playground with panels", HOME_PAGE, &["runs", "panels", PLAYGROUND], 990_000),
+    ("playground with a binary", HOME_PAGE, &["runs", "editor", chunks::BINARY_CHUNK, PLAYGROUND], 1_110_000),
     ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 680_000),
 ];
 
@@ -121,7 +126,7 @@ fn initial_files(name: &str, page: &str) -> Result<BTreeSet<String>> {
     Ok(urls.iter().map(file).chain([name.to_owned(), format!("{APP_NAME}_bg.wasm")]).collect())
 }
 
-/// Returns the bytes needed to load the given chunks, substituting the largest lab and variant for "LAB".
+/// Returns the bytes needed to load the given chunks, substituting the largest lab for "LAB".
 fn transfer_bytes(
     initial: &BTreeSet<String>,
     manifest: &BTreeMap<String, Vec<[String; 2]>>,
@@ -130,14 +135,13 @@ fn transfer_bytes(
 ) -> usize {
     let total_for_lab = |lab: &str| {
         let chunks = needed.iter().map(|chunk| if *chunk == "LAB" { lab } else { chunk });
-        let chunks = chunks.flat_map(|chunk| chunks::lab_of_variant(chunk).into_iter().chain([chunk]));
         let files = chunks.filter_map(|chunk| manifest.get(chunk)).flatten().map(|[url, _]| url);
         let files: BTreeSet<&String> = initial.iter().chain(files).collect();
         files.into_iter().filter_map(|file| file_sizes.get(file.as_str())).sum()
     };
     manifest
         .keys()
-        .filter(|chunk| chunks::is_run_chunk(chunk))
+        .filter(|chunk| chunks::is_run_chunk(chunk) && *chunk != PLAYGROUND)
         .map(|lab| total_for_lab(lab))
         .max()
         .unwrap_or_else(|| total_for_lab(""))
@@ -270,11 +274,12 @@ mod tests {
     }
 
     #[test]
-    fn variant_is_counted_with_its_lab() {
-        let sizes = [("a", 100), ("a_one", 20), ("a_two", 30), ("b", 110)];
+    fn playground_is_counted_separately() {
+        let sizes = [("a", 100), (PLAYGROUND, 130), ("b", 110)];
         let manifest =
             sizes.map(|(name, _)| (name.to_owned(), vec![[name.to_owned(), String::new()]])).into();
-        assert_eq!(transfer_bytes(&BTreeSet::new(), &manifest, &["LAB"], &sizes.into()), 130);
+        assert_eq!(transfer_bytes(&BTreeSet::new(), &manifest, &["LAB"], &sizes.into()), 110);
+        assert_eq!(transfer_bytes(&BTreeSet::new(), &manifest, &[PLAYGROUND], &sizes.into()), 130);
     }
 
     #[test]

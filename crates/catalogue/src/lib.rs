@@ -1,11 +1,10 @@
 //! The only list of labs. It resolves a run's lab and passes it to the framework, which knows no specific lab.
 //!
 //! The web app and the CLI reach runs through this crate and [`Session`], where each lab is type-erased behind
-//! [`Variant`], so they never name a protocol.
+//! [`Variant`](faultscope_lab::Variant), so they never name a protocol.
 //!
 //! The home page needs only each lab's [`LabSummary`], which is extracted at compile time. On the web, the
-//! lab itself is loaded on demand as a separate chunk, and so is a variant's [own code](Variant::pending_code).
-//! Native builds include all labs.
+//! lab itself is loaded on demand as a separate chunk. Native builds include all labs.
 
 pub mod bench;
 pub mod binary;
@@ -20,9 +19,8 @@ use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_framework::run::{link, link_recovery};
 use faultscope_lab::experiment::Experiment;
 use faultscope_lab::i18n::LocalizedText;
-use faultscope_lab::model::CodeLoader;
 use faultscope_lab::open_error::OpenError;
-use faultscope_lab::{Lab, LabFamily, Variant};
+use faultscope_lab::{Lab, LabFamily};
 use faultscope_lesson::block::{Block, BlockError};
 use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_practice::Skill;
@@ -186,7 +184,7 @@ macro_rules! catalogue {
         /// # Errors
         /// Returns [`ChunkLoadError`] if a chunk fails to load. The call can be retried.
         pub async fn load_experiments(id: &str) -> Result<(), ChunkLoadError> {
-            load_chunk(id).await?;
+            load_lab(id).await?;
             let complete = match id {
                 $($(stringify!($name) => chunks::$trials().await?,)?)*
                 _ => return Ok(()),
@@ -197,8 +195,11 @@ macro_rules! catalogue {
             Ok(())
         }
 
-        /// Loads a lab's own chunk, or returns `None` if the id is unknown.
-        async fn load_chunk(id: &str) -> Result<Option<&'static Lab>, ChunkLoadError> {
+        /// Loads a lab's chunk, or returns `None` if the id is unknown.
+        ///
+        /// # Errors
+        /// Returns [`ChunkLoadError`] if the chunk fails to load. The call can be retried.
+        pub async fn load_lab(id: &str) -> Result<Option<&'static Lab>, ChunkLoadError> {
             if let Some(lab) = lab(id) {
                 return Ok(Some(lab));
             }
@@ -254,70 +255,28 @@ pub fn editors(lab: &str) -> &'static [Editor] {
     SETUP_LABS.iter().position(|id| *id == lab).map_or(&[], |index| editors[index])
 }
 
-/// Loads a lab, or returns `None` if it is unknown. `name` is a lab's id, which loads all its variants, or starts like
-/// a plain run spec with `LAB:VARIANT`, which is enough for the runs of that variant. `LAB:` loads no variant.
+/// Returns whether `link` can be opened, or rejected, without a call to [`load_for_link`].
+pub fn is_loaded_for_link(link: &str) -> bool {
+    linked_lab(link).is_none_or(|id| lab(id).is_some())
+}
+
+/// Loads the code that `link` needs. An invalid link is reported later, when the run is opened.
 ///
 /// # Errors
 /// Returns [`ChunkLoadError`] if a chunk fails to load. The call can be retried.
-pub async fn load_lab(name: &str) -> Result<Option<&'static Lab>, ChunkLoadError> {
-    let Some(lab) = load_chunk(split_name(name).0).await? else { return Ok(None) };
-    while let Some(load) = pending_code(lab, name) {
-        if !load().await {
-            return Err(ChunkLoadError);
-        }
-    }
-    Ok(Some(lab))
-}
-
-/// Returns the ids of the lab and, if there is one, the variant in an argument of [`load_lab`].
-fn split_name(name: &str) -> (&str, Option<&str>) {
-    match name.split_once(':') {
-        Some((lab, rest)) => (lab.trim(), rest.split(';').next().map(str::trim)),
-        None => (name, None),
-    }
-}
-
-fn pending_code(lab: &Lab, name: &str) -> Option<CodeLoader> {
-    let (_, id) = split_name(name);
-    let is_named = |variant: &&dyn Variant| id.is_none_or(|id| id == variant.info().id);
-    lab.variants.iter().copied().filter(is_named).find_map(Variant::pending_code)
-}
-
-/// Returns whether [`load_lab`] has anything to load for `name`.
-pub fn is_pending(name: &str) -> bool {
-    let (id, _) = split_name(name);
-    match lab(id) {
-        Some(lab) => pending_code(lab, name).is_some(),
-        None => OPENINGS.iter().any(|(known, _)| *known == id),
-    }
-}
-
-/// Loads the lab and the variants that `link` refers to, if any. An invalid link is reported later, when the run is opened.
-///
-/// # Errors
-/// Returns [`ChunkLoadError`] if a chunk fails to load. The call can be retried.
-pub async fn load_lab_for(link: &str) -> Result<(), ChunkLoadError> {
-    while let Some(name) = pending_lab(link) {
-        load_lab(&name).await?;
+pub async fn load_for_link(link: &str) -> Result<(), ChunkLoadError> {
+    if let Some(id) = linked_lab(link) {
+        load_lab(id).await?;
     }
     Ok(())
 }
 
-/// Returns the next argument for [`load_lab`] that `link` needs: for its run, and then for its comparison.
-pub fn pending_lab(link: &str) -> Option<String> {
-    let (first, second) = comparison::split(link);
+/// Returns the id of the lab with which `link` starts, if there is such a lab. The rest need not parse.
+fn linked_lab(link: &str) -> Option<&'static str> {
+    let (first, _) = comparison::split(link);
     let unpacked = link::decompress(first).ok().flatten().or_else(|| link::decompress_prefix(first));
-    // The ids are a prefix, so the rest of the spec need not parse.
-    let (lab, variant) = split_name(unpacked.as_deref().unwrap_or(first));
-    let pending = |variant: &str| Some(format!("{lab}:{variant}")).filter(|name| is_pending(name));
-    pending(variant?).or_else(|| pending(ComparisonSpec::parse(second?).ok()?.variant()?))
-}
-
-/// Returns the next argument for [`load_lab`] that the runs of a lesson need, given its text.
-pub fn pending_for_lesson(text: &str) -> Option<String> {
-    let lesson = Lesson::parse(text).ok()?;
-    let runs = lesson.steps.iter().filter_map(|step| step.run.as_ref()).chain([&lesson.run]);
-    runs.map(|run| format!("{}:{}", lesson.run.lab, run.variant)).find(|name| is_pending(name))
+    let id = unpacked.as_deref().unwrap_or(first).split(':').next()?.trim();
+    OPENINGS.iter().map(|(known, _)| *known).find(|known| *known == id)
 }
 
 /// Returns the lab with this id, if it is loaded.

@@ -41,9 +41,6 @@ pub fn resolve(lab: &Lab, spec: &RunSpec) -> Result<ResolvedSpec, OpenError> {
         let known = lab.variants.iter().map(|variant| variant.info().id).collect();
         OpenError::UnknownVariant(spec.variant.clone(), known)
     })?;
-    if variant.pending_code().is_some() {
-        return Err(OpenError::MissingCode(variant.info().id));
-    }
     let mut schema = variant.settings();
     let (given, inapplicable): (Vec<_>, Vec<_>) =
         spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));

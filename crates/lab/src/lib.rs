@@ -659,9 +659,6 @@ pub trait Variant: Sync {
     /// See [`LabModel::coding_task`].
     fn coding_task(&self) -> Option<&'static CodingTask>;
 
-    /// See [`LabModel::pending_code`].
-    fn pending_code(&self) -> Option<model::CodeLoader>;
-
     /// See [`LabModel::step_cost`].
     fn step_cost(&self, settings: &Settings) -> u32;
 

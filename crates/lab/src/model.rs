@@ -1,7 +1,5 @@
 //! The typed traits for what a lab simulates and assumes.
 
-use std::pin::Pin;
-
 use faultscope_core::Protocol;
 use faultscope_sim::{
     FaultKind, InterchangeableNodes, Property, PropertyId, TypedFactory, TypedNode, TypedWorld,
@@ -21,9 +19,6 @@ use crate::{
 
 /// A cluster whose nodes all run the protocol `P`.
 pub type TypedCluster<P> = ClusterSpec<TypedFactory<P>>;
-
-/// Downloads a variant's own code. The future returns whether that succeeded, and the call can be retried.
-pub type CodeLoader = fn() -> Pin<Box<dyn Future<Output = bool>>>;
 
 /// The simulation shared by the variants that run one protocol: settings, cluster, commands and properties.
 ///
@@ -106,12 +101,6 @@ pub trait LabModel: Sync {
 
     /// Returns the coding task, if the variant's servers run a user's program.
     fn coding_task(&self) -> Option<&'static CodingTask> {
-        None
-    }
-
-    /// Returns the function that downloads the variant's own code, unless it has all of its code. Until then, its runs
-    /// do not open.
-    fn pending_code(&self) -> Option<CodeLoader> {
         None
     }
 

@@ -34,8 +34,6 @@ pub enum OpenError {
     CursorTooFar(u64),
     /// The run needs the binary with this digest, which is not loaded.
     MissingBinary(String),
-    /// The [code](crate::Variant::pending_code) of the variant with this id has not been downloaded.
-    MissingCode(&'static str),
 }
 
 impl OpenError {
@@ -75,7 +73,6 @@ impl OpenError {
             Self::MissingBinary(digest) => {
                 fill!(strings::MISSING_BINARY, lang, digest = excerpt(digest))
             }
-            Self::MissingCode(variant) => fill!(strings::MISSING_CODE, lang, variant),
             Self::CursorTooFar(limit) => {
                 fill!(strings::CURSOR_OUT_OF_RANGE, lang, limit)
             }

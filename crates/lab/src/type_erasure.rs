@@ -124,10 +124,6 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         self.model.coding_task()
     }
 
-    fn pending_code(&self) -> Option<super::model::CodeLoader> {
-        self.model.pending_code()
-    }
-
     fn step_cost(&self, settings: &Settings) -> u32 {
         self.model.step_cost(settings)
     }

@@ -25,7 +25,7 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
     other: &[strings::DISK_SURVIVES],
 };
 
-impl<D> LabAssumptions for ChallengeModel<D> {
+impl LabAssumptions for ChallengeModel {
     /// Returns the recovery time plus the time that one client needs to read everything from every server twice.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let request_us = settings.read(setting::THINK_US).1 + settings.round_trip_us();

@@ -31,7 +31,6 @@ use faultscope_lab::prelude::*;
 use faultscope_lab::{VariantInfo, VariantTraits};
 
 use self::assumptions::ASSUMPTIONS;
-use self::model::code::{self, ChallengeCode, code_source};
 use self::model::{ChallengeModel, handler_call, parse};
 use self::properties::gossip_glomers;
 pub use self::properties::program_kind::is_maelstrom_program;
@@ -40,7 +39,6 @@ use self::strings::{command, property, setting, variant};
 #[cfg(not(target_family = "wasm"))]
 pub use self::tool::source as raft_builder_source;
 
-type Code = ChallengeCode<view::Drawing>;
 type World<'a> = TypedWorld<'a, PlaygroundNode>;
 type Node<'a> = TypedNode<'a, PlaygroundNode>;
 type Step<'a> = TypedStep<'a, PlaygroundNode>;
@@ -77,38 +75,32 @@ const TRAITS: VariantTraits = VariantTraits {
 };
 
 /// Defines a challenge's variant. Its programs are `programs/ID.starter.js` and `programs/ID.solution.js`, which is
-/// followed by any `common` file. On the web, its [`code`] is in `chunk`.
+/// followed by any `common` file.
 macro_rules! challenge {
     (
         $challenge:ident, $strings:ident, $id:literal, $statement:ident, $messages:literal,
-        chunk: $chunk:ident,
         $(common: $common:literal,)?
         claims: [$($claim:ident),*],
         commands: [$($command:ident),*],
         preset: $preset:expr $(,)?
     ) => {{
         const COMMANDS: &[CommandSchema] = &[$(command::$command),*];
-        static CODE: Code = ChallengeCode {
-            task: CodingTask {
-                lab: &LAB,
-                statement: strings::$statement,
-                messages: $messages,
-                starter: include_str!(concat!("programs/", $id, ".starter.js")),
-                solution: concat!(include_str!(concat!("programs/", $id, ".solution.js")) $(, include_str!($common))?),
-                has_binary: faultscope_sandbox::binary::is_loaded,
-                uses_stdio: properties::program_kind::uses_stdio,
-                handler_call,
-                trace_failure: view::failure_tracer(Challenge::$challenge),
-                probe: |probe, settings| search::probe(Challenge::$challenge, probe, settings),
-                search: search::space(Challenge::$challenge),
-                requires_crashes: search::requires_crashes,
-                builder: builder(Challenge::$challenge),
-                maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
-                efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
-            },
-            monitors: properties::monitors(Challenge::$challenge),
-            maelstrom_monitors: properties::maelstrom::monitors(Challenge::$challenge),
-            draw: view::drawing(Challenge::$challenge),
+        static TASK: CodingTask = CodingTask {
+            lab: &LAB,
+            statement: strings::$statement,
+            messages: $messages,
+            starter: include_str!(concat!("programs/", $id, ".starter.js")),
+            solution: concat!(include_str!(concat!("programs/", $id, ".solution.js")) $(, include_str!($common))?),
+            has_binary: faultscope_sandbox::binary::is_loaded,
+            uses_stdio: properties::program_kind::uses_stdio,
+            handler_call,
+            trace_failure: view::failure_tracer(Challenge::$challenge),
+            probe: |probe, settings| search::probe(Challenge::$challenge, probe, settings),
+            search: search::space(Challenge::$challenge),
+            requires_crashes: search::requires_crashes,
+            builder: builder(Challenge::$challenge),
+            maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
+            efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
         };
         const INFO: VariantInfo = VariantInfo {
             traits: TRAITS,
@@ -116,7 +108,7 @@ macro_rules! challenge {
         };
         &INFO.row(ChallengeModel {
                 challenge: Challenge::$challenge,
-                code: code_source!(CODE, $chunk),
+                task: &TASK,
                 commands: COMMANDS,
                 parse_command: |words| parse(COMMANDS, words),
             }).preset($preset)
@@ -127,14 +119,12 @@ macro_rules! challenge {
 static VARIANTS: &[&dyn Variant] = &[
     challenge!(
         Echo, ECHO, "echo", TASK_ECHO, "echo {echo} → echo_ok {echo}",
-        chunk: playground_echo,
         claims: [AVAILABLE, RESPONSIVE],
         commands: [ECHO],
         preset: &[],
     ),
     challenge!(
         UniqueIds, UNIQUE_IDS, "unique-ids", TASK_UNIQUE_IDS, "generate → generate_ok {id}",
-        chunk: playground_unique_ids,
         claims: [AVAILABLE, UNIQUE, RESPONSIVE, MAJORITY_SERVES],
         commands: [GENERATE, REGENERATE],
         // Requests must sometimes arrive in the same millisecond, or timestamps would pass as ids.
@@ -143,14 +133,12 @@ static VARIANTS: &[&dyn Variant] = &[
     challenge!(
         Broadcast, BROADCAST, "broadcast", TASK_BROADCAST,
         "broadcast {message} → broadcast_ok\nread → read_ok {messages}\ntopology {topology: {n1: [\"n2\", …], …}}",
-        chunk: playground_broadcast,
         claims: [AVAILABLE, INTEGRITY, DELIVERED, MAJORITY_SERVES, MONOTONIC_MESSAGES],
         commands: [BROADCAST, READ_MESSAGES],
         preset: &[setting::SERVERS.preset(5)],
     ),
     challenge!(
         Counter, G_COUNTER, "g-counter", TASK_G_COUNTER, "add {delta} → add_ok\nread → read_ok {value}",
-        chunk: playground_g_counter,
         claims: [AVAILABLE, NO_OVERCOUNT, CONVERGES, MAJORITY_SERVES, MONOTONIC_VALUE],
         commands: [ADD, READ_COUNTER],
         preset: &[],
@@ -159,7 +147,6 @@ static VARIANTS: &[&dyn Variant] = &[
         Kafka, KAFKA, "kafka", TASK_KAFKA,
         "send {key, msg} → send_ok {offset}\npoll {offsets: {key: offset}} → poll_ok {msgs: {key: [[offset, msg], …]}}\n\
         commit_offsets {offsets} → commit_offsets_ok\nlist_committed_offsets {keys} → list_committed_offsets_ok {offsets}",
-        chunk: playground_kafka,
         claims: [VALID_LOGS, VALID_COMMITS, POLLED, COMMITS_KEPT, MAJORITY_SERVES, MONOTONIC_OFFSETS],
         commands: [SEND, POLL, CONSUME, LIST],
         preset: &[setting::SERVERS.preset(2), setting::CLIENTS.preset(4)],
@@ -167,14 +154,12 @@ static VARIANTS: &[&dyn Variant] = &[
     challenge!(
         Transactions, TXN_RW_REGISTER, "txn-rw-register", TASK_TXN_RW_REGISTER,
         "txn {txn: [[\"r\", key, null], [\"w\", key, value], …]} → txn_ok {txn}",
-        chunk: playground_txn_rw_register,
         claims: [ISOLATED, REPLICATED, TOTAL_AVAILABILITY, MAJORITY_SERVES],
         commands: [TXN, READ_REGISTERS],
         preset: &[setting::SERVERS.preset(2), setting::CLIENTS.preset(4)],
     ),
     challenge!(
         LeaderElection, LEADER_ELECTION, "leader-election", TASK_LEADER_ELECTION, "leader → leader_ok {term, leader}",
-        chunk: playground_leader_election,
         claims: [AVAILABLE, ONE_LEADER, FAILOVER, AGREEMENT, MAJORITY_ELECTS, MONOTONIC_TERM],
         commands: [LEADER],
         preset: &[setting::THINK_US.preset((20_000, 80_000))],
@@ -182,7 +167,6 @@ static VARIANTS: &[&dyn Variant] = &[
     challenge!(
         KeyValue, LIN_KV, "lin-kv", TASK_LIN_KV,
         "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n… → error {code}",
-        chunk: playground_lin_kv,
         common: "programs/raft.common.js",
         claims: [LINEARIZABLE, PROGRESS, MAJORITY_SERVES, SAME_ENTRIES],
         commands: [WRITE, READ, CAS],
@@ -192,7 +176,6 @@ static VARIANTS: &[&dyn Variant] = &[
         Raft, RAFT, "raft", TASK_RAFT,
         "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n\
         leader → leader_ok {term, leader}\n… → error {code}",
-        chunk: playground_raft,
         common: "programs/raft.common.js",
         claims: [REPORTED, ELECTION_SAFETY, SAME_ENTRIES, IN_ORDER, LINEARIZABLE, PROGRESS, MAJORITY_SERVES],
         commands: [WRITE, READ, CAS, LEADER],

@@ -1,16 +1,12 @@
 //! The model: each challenge's settings, cluster and commands.
 
-pub(super) mod code;
-
 use std::sync::Arc;
 
 use faultscope_lab::coding_task::{CodingTask, HandlerCall};
-use faultscope_lab::model::CodeLoader;
 use faultscope_lab::prelude::*;
 use faultscope_sandbox::Program;
 use faultscope_sim::{ClientWorkload, SERVICE_ROLE};
 
-use self::code::CodeSource;
 use super::properties::gossip_glomers::{efficiency_test, is_maelstrom};
 use super::protocol::kafka::Offsets;
 use super::protocol::maelstrom::{gate, next_request};
@@ -23,9 +19,9 @@ use super::strings::command::Parsed;
 use super::strings::{command, setting};
 use super::{World, properties};
 
-pub(super) struct ChallengeModel<D: 'static> {
+pub(super) struct ChallengeModel {
     pub(super) challenge: Challenge,
-    pub(super) code: CodeSource<D>,
+    pub(super) task: &'static CodingTask,
     pub(super) commands: &'static [CommandSchema],
     pub(super) parse_command: fn(&[&str]) -> Result<Request, ParseCommandError>,
 }
@@ -90,12 +86,12 @@ pub(super) fn handler_call(
     })
 }
 
-impl<D> ChallengeModel<D> {
+impl ChallengeModel {
     fn params(&self, settings: &Settings) -> Params {
         let servers = settings.read(setting::SERVERS);
-        // No run opens without the task.
-        let source = || self.coding_task().map(|task| task.source(settings)).unwrap_or_default();
-        let program = settings.binary_digest().map_or_else(|| Program::new(&source()), Program::binary);
+        let program = settings
+            .binary_digest()
+            .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary);
         Params {
             challenge: self.challenge,
             services: ServiceKind::offered(self.challenge, &program, is_maelstrom(settings)),
@@ -122,7 +118,7 @@ impl<D> ChallengeModel<D> {
     }
 }
 
-impl<D> LabModel for ChallengeModel<D> {
+impl LabModel for ChallengeModel {
     type Machine = PlaygroundNode;
 
     fn settings(&self) -> Vec<Setting> {
@@ -153,16 +149,12 @@ impl<D> LabModel for ChallengeModel<D> {
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
-        let Ok(code) = (self.code)() else { return Vec::new() };
         let model = settings.read_offered(setting::CONSISTENCY.into());
         let mut properties = match is_maelstrom(settings) {
-            true => properties::maelstrom::all(
-                [code.monitors, code.maelstrom_monitors],
-                &self.params(settings),
-                settings.read(setting::CLIENTS),
-                model,
-            ),
-            false => (code.monitors)(&self.params(settings), model),
+            true => {
+                properties::maelstrom::all(&self.params(settings), settings.read(setting::CLIENTS), model)
+            }
+            false => properties::all(&self.params(settings), model),
         };
         // Without the clients' own requests, liveness has no obligation to meet.
         for property in &mut properties {
@@ -173,11 +165,7 @@ impl<D> LabModel for ChallengeModel<D> {
     }
 
     fn coding_task(&self) -> Option<&'static CodingTask> {
-        (self.code)().ok().map(|code| &code.task)
-    }
-
-    fn pending_code(&self) -> Option<CodeLoader> {
-        (self.code)().err()
+        Some(self.task)
     }
 
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {

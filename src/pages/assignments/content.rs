@@ -24,12 +24,7 @@ pub(super) fn lesson_text(lab: &Lab, source: &LessonSource) -> Option<String> {
 
 async fn load(id: String) -> Result<(), LoadFailure> {
     let mut lessons = Value::Null;
-    if let Some(lab) = catalogue::load_lab(&format!("{id}:")).await.map_err(|_| LoadFailure::last())? {
-        // Start all downloads at once, because the next call waits for them one by one. It also reports any failure.
-        for name in lab.variants.iter().map(|variant| format!("{id}:{}", variant.info().id)) {
-            spawn_local(async move { catalogue::load_lab(&name).await.map(drop).unwrap_or_default() });
-        }
-        catalogue::load_lab(&id).await.map_err(|_| LoadFailure::last())?;
+    if catalogue::load_lab(&id).await.map_err(|_| LoadFailure::last())?.is_some() {
         let text =
             host::fetch_text(&format!("lessons/{id}.json")).await.ok().and_then(|text| text.as_string());
         lessons = text.and_then(|text| serde_json::from_str(&text).ok()).ok_or(LoadFailure::Network)?;

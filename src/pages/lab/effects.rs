@@ -1,6 +1,5 @@
 //! Performs the controller's effects in the browser.
 
-use faultscope_catalogue as catalogue;
 use faultscope_controller::narrator::script_path;
 use faultscope_controller::{Effect, Input};
 use gloo::render::request_animation_frame;
@@ -21,7 +20,7 @@ impl LabPage {
     /// Performs effects in order. Returns whether the page should re-render.
     pub(super) fn perform(&mut self, ctx: &Context<Self>, effects: Vec<Effect>) -> bool {
         self.diagrams.follow(&self.controller);
-        let (props, kind, mut should_render) = (ctx.props(), ctx.props().kind, false);
+        let (props, mut should_render) = (ctx.props(), false);
         for effect in effects {
             let link = ctx.link().clone();
             let send = move |input| link.send_message(Msg::Input(input));
@@ -57,12 +56,6 @@ impl LabPage {
                 Effect::FetchLesson(lab, id) => spawn_local(async move {
                     let path = format!("lessons/{lab}.json");
                     let text = fetch_lesson_source(&path, id).await.ok_or(path);
-                    if let Some(text) = text.as_ref().ok().filter(|_| catalogue::is_pending(lab)) {
-                        // After a failure the lesson does not open, and the controller says why.
-                        while let Some(name) = (kind.pending_for_lesson)(text)
-                            && catalogue::load_lab(&name).await.is_ok()
-                        {}
-                    }
                     send(Input::LessonLoaded(id, text));
                 }),
                 Effect::FetchNarrator(lab) => spawn_local(async move {

@@ -31,11 +31,8 @@ impl PartialEq for FigureProps {
 
 impl PageKind {
     /// A figure, which has no lessons.
-    pub(crate) const FIGURE: Self = Self {
-        new_controller: Controller::without_lessons,
-        view: LabPage::view_figure,
-        pending_for_lesson: |_| None,
-    };
+    pub(crate) const FIGURE: Self =
+        Self { new_controller: Controller::without_lessons, view: LabPage::view_figure };
 }
 
 impl LabPage {

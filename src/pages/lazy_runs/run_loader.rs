@@ -30,9 +30,16 @@ const MAX_BATCH_STEPS: u64 = 8_192;
 pub(crate) struct Loader;
 
 impl RunLoader for Loader {
-    fn unloaded_lab(&self, link: &str) -> Option<String> {
-        let (link, user_lesson) = import::resolve_link(link).ok()?;
-        catalogue::pending_lab(&link).or_else(|| catalogue::pending_for_lesson(&user_lesson?))
+    fn is_loaded(&self, link: &str) -> bool {
+        import::resolve_link(link).ok().is_none_or(|(link, _)| catalogue::is_loaded_for_link(&link))
+    }
+
+    fn load(&self, link: String) -> LocalBoxFuture<Result<(), catalogue::ChunkLoadError>> {
+        Box::pin(async move {
+            // `open` reports an invalid link.
+            let Ok((link, _)) = import::resolve_link(&link) else { return Ok(()) };
+            catalogue::load_for_link(&link).await
+        })
     }
 
     fn needs_binary(&self, link: &str) -> bool {

@@ -19,10 +19,7 @@ pub fn error_span(error: &OpenError, text: &str) -> Option<(usize, usize)> {
         | OpenError::UnknownZone(action, _)
         | OpenError::Command(action, _) => action,
         OpenError::Link(LinkError::InvalidChar(at)) => return Some((*at, 1)),
-        OpenError::Link(_)
-        | OpenError::CursorTooFar(_)
-        | OpenError::MissingBinary(_)
-        | OpenError::MissingCode(_) => return None,
+        OpenError::Link(_) | OpenError::CursorTooFar(_) | OpenError::MissingBinary(_) => return None,
     };
     let (before, _) = text.split_once(token).filter(|_| !token.is_empty())?;
     Some((before.chars().count(), token.chars().count()))

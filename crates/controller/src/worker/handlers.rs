@@ -35,7 +35,7 @@ pub async fn load_and_handle(text: String, read_binary: impl AsyncFn(String) -> 
     let response = async {
         let request = parse_request(&text)?;
         if let Some(name) = required_lab(&request) {
-            if catalogue::load_lab(name).await.is_err() || catalogue::load_lab_for(name).await.is_err() {
+            if catalogue::load_for_link(name).await.is_err() {
                 return Err(format!("failed to load the lab of `{name}`"));
             }
             while let Some(digest) = catalogue::binary::missing(name) {

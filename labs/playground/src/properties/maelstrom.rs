@@ -8,7 +8,7 @@ use faultscope_history::workload::transactions::Model;
 use faultscope_lab::prelude::*;
 
 use super::kafka::NoLossGoal;
-use super::{Goal, Monitors, describe_response, eventually, totally_available, transactions};
+use super::{Goal, describe_response, eventually, totally_available, transactions};
 use crate::protocol::client::expected_reply;
 use crate::protocol::maelstrom::QUIET_US;
 use crate::protocol::{Answer, Challenge, Operation, Params, Reply};
@@ -34,27 +34,20 @@ const REPLACED: &[PropertyId] = &[
     property::REPLICATED,
 ];
 
-/// Returns the function that creates a challenge's own replacements for its properties.
-pub(crate) const fn monitors(challenge: Challenge) -> Monitors {
+/// Creates a challenge's own replacements for its properties.
+fn replacements(challenge: Challenge, model: Option<Model>) -> Vec<Property> {
     match challenge {
-        Challenge::Broadcast => |_, _| vec![property::DELIVERED.always(Default::default(), delivered)],
-        Challenge::Counter => |_, _| vec![property::CONVERGES.always(Default::default(), converges)],
-        Challenge::Kafka => |_, _| vec![eventually(property::NO_LOST_WRITES, NoLossGoal::default())],
-        Challenge::Transactions => {
-            |_, model| model.into_iter().flat_map(transactions::split_isolation).collect()
-        }
-        _ => |_, _| Vec::new(),
+        Challenge::Broadcast => vec![property::DELIVERED.always(Default::default(), delivered)],
+        Challenge::Counter => vec![property::CONVERGES.always(Default::default(), converges)],
+        Challenge::Kafka => vec![eventually(property::NO_LOST_WRITES, NoLossGoal::default())],
+        Challenge::Transactions => model.into_iter().flat_map(transactions::split_isolation).collect(),
+        _ => Vec::new(),
     }
 }
 
-/// Returns the properties of a run with this many clients, given the challenge's usual and its own [`monitors`].
-pub(crate) fn all(
-    [usual, replacements]: [Monitors; 2],
-    params: &Params,
-    clients: u16,
-    model: Option<Model>,
-) -> Vec<Property> {
-    let mut properties = usual(params, model);
+/// Returns the properties of a run with this many clients.
+pub(crate) fn all(params: &Params, clients: u16, model: Option<Model>) -> Vec<Property> {
+    let mut properties = super::all(params, model);
     if matches!(params.challenge, Challenge::Echo | Challenge::UniqueIds) {
         properties.push(property::TOTAL_AVAILABILITY.always(false, totally_available));
     }
@@ -62,7 +55,7 @@ pub(crate) fn all(
     // A malformed reply is a request of unknown outcome, which only total availability forbids.
     let replies = (params.is_finite() && !is_total).then_some(&property::VALID_REPLIES);
     properties.retain(|it| !REPLACED.iter().chain(replies).any(|id| id.as_str() == it.id));
-    properties.extend(replacements(params, model));
+    properties.extend(replacements(params.challenge, model));
     let remaining = u64::from(clients) * params.update_window;
     let success = |is_listing| SuccessGoal { is_listing, remaining, failures: VecMap::new() };
     if params.is_finite() {

@@ -35,69 +35,56 @@ use super::{Step, World};
 /// The time without a success after which a server or a kind of operation counts as stalled, in microseconds.
 const STALL_US: u64 = 3_000_000;
 
-/// Creates properties of a challenge. Only transactions have a consistency model.
-pub(super) type Monitors = fn(&Params, Option<Model>) -> Vec<Property>;
-
-/// Returns the function that creates all properties of a challenge.
+/// Creates all properties of a challenge. Only transactions have a consistency model.
 ///
 /// A store may refuse requests while it has no leader, and a send or a transaction may lose a conflict, so these need not
 /// be `available`. Some challenges have no `monotonic` property: payloads and ids have no order, the consistency model
 /// decides what a transaction may read, and Raft has stronger properties.
-pub(super) const fn monitors(challenge: Challenge) -> Monitors {
-    match challenge {
-        Challenge::Echo => |_, _| {
-            after_basic([vec![
-                property::AVAILABLE.always(false, available),
-                eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server()),
-            ]])
-        },
-        Challenge::UniqueIds => |_, _| {
-            after_basic([vec![
-                property::AVAILABLE.always(false, available),
-                property::UNIQUE.always(IdChecker::default(), unique),
-                eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server()),
-                majority_serves(),
-            ]])
-        },
-        Challenge::Broadcast => |_, _| {
-            after_basic([vec![
-                property::AVAILABLE.always(false, available),
-                property::INTEGRITY.always(SetChecker::default(), integrity),
-                eventually(property::DELIVERED, BroadcastDeliveryGoal::default()),
-                majority_serves(),
-                monotonic(property::MONOTONIC_MESSAGES),
-            ]])
-        },
-        Challenge::Counter => |_, _| {
-            after_basic([vec![
-                property::AVAILABLE.always(false, available),
-                property::NO_OVERCOUNT.always(CounterChecker::default(), no_overcount),
-                eventually(property::CONVERGES, CounterConvergenceGoal::default()),
-                majority_serves(),
-                monotonic(property::MONOTONIC_VALUE),
-            ]])
-        },
-        Challenge::Kafka => |_, _| {
+pub(super) fn all(params: &Params, model: Option<Model>) -> Vec<Property> {
+    match params.challenge {
+        Challenge::Echo => after_basic([vec![
+            property::AVAILABLE.always(false, available),
+            eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server()),
+        ]]),
+        Challenge::UniqueIds => after_basic([vec![
+            property::AVAILABLE.always(false, available),
+            property::UNIQUE.always(IdChecker::default(), unique),
+            eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server()),
+            majority_serves(),
+        ]]),
+        Challenge::Broadcast => after_basic([vec![
+            property::AVAILABLE.always(false, available),
+            property::INTEGRITY.always(SetChecker::default(), integrity),
+            eventually(property::DELIVERED, BroadcastDeliveryGoal::default()),
+            majority_serves(),
+            monotonic(property::MONOTONIC_MESSAGES),
+        ]]),
+        Challenge::Counter => after_basic([vec![
+            property::AVAILABLE.always(false, available),
+            property::NO_OVERCOUNT.always(CounterChecker::default(), no_overcount),
+            eventually(property::CONVERGES, CounterConvergenceGoal::default()),
+            majority_serves(),
+            monotonic(property::MONOTONIC_VALUE),
+        ]]),
+        Challenge::Kafka => {
             after_basic([kafka::all(), vec![majority_serves(), monotonic(property::MONOTONIC_OFFSETS)]])
-        },
-        Challenge::Transactions => |_, model| {
+        }
+        Challenge::Transactions => {
             after_basic([model.map(transactions::all).unwrap_or_default(), vec![majority_serves()]])
-        },
-        Challenge::LeaderElection => |_, _| {
-            after_basic([vec![
-                property::AVAILABLE.always(false, available),
-                property::ONE_LEADER.always(PersistentMap::default(), one_leader),
-                property::FAILOVER.always((), majority::failover),
-                eventually(property::AGREEMENT, LeaderAgreementGoal::default()),
-                property::MAJORITY_ELECTS.always(VecMap::new(), majority::elects),
-                monotonic(property::MONOTONIC_TERM),
-            ]])
-        },
-        Challenge::KeyValue => |_, _| {
+        }
+        Challenge::LeaderElection => after_basic([vec![
+            property::AVAILABLE.always(false, available),
+            property::ONE_LEADER.always(PersistentMap::default(), one_leader),
+            property::FAILOVER.always((), majority::failover),
+            eventually(property::AGREEMENT, LeaderAgreementGoal::default()),
+            property::MAJORITY_ELECTS.always(VecMap::new(), majority::elects),
+            monotonic(property::MONOTONIC_TERM),
+        ]]),
+        Challenge::KeyValue => {
             let entries = property::SAME_ENTRIES.always(PersistentMap::default(), same_entries);
             after_basic([store(), vec![majority_serves(), entries]])
-        },
-        Challenge::Raft => |params, _| after_basic([raft::all(params.part), vec![majority_serves()]]),
+        }
+        Challenge::Raft => after_basic([raft::all(params.part), vec![majority_serves()]]),
     }
 }
 

@@ -33,7 +33,7 @@ const MAX_PAYLOAD_CHARS: usize = 14;
 const MAX_CAPTIONED_CLIENTS: usize = 4;
 const LINE_HEIGHT: f64 = 16.0;
 
-impl LabView for ChallengeModel<Drawing> {
+impl LabView for ChallengeModel {
     type History = Observations;
 
     const FORMATTERS: Formatters<PlaygroundNode> =
@@ -70,8 +70,9 @@ impl LabView for ChallengeModel<Drawing> {
 
     /// Draws the whole diagram.
     fn draw(&self, world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
-        if let Ok(code) = (self.code)() {
-            (code.draw)(world, history, diagram);
+        match self.challenge {
+            Challenge::Raft => raft::draw(world, history, diagram),
+            _ => draw_cluster(world, history, diagram),
         }
     }
 
@@ -145,14 +146,6 @@ impl LabView for ChallengeModel<Drawing> {
             _ => self.challenge == Challenge::Raft,
         }
     }
-}
-
-/// Draws a challenge's whole diagram.
-pub(super) type Drawing = fn(World<'_>, &Observations, &mut Diagram<'_>);
-
-/// Returns the function that draws a challenge.
-pub(super) const fn drawing(challenge: Challenge) -> Drawing {
-    if matches!(challenge, Challenge::Raft) { raft::draw } else { draw_cluster }
 }
 
 fn draw_cluster(world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
