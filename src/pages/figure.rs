@@ -5,6 +5,7 @@ mod chart;
 use faultscope_catalogue as catalogue;
 use faultscope_controller::setup::block_fragment;
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
+use faultscope_framework::run::link;
 use faultscope_lab::i18n::LocalizedString;
 use faultscope_lesson::block::{BlockError, Embed};
 use faultscope_lesson::import::ImportError;
@@ -36,6 +37,9 @@ async fn open(fragment: &str) -> Result<Content, LocalizedString> {
     let text = fragment.strip_prefix(BLOCK_PREFIX).and_then(lesson_link::decode);
     let text =
         text.ok_or_else(|| LocalizedString::from_fn(&|lang| ImportError::DamagedLesson.message(lang)))?;
+    if link::needs_codec(&text) {
+        catalogue::load_link_codec().await.map_err(|_| not_loaded())?;
+    }
     let block = catalogue::parse_block(&text).map_err(mistake)?;
     let lab = catalogue::load_lab(block.lab_id()).await.ok().flatten().ok_or_else(not_loaded)?;
     if let Some(fields) = block.setup_fields() {

@@ -103,6 +103,8 @@ pub(crate) enum Msg {
     ScriptApiLoaded(&'static ScriptApi),
     /// A command from the embedding page.
     Command(String),
+    /// Long links can now be compressed.
+    LinkCodecLoaded,
 }
 
 /// The lab page.
@@ -119,6 +121,8 @@ pub(crate) struct LabPage {
     /// The connection to the embedding page, if there is one.
     embed: Option<EmbedHost>,
     window_listeners: Option<WindowListeners>,
+    /// Whether the page has asked for the code that compresses long links.
+    has_requested_codec: bool,
 }
 
 /// The timeline and the space-time diagram, which follow the cursor outside Yew.
@@ -153,6 +157,7 @@ impl Component for LabPage {
             is_painted: false,
             embed: host::is_embedded().then(|| EmbedHost::new(ctx)),
             window_listeners: None,
+            has_requested_codec: false,
         };
         page.perform(ctx, effects);
         if let Some(input) = lab_views::take_requested_view() {
@@ -173,6 +178,10 @@ impl Component for LabPage {
                 true
             }
             Msg::Command(command) => self.on_command(ctx, &command),
+            Msg::LinkCodecLoaded => {
+                self.perform(ctx, vec![Effect::ScheduleUrlUpdate]);
+                self.send(ctx, Input::RefreshPanels)
+            }
         }
     }
 

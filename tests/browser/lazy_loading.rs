@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use faultscope_framework::run::link;
+
 use super::embed::EmbedFixture;
 use super::harness::{Server, dist_dir, serve, workspace_dir};
 use super::lab_page::load_previews;
@@ -13,6 +15,8 @@ checks![
     Once(offline_navigation_resumes_when_back_online),
     Once(chunk_from_another_build_is_rejected),
     Once(failed_sheet_load_can_be_retried),
+    Once(only_long_links_load_the_codec),
+    Once(figure_opens_a_compressed_link),
     Once(lesson_opens_its_challenge),
     Once(figures_load_only_their_own_code_and_only_once),
     Once(embed_starts_although_the_one_that_was_loading_is_removed),
@@ -116,6 +120,38 @@ fn failed_sheet_load_can_be_retried() {
     page.wait_for("document.querySelector('.sheet')");
     assert_eq!(page.eval(ERROR_CARD_JS), json!(null));
     drop(page.close()); // The missing chunk causes an expected console error.
+}
+
+/// Returns a run spec that is too long for a plain link, and its compressed link.
+fn long_run() -> (String, String) {
+    let spec = format!("raft:basic;r1;s1{}", ";@900000heal".repeat(200));
+    let compressed = link::encode_link(&spec.parse().unwrap());
+    (spec, compressed)
+}
+
+fn only_long_links_load_the_codec() {
+    let (spec, compressed) = long_run();
+    for (link, is_long) in [("raft:basic;r1;s1", false), (spec.as_str(), true), (compressed.as_str(), true)] {
+        let mut page = Page::open(&format!("#{link}"), View::DESKTOP);
+        wait_for_lab(&mut page, "raft");
+        page.key("ArrowRight");
+        wait_for_url(&mut page, if is_long { "z1." } else { ";t" }, true);
+        assert_eq!(
+            requested_chunks(&mut page).iter().any(|file| file.starts_with("zlib-")),
+            is_long,
+            "{link}"
+        );
+        page.finish();
+    }
+}
+
+fn figure_opens_a_compressed_link() {
+    let (_, link) = long_run();
+    let block = format!("<pre><code class=language-faultscope>run {link}\ncontrol crash-leader</code></pre>");
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open_html(&block, View::DESKTOP);
+    page.wait_for("inside('fault-scope')?.querySelector('canvas[data-painted]')");
+    page.finish();
 }
 
 fn lesson_opens_its_challenge() {

@@ -42,7 +42,7 @@ const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 pub(crate) const BINARY_CHUNK: &str = "binary";
 
 /// The UI chunks. Every other chunk is a lab, a variant of one, or its experiments.
-const UI_CHUNKS: [&str; 17] = [
+const UI_CHUNKS: [&str; 18] = [
     "home",
     "previews",
     "runs",
@@ -51,6 +51,7 @@ const UI_CHUNKS: [&str; 17] = [
     "editor",
     BINARY_CHUNK,
     "gif",
+    "zlib",
     "history",
     "importer",
     "worker",
@@ -66,8 +67,8 @@ const PRELOADED_CHUNKS: [&str; 5] = ["home", "runs", "panels", "embed", "figure"
 
 /// UI chunks that, like the labs, have their own copy of the code that they share with any chunk but `runs`. Each is
 /// needed for some first picture, and a file shared with other chunks would mostly hold code that it does not use.
-const SELF_CONTAINED_CHUNKS: [&str; 7] =
-    ["home", "previews", "embed", "figure", "chart", "importer", BINARY_CHUNK];
+const SELF_CONTAINED_CHUNKS: [&str; 8] =
+    ["home", "previews", "embed", "figure", "chart", "importer", "zlib", BINARY_CHUNK];
 
 /// UI chunks that generate questions. What both need is in one file that no other chunk loads, and like the labs they
 /// have their own copy of other shared code.

@@ -255,9 +255,22 @@ pub fn editors(lab: &str) -> &'static [Editor] {
     SETUP_LABS.iter().position(|id| *id == lab).map_or(&[], |index| editors[index])
 }
 
+#[wasm_split_helpers::wasm_split(zlib, fallible)]
+fn load_zlib_chunk() -> Result<&'static link::Codec, ChunkLoadError> {
+    Ok(&link::ZLIB)
+}
+
+/// Loads the code that compresses and decompresses long links.
+///
+/// # Errors
+/// Returns [`ChunkLoadError`] if the chunk fails to load. The call can be retried.
+pub async fn load_link_codec() -> Result<(), ChunkLoadError> {
+    load_zlib_chunk().await.map(link::install_codec)
+}
+
 /// Returns whether `link` can be opened, or rejected, without a call to [`load_for_link`].
 pub fn is_loaded_for_link(link: &str) -> bool {
-    linked_lab(link).is_none_or(|id| lab(id).is_some())
+    !link::needs_codec(link) && linked_lab(link).is_none_or(|id| lab(id).is_some())
 }
 
 /// Loads the code that `link` needs. An invalid link is reported later, when the run is opened.
@@ -265,6 +278,9 @@ pub fn is_loaded_for_link(link: &str) -> bool {
 /// # Errors
 /// Returns [`ChunkLoadError`] if a chunk fails to load. The call can be retried.
 pub async fn load_for_link(link: &str) -> Result<(), ChunkLoadError> {
+    if link::needs_codec(link) {
+        load_link_codec().await?;
+    }
     if let Some(id) = linked_lab(link) {
         load_lab(id).await?;
     }

@@ -92,6 +92,8 @@ pub enum LinkError {
     TooLong(usize),
     /// The link is truncated or altered.
     Corrupt,
+    /// The code that decompresses links has not been downloaded.
+    CodecNotLoaded,
 }
 
 impl LinkError {
@@ -103,6 +105,7 @@ impl LinkError {
                 fill!(strings::LINK_CHARACTER, lang, position = at + 1)
             }
             Self::TooLong(limit) => fill!(strings::LINK_TOO_LONG, lang, limit),
+            Self::CodecNotLoaded => strings::LINK_CODEC_NOT_LOADED.get(lang).to_owned(),
             Self::Corrupt => strings::LINK_CORRUPT.get(lang).to_owned(),
         }
     }

@@ -2,6 +2,7 @@
 
 use faultscope_controller::narrator::script_path;
 use faultscope_controller::{Effect, Input};
+use faultscope_framework::run::link::{MAX_PLAIN_LEN, has_codec};
 use gloo::render::request_animation_frame;
 use gloo::timers::callback::Timeout;
 use js_sys::{JSON, Reflect};
@@ -37,7 +38,11 @@ impl LabPage {
                 }
                 Effect::PanelsRefreshed => {
                     self.refresh_timer = None;
-                    panic_screen::set_run_spec(&self.controller.session().read().spec().to_string());
+                    let spec = self.controller.session().read().spec().to_string();
+                    panic_screen::set_run_spec(&spec);
+                    if spec.len() > MAX_PLAIN_LEN {
+                        self.request_link_codec(ctx);
+                    }
                     if let Some(observer) = &props.observer {
                         observer.emit(LabState {
                             lesson: self.controller.lesson_state().clone(),
@@ -75,6 +80,19 @@ impl LabPage {
             }
         }
         should_render
+    }
+
+    /// Starts to load the code that compresses long links. If that fails, links stay plain, and open the same runs.
+    fn request_link_codec(&mut self, ctx: &Context<Self>) {
+        if has_codec() || std::mem::replace(&mut self.has_requested_codec, true) {
+            return;
+        }
+        let link = ctx.link().clone();
+        spawn_local(async move {
+            if faultscope_catalogue::load_link_codec().await.is_ok() {
+                link.send_message(Msg::LinkCodecLoaded);
+            }
+        });
     }
 }
 

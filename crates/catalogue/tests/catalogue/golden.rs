@@ -49,7 +49,7 @@ fn bad_lines_are_rejected() {
 }
 
 /// Each line of `packed_links.txt` holds a `z1.` link and its run spec. The format is frozen, so the file must
-/// never be regenerated.
+/// never be regenerated. The C library zlib wrote these links; another compressor may choose other bytes.
 #[test]
 fn packed_links_are_unchanged() {
     let lines = include_str!("../packed_links.txt").lines();
@@ -57,10 +57,11 @@ fn packed_links_are_unchanged() {
     assert_eq!(vectors.len(), 3);
     for (packed, spec) in vectors {
         assert_eq!(link::decompress(packed), Ok(Some(spec.to_owned())));
-        assert_eq!(link::encode_link(&spec.parse().expect("the run spec should parse")), packed);
-        // After the prefix and the two-byte length, character 6 encodes checksum bits only.
-        let mut corrupt = packed.to_owned();
-        corrupt.replace_range(6..7, if &packed[6..7] == "A" { "B" } else { "A" });
+        let own = link::encode_link(&spec.parse().expect("the run spec should parse"));
+        assert_eq!(link::decompress(&own), Ok(Some(spec.to_owned())));
+        // The checksum is in the last four bytes.
+        let (mut corrupt, at) = (packed.to_owned(), packed.len() - 3);
+        corrupt.replace_range(at..=at, if &packed[at..=at] == "A" { "B" } else { "A" });
         assert!(link::decompress(&corrupt).is_err(), "a wrong checksum should be rejected");
     }
 }

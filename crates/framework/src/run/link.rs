@@ -2,13 +2,11 @@
 //!
 //! ```text
 //! raft:basic;r1;s42;@153200crash.n2        plain: up to 1,500 characters
-//! z1.BgqVTm9cY3R5...                       compressed: format version, then unpadded base64url
+//! z1.eNp1lE1uwzAM...                       compressed: format version, then unpadded base64url
 //! ```
 //!
-//! Format 1 predicts each bit from the preceding one, two and four characters, mixes the predictions by
-//! context frequency (PAQ, Mahoney 2002) and applies arithmetic coding (Witten, Neal, Cleary 1987). Links are
-//! slightly shorter than with DEFLATE, and the page saves the 16 KB of the usual DEFLATE crate. The header
-//! holds the text length as a LEB128 varint and a two-byte checksum.
+//! Format 1 is zlib (RFC 1950), whose checksum detects damage. Few links are long, so on the web the codec is in a
+//! chunk of its own, which the catalogue loads and [installs](install_codec).
 //!
 //! The `f` field of a run spec is a fingerprint, which lets the page report a run that replays differently.
 //! A link is opened incrementally, and its cursor is limited to step 2,000,000.
@@ -19,15 +17,19 @@
 //!
 //! | What | Encoding | Where |
 //! |---|---|---|
-//! | A long run spec | Arithmetic coding, then base64url | This module |
+//! | A long run spec | zlib, then base64url | This module |
 //! | A program, as a setting | An escape code that keeps repetitions, so that it compresses well | `lab::code_setting` |
 //! | Free text, as a setting | Words joined by `+`, with other characters in hexadecimal | `lab::text_setting` |
 //! | A user's lesson, or an assignment's title | UTF-8 in base64url | `run::lesson_link`, `faultscope_assignment` |
 //! | A hand-in that a learning platform stores | JSON, compressed with zlib, then base64url | `faultscope_assignment` |
 
+use std::sync::OnceLock;
+
 use data_encoding::BASE64URL_NOPAD;
 use faultscope_lab::open_error::{LinkError, OpenError};
-use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, hash_text};
+use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
+use miniz_oxide::deflate::{CompressionLevel, compress_to_vec_zlib};
+use miniz_oxide::inflate::{DecompressError, TINFLStatus, decompress_to_vec_zlib_with_limit};
 
 use crate::run::lesson_link;
 
@@ -37,10 +39,53 @@ const COMPRESSED_PREFIX: &str = "z1.";
 /// The maximum accepted link length in bytes: the longest run spec plus the rest of the URL.
 pub const MAX_LINK_BYTES: usize = MAX_SPEC_BYTES + 4_096;
 
-/// Encodes a run spec for a URL fragment.
+/// The functions that only long links need.
+pub struct Codec {
+    deflate: fn(&[u8]) -> Vec<u8>,
+    inflate: fn(&[u8]) -> Result<Vec<u8>, DecompressError>,
+}
+
+/// The codec. On the web, whatever refers to it must download it.
+pub static ZLIB: Codec = Codec {
+    deflate: |bytes| compress_to_vec_zlib(bytes, CompressionLevel::BestCompression as u8),
+    inflate: |bytes| decompress_to_vec_zlib_with_limit(bytes, MAX_SPEC_BYTES),
+};
+
+static LOADED_CODEC: OnceLock<&Codec> = OnceLock::new();
+
+fn codec() -> Option<&'static Codec> {
+    if cfg!(target_family = "wasm") { LOADED_CODEC.get().copied() } else { Some(&ZLIB) }
+}
+
+/// Makes a codec available once its chunk has loaded.
+pub fn install_codec(codec: &'static Codec) {
+    LOADED_CODEC.get_or_init(|| codec);
+}
+
+/// Returns whether long links can be compressed and decompressed. In native builds they always can.
+pub fn has_codec() -> bool {
+    codec().is_some()
+}
+
+/// Returns whether `text` contains a compressed link that cannot be read without a call to [`install_codec`].
+pub fn needs_codec(text: &str) -> bool {
+    !has_codec() && contains_compressed_link(text)
+}
+
+fn contains_compressed_link(text: &str) -> bool {
+    // Within an action, as in `disk.z1.5-9`, the prefix names a zone.
+    let mut words = text.split(|ch: char| !ch.is_ascii_alphanumeric() && !matches!(ch, '.' | '-' | '_'));
+    words.any(|word| word.starts_with(COMPRESSED_PREFIX))
+}
+
+/// Encodes a run spec for a URL fragment. Until the codec is [installed](install_codec), a long one is left plain, which
+/// opens the same run.
 pub fn encode_link(spec: &RunSpec) -> String {
     let text = spec.to_string();
-    if text.len() <= MAX_PLAIN_LEN || !text.is_ascii() { text } else { compress(&text) }
+    match codec() {
+        Some(codec) if text.len() > MAX_PLAIN_LEN => compress(codec, &text),
+        _ => text,
+    }
 }
 
 /// Punctuation that is often copied along with a link. No run spec ends in these characters.
@@ -63,10 +108,14 @@ pub fn decode_link(link: &str) -> Result<RunSpec, OpenError> {
 /// Decompresses a link, or returns `None` if it is plain.
 ///
 /// # Errors
-/// Returns [`LinkError`] if the link is corrupt, too long or of an unknown version.
+/// Returns [`LinkError`] if the link is corrupt, too long or of an unknown version, or if it [needs the
+/// codec](needs_codec).
 pub fn decompress(link: &str) -> Result<Option<String>, LinkError> {
     if let Some(encoded) = link.strip_prefix(COMPRESSED_PREFIX) {
-        return decompress_payload(encoded).map(Some);
+        return match inflate(encoded)? {
+            Payload::Complete(bytes) => String::from_utf8(bytes).map(Some).map_err(|_| LinkError::Corrupt),
+            Payload::Truncated(_) => Err(LinkError::Corrupt),
+        };
     }
     match link.split_once('.') {
         Some((version, _)) if is_other_version(version) => Err(LinkError::Version(version.to_owned())),
@@ -80,225 +129,40 @@ fn is_other_version(word: &str) -> bool {
     (1..=3).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-fn compress(text: &str) -> String {
-    let mut bytes = Vec::with_capacity(text.len() / 2);
-    let mut length = text.len();
-    while length >= 0x80 {
-        bytes.push(length as u8 | 0x80);
-        length >>= 7;
-    }
-    bytes.push(length as u8);
-    bytes.extend_from_slice(&checksum(text));
-    let mut coder = ArithmeticEncoder { low: 0, high: u32::MAX, out: bytes };
-    let mut model = ContextModel::new();
-    for ch in text.bytes() {
-        model.code(|prediction| {
-            let bit = ch >> prediction.bit_index & 1;
-            coder.encode_bit(prediction.probability, bit != 0);
-            bit
-        });
-    }
-    format!("{COMPRESSED_PREFIX}{}", BASE64URL_NOPAD.encode(&coder.finish()))
+fn compress(codec: &Codec, text: &str) -> String {
+    format!("{COMPRESSED_PREFIX}{}", BASE64URL_NOPAD.encode(&(codec.deflate)(text.as_bytes())))
 }
 
 /// Recovers the complete leading fields of a truncated compressed link, if there are any.
 pub fn decompress_prefix(link: &str) -> Option<String> {
-    let compressed = CompressedLink::parse(link.strip_prefix(COMPRESSED_PREFIX)?).ok()?;
-    let mut decoder = ArithmeticDecoder::new(&compressed.payload);
-    let mut model = ContextModel::new();
-    let mut text = String::new();
-    // Characters decoded before the input runs out are reliable.
-    while text.len() < compressed.length && !decoder.rest.as_slice().is_empty() {
-        text.push(char::from(model.code(|prediction| u8::from(decoder.decode_bit(prediction.probability)))));
+    let Ok(Payload::Truncated(mut bytes)) = inflate(link.strip_prefix(COMPRESSED_PREFIX)?) else {
+        return None;
+    };
+    bytes.truncate(bytes.iter().rposition(|&byte| byte == b';')?);
+    String::from_utf8(bytes).ok()
+}
+
+/// The decompressed bytes of a link.
+enum Payload {
+    Complete(Vec<u8>),
+    /// What was decoded before the input ran out, possibly followed by zeros.
+    Truncated(Vec<u8>),
+}
+
+/// Decodes the part of a compressed link that follows its prefix.
+fn inflate(encoded: &str) -> Result<Payload, LinkError> {
+    if encoded.len() > MAX_LINK_BYTES {
+        return Err(LinkError::TooLong(MAX_LINK_BYTES));
     }
-    text.truncate(text.rfind(';')?);
-    Some(text)
-}
-
-/// The header and payload of a compressed link.
-struct CompressedLink {
-    /// The length of the decompressed text, in bytes.
-    length: usize,
-    stored_checksum: [u8; 2],
-    payload: Vec<u8>,
-}
-
-impl CompressedLink {
-    fn parse(encoded: &str) -> Result<Self, LinkError> {
-        if encoded.len() > MAX_LINK_BYTES {
-            return Err(LinkError::TooLong(MAX_LINK_BYTES));
-        }
-        let bytes =
-            base64url_decode(encoded).map_err(|at| LinkError::InvalidChar(at + COMPRESSED_PREFIX.len()))?;
-        let head = bytes.iter().position(|byte| byte & 0x80 == 0).filter(|&last| last < 4);
-        let head = head.ok_or(LinkError::Corrupt)? + 1;
-        let length = bytes[..head].iter().rev().fold(0, |sum, byte| sum << 7 | usize::from(byte & 0x7f));
-        if length > MAX_SPEC_BYTES {
-            return Err(LinkError::TooLong(MAX_SPEC_BYTES));
-        }
-        let (check, coded) = bytes[head..].split_first_chunk().ok_or(LinkError::Corrupt)?;
-        Ok(Self { length, stored_checksum: *check, payload: coded.to_vec() })
-    }
-}
-
-fn decompress_payload(encoded: &str) -> Result<String, LinkError> {
-    let CompressedLink { length, stored_checksum, payload } = CompressedLink::parse(encoded)?;
-    let mut decoder = ArithmeticDecoder::new(&payload);
-    let mut model = ContextModel::new();
-    let text: String = (0..length)
-        .map(|_| char::from(model.code(|prediction| u8::from(decoder.decode_bit(prediction.probability)))))
-        .collect();
-    if checksum(&text) == stored_checksum { Ok(text) } else { Err(LinkError::Corrupt) }
-}
-
-fn checksum(text: &str) -> [u8; 2] {
-    let [first, second, ..] = hash_text(text).to_le_bytes();
-    [first, second]
-}
-
-/// The model's prediction for the next bit.
-#[derive(Clone, Copy)]
-struct BitPrediction {
-    /// The bit's index in the character, from 6 down to 0.
-    bit_index: u8,
-    /// The probability of a 1, scaled by 65,536 and strictly between the extremes.
-    probability: u32,
-}
-
-/// An adaptive model that tracks how often each context occurred and was followed by a 1.
-struct ContextModel {
-    /// One hash table per order. Entries hold a probability (high bits) and a count (low bits).
-    tables: [Vec<u32>; 3],
-    /// The last four characters.
-    history: u32,
-}
-
-const TABLE_BITS: u32 = 18;
-const MAX_COUNT: u32 = 60;
-/// Masks that select the context of each order.
-const CONTEXT_MASKS: [u32; 3] = [0xff, 0xffff, 0xffff_ffff];
-/// Mixing weights. Longer contexts count for more.
-const ORDER_WEIGHTS: [u64; 3] = [1, 6, 40];
-
-impl ContextModel {
-    fn new() -> Self {
-        Self { tables: std::array::from_fn(|_| vec![1 << 31; 1 << TABLE_BITS]), history: 0 }
-    }
-
-    /// Codes one 7-bit character, calling `bit` for each bit, most significant first.
-    fn code(&mut self, mut bit: impl FnMut(BitPrediction) -> u8) -> u8 {
-        let mut node = 1_u32;
-        for index in (0..7).rev() {
-            let slots: [usize; 3] =
-                std::array::from_fn(|order| slot(self.history & CONTEXT_MASKS[order], node));
-            let coded = bit(BitPrediction { bit_index: index, probability: self.predict(slots) });
-            for (table, slot) in self.tables.iter_mut().zip(slots) {
-                update_probability(&mut table[slot], coded != 0);
-            }
-            node = node << 1 | u32::from(coded);
-        }
-        let ch = (node & 0x7f) as u8;
-        self.history = self.history << 8 | u32::from(ch);
-        ch
-    }
-
-    /// Averages the contexts' predictions, weighted by order and frequency.
-    fn predict(&self, slots: [usize; 3]) -> u32 {
-        let (mut sum, mut total) = (1_u64 << 15, 1_u64);
-        for ((table, slot), order_weight) in self.tables.iter().zip(slots).zip(ORDER_WEIGHTS) {
-            let entry = u64::from(table[slot]);
-            let weight = (entry & 0x3ff) * order_weight;
-            sum += (entry >> 16) * weight;
-            total += weight;
-        }
-        ((sum / total) as u32).clamp(32, 65_536 - 32)
-    }
-}
-
-fn slot(context: u32, node: u32) -> usize {
-    let mixed =
-        (context.wrapping_mul(0x9e37_79b1) ^ node.wrapping_mul(0x85eb_ca6b)).wrapping_mul(0xc2b2_ae35);
-    (mixed >> (32 - TABLE_BITS)) as usize
-}
-
-/// Moves a probability towards the observed bit, at a rate that falls with the count.
-fn update_probability(entry: &mut u32, was_one: bool) {
-    let (probability, count) = (*entry >> 10, *entry & 0x3ff);
-    let target = if was_one { (1 << 22) - 1 } else { 0 };
-    let moved =
-        i64::from(probability) + (i64::from(target) - i64::from(probability)) * 5 / i64::from(5 * count + 6);
-    *entry = (moved as u32) << 10 | (count + 1).min(MAX_COUNT);
-}
-
-/// Returns the point at which the probability of a 1 splits `low..=high`.
-fn split_point(low: u32, high: u32, probability: u32) -> u32 {
-    low + ((u64::from(high - low) * u64::from(probability)) >> 16) as u32
-}
-
-struct ArithmeticEncoder {
-    low: u32,
-    high: u32,
-    out: Vec<u8>,
-}
-
-impl ArithmeticEncoder {
-    fn encode_bit(&mut self, probability: u32, bit: bool) {
-        let middle = split_point(self.low, self.high, probability);
-        if bit {
-            self.high = middle;
-        } else {
-            self.low = middle + 1;
-        }
-        while (self.low ^ self.high) >> 24 == 0 {
-            self.out.push((self.high >> 24) as u8);
-            self.low <<= 8;
-            self.high = self.high << 8 | 0xff;
-        }
-    }
-
-    /// Flushes the fewest bytes that determine the final bits. The decoder pads with zeros.
-    fn finish(mut self) -> Vec<u8> {
-        if self.low > 0 {
-            self.out.push((self.low >> 24) as u8 + 1);
-        }
-        self.out
-    }
-}
-
-struct ArithmeticDecoder<'a> {
-    low: u32,
-    high: u32,
-    code: u32,
-    rest: std::slice::Iter<'a, u8>,
-}
-
-impl<'a> ArithmeticDecoder<'a> {
-    fn new(bytes: &'a [u8]) -> Self {
-        let mut decoder = Self { low: 0, high: u32::MAX, code: 0, rest: bytes.iter() };
-        for _ in 0..4 {
-            decoder.shift();
-        }
-        decoder
-    }
-
-    fn shift(&mut self) {
-        self.code = self.code << 8 | u32::from(self.rest.next().copied().unwrap_or(0));
-    }
-
-    fn decode_bit(&mut self, probability: u32) -> bool {
-        let middle = split_point(self.low, self.high, probability);
-        let bit = self.code <= middle;
-        if bit {
-            self.high = middle;
-        } else {
-            self.low = middle + 1;
-        }
-        while (self.low ^ self.high) >> 24 == 0 {
-            self.low <<= 8;
-            self.high = self.high << 8 | 0xff;
-            self.shift();
-        }
-        bit
+    let bytes =
+        base64url_decode(encoded).map_err(|at| LinkError::InvalidChar(at + COMPRESSED_PREFIX.len()))?;
+    match (codec().ok_or(LinkError::CodecNotLoaded)?.inflate)(&bytes) {
+        Ok(bytes) => Ok(Payload::Complete(bytes)),
+        Err(error) => match error.status {
+            TINFLStatus::FailedCannotMakeProgress => Ok(Payload::Truncated(error.output)),
+            TINFLStatus::HasMoreOutput => Err(LinkError::TooLong(MAX_SPEC_BYTES)),
+            _ => Err(LinkError::Corrupt),
+        },
     }
 }
 
@@ -315,6 +179,10 @@ fn base64url_decode(encoded: &str) -> Result<Vec<u8>, usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn compress(text: &str) -> String {
+        super::compress(&ZLIB, text)
+    }
 
     fn long_text(actions: u64) -> String {
         let verbs = ["crash.n2", "restart.n2", "cut.n1_n2", "heal", "drop.n1-n3.7", "pause.n4", "resume.n4"];
@@ -355,6 +223,14 @@ mod tests {
     }
 
     #[test]
+    fn compressed_link_is_found_wherever_it_can_be_opened() {
+        for text in ["z1.eNp", "a:b&vs=z1.eNp", "lab a\nrun z1.eNp", "run https://example.org/#z1.eNp"] {
+            assert!(contains_compressed_link(text), "{text}");
+        }
+        assert!(!contains_compressed_link("a:b;@5disk.z1.5-9;@6latency.z2-z1.1-2"));
+    }
+
+    #[test]
     fn only_long_specs_are_compressed() {
         let short: RunSpec = "lab:basic;r1;s42;@5heal".parse().expect("the run spec should parse");
         assert_eq!(encode_link(&short), short.to_string());
@@ -366,7 +242,6 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "slow"]
     fn truncated_link_yields_its_leading_fields() {
         let text = long_text(300);
         let link = compress(&text);
@@ -382,14 +257,13 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "slow"]
     fn corruption_is_detected() {
         let link = compress(&long_text(100));
         let damaged = |link: &str| decompress(link).expect_err(link);
         assert_eq!(damaged("z1."), LinkError::Corrupt);
         assert_eq!(damaged("z1.A"), LinkError::Corrupt);
         assert_eq!(damaged("z1._____w"), LinkError::Corrupt);
-        assert_eq!(damaged("z1.____AA"), LinkError::TooLong(MAX_SPEC_BYTES));
+        assert_eq!(damaged(&compress(&"a".repeat(MAX_SPEC_BYTES + 1))), LinkError::TooLong(MAX_SPEC_BYTES));
         assert_eq!(damaged("z1.AB+C"), LinkError::InvalidChar(5));
         assert_eq!(damaged("z2.AAAA"), LinkError::Version("z2".to_owned()));
         let mut detected = 0;
@@ -400,7 +274,7 @@ mod tests {
             detected += u64::from(decompress(&changed).is_err());
             detected += u64::from(decompress(&link[..index]).is_err());
         }
-        // A 16-bit checksum misses one corruption in 65,536, and the last characters may contain unused bits.
+        // Adler-32 misses few corruptions, and the last characters may contain unused bits.
         let total = 2 * (link.len() - COMPRESSED_PREFIX.len()) as u64;
         assert!(detected + 6 >= total, "{detected} of {total}");
     }
