@@ -94,7 +94,9 @@ macro_rules! challenge {
             has_binary: faultscope_sandbox::binary::is_loaded,
             uses_stdio: properties::program_kind::uses_stdio,
             handler_call,
-            trace_failure: view::failure_tracer(Challenge::$challenge),
+            trace_failure: |run, property, last, lang| {
+                view::trace_failure(Challenge::$challenge, run, property, last, lang)
+            },
             probe: |probe, settings| search::probe(Challenge::$challenge, probe, settings),
             search: search::space(Challenge::$challenge),
             requires_crashes: search::requires_crashes,

@@ -22,26 +22,6 @@ const MAX_CRASHES: usize = 3;
 /// The maximum number of stale reads listed.
 const MAX_STALE_READS: usize = 3;
 
-/// Returns the function that traces a challenge's failures.
-pub(crate) const fn failure_tracer(challenge: Challenge) -> fn(&Run, &Property, u64, Lang) -> FailureTrace {
-    // Tries these methods of `Tracer` in order, before those for every challenge.
-    macro_rules! with {
-        ($($own:ident),*) => {
-            |run, property, last, lang| {
-                trace_failure(|_tracer, _it| false $(|| _tracer.$own(_it))*, run, property, last, lang)
-            }
-        };
-    }
-    match challenge {
-        Challenge::Echo | Challenge::UniqueIds | Challenge::KeyValue => with!(),
-        Challenge::Broadcast => with!(regression, undelivered),
-        Challenge::Counter | Challenge::LeaderElection => with!(regression),
-        Challenge::Kafka => with!(log_anomaly, regression),
-        Challenge::Transactions => with!(isolation_anomaly),
-        Challenge::Raft => with!(wrong_report),
-    }
-}
-
 /// A property that has failed.
 struct Failure<'a> {
     property: &'a Property,
@@ -70,10 +50,9 @@ impl Failure<'_> {
     }
 }
 
-/// Finds the steps that led to the failure of `property` at the step `last`. `trace_own` traces the failures that only
-/// some challenges have, and returns whether this is one.
-fn trace_failure(
-    trace_own: fn(&mut Tracer<'_>, &Failure<'_>) -> bool,
+/// Finds the steps that led to the failure of `property` at the step `last`.
+pub(crate) fn trace_failure(
+    challenge: Challenge,
     run: &Run,
     property: &Property,
     last: u64,
@@ -92,8 +71,17 @@ fn trace_failure(
         },
         exchange: transcript.latest(&|exchange| exchange.end() == last),
     };
+    // Some failures are specific to a challenge.
+    let is_traced = match challenge {
+        Challenge::Echo | Challenge::UniqueIds | Challenge::KeyValue => false,
+        Challenge::Broadcast => tracer.regression(&failure) || tracer.undelivered(&failure),
+        Challenge::Counter | Challenge::LeaderElection => tracer.regression(&failure),
+        Challenge::Kafka => tracer.log_anomaly(&failure) || tracer.regression(&failure),
+        Challenge::Transactions => tracer.isolation_anomaly(&failure),
+        Challenge::Raft => tracer.wrong_report(&failure),
+    };
     match failure.exchange {
-        _ if trace_own(&mut tracer, &failure) => {}
+        _ if is_traced => {}
         _ if failure.is_any(&[property::SAME_ENTRIES]) => tracer.different_entries(),
         Some(exchange) if failure.is_violated => tracer.wrong_reply(exchange),
         _ if failure.is_violated => {

@@ -16,7 +16,7 @@ use faultscope_lab::appearance::LegendSymbol;
 use faultscope_lab::prelude::*;
 use faultscope_lab_shared::raft_diagram;
 
-pub(super) use self::failure_trace::failure_tracer;
+pub(super) use self::failure_trace::trace_failure;
 use self::fields::{cheap_state, state};
 use self::history::{Observation, Observations};
 use super::model::ChallengeModel;
