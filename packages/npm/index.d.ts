@@ -21,7 +21,7 @@ export interface Verdict {
   verdict: string;
   violated: boolean;
   /** A description of the violation, if there is one. */
-  finding: string | null;
+  evidence: string | null;
 }
 
 /** A position: a simulation step, a time in seconds or with a unit (`'350ms'`), or a one-based lesson step. */

@@ -391,7 +391,7 @@ fn benchmark_panning(page: &mut Page, label: &str) {
     for round in 0..rounds {
         let delta_x = if round % 4 < 2 { 37.0 } else { -37.0 };
         page.drag((x, y), (x + delta_x * 4.0, y));
-        durations_ms.push(spacetime_state(page)["took_ms"].as_f64().unwrap());
+        durations_ms.push(spacetime_state(page)["paint_ms"].as_f64().unwrap());
     }
     durations_ms.sort_by(f64::total_cmp);
     println!(

@@ -117,7 +117,7 @@ fn bench_throughput(
     let world = &run.head().world;
     Ok(json!({
         "bench": name,
-        "about": description,
+        "description": description,
         "simulated_us": duration_us,
         "messages": world.messages_sent(),
         "steps": world.steps(),
@@ -154,7 +154,7 @@ fn bench_large_cluster() -> Value {
     let steps = run.len();
     json!({
         "bench": format!("{LARGE_CLUSTER_NODES} nodes"),
-        "about": "each node sends a datagram to one other node each 100 ms",
+        "description": "each node sends a datagram to one other node each 100 ms",
         "simulated_us": LARGE_CLUSTER_DURATION_US,
         "messages": run.head().world.messages_sent(),
         "steps": steps,
@@ -185,7 +185,7 @@ fn bench_seek(workload: &Workload, steps: u64, count: u64) -> Result<Value, CliE
         |permille: usize| durations.get(durations.len() * permille / 1000).map_or(0, |&time| micros(time));
     Ok(json!({
         "bench": format!("seek, {}", workload.name),
-        "about": workload.description,
+        "description": workload.description,
         "steps": run.len(),
         "simulated_us": run.head().world.now_us(),
         "play_cpu_us": micros(play_time),
@@ -195,8 +195,8 @@ fn bench_seek(workload: &Workload, steps: u64, count: u64) -> Result<Value, CliE
         "p99_us": quantile_us(990),
         "max_us": durations.last().map_or(0, |&time| micros(time)),
         "snapshots": run.snapshot_usage().0,
-        "snapshot_bytes_reckoned": run.snapshot_usage().1,
-        "kept_bytes": retained_bytes,
+        "snapshot_bytes": run.snapshot_usage().1,
+        "retained_bytes": retained_bytes,
     }))
 }
 
@@ -219,8 +219,8 @@ fn bench_scaling(only: Option<&Lab>, steps: u64) -> Result<Vec<Value>, CliError>
             "steps": run.steps,
             "first_tenth_step_ns": run.first_tenth_step_ns,
             "step_ns": run.step_ns,
-            "snapshot_bytes_reckoned": run.snapshot_bytes,
-            "kept_bytes": run.kept_bytes,
+            "snapshot_bytes": run.snapshot_bytes,
+            "retained_bytes": run.kept_bytes,
             "missed_targets": missed,
         }));
         off_target.extend((!missed.is_empty()).then_some(name));

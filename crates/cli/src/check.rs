@@ -346,11 +346,11 @@ fn verdict_names(property: &PropertySummary) -> (&'static str, &'static str) {
         return ("gave_up", "inconclusive");
     }
     if property.is_untested() || property.violated_runs == 0 && property.undecided_runs > 0 {
-        return ("open", "inconclusive");
+        return ("inconclusive", "inconclusive");
     }
     match (property.kind, property.violated_runs, property.passed_runs) {
         (PropertyKind::Eventually, 1.., _) => ("unmet", "not satisfied"),
-        (_, 1.., _) => ("broken", "violated"),
+        (_, 1.., _) => ("violated", "violated"),
         (PropertyKind::Always, ..) => ("held", "held"),
         (PropertyKind::Eventually, ..) => ("met", "satisfied"),
         (PropertyKind::Sometimes, _, 1..) => ("seen", "observed"),
@@ -377,10 +377,10 @@ fn report_json(
             fields.insert("claimed".into(), property.is_claimed.into());
             fields.insert("verdict".into(), verdict_names(property).0.into());
             fields.insert("premises".into(), property.premise_count.into());
-            fields.insert("broken_runs".into(), property.violated_runs.into());
-            fields.insert("good_runs".into(), property.passed_runs.into());
-            fields.insert("open_runs".into(), property.inconclusive_runs.into());
-            fields.insert("gave_up_runs".into(), property.limit_exceeded_runs.into());
+            fields.insert("violated_runs".into(), property.violated_runs.into());
+            fields.insert("passed_runs".into(), property.passed_runs.into());
+            fields.insert("inconclusive_runs".into(), property.inconclusive_runs.into());
+            fields.insert("limit_exceeded_runs".into(), property.limit_exceeded_runs.into());
             fields.insert("undecided_runs".into(), property.undecided_runs.into());
             fields.insert("excused_runs".into(), property.excused_runs.into());
             fields.insert(
@@ -391,7 +391,7 @@ fn report_json(
                 fields.insert("first_seed".into(), seed.into());
             }
             if let Some((seed, shrunk)) = counterexamples.get(id) {
-                fields.insert("shortest".into(), counterexample_json(lab, *seed, id, shrunk));
+                fields.insert("counterexample".into(), counterexample_json(lab, *seed, id, shrunk));
             }
             Value::Object(fields)
         })
@@ -411,9 +411,9 @@ fn report_json(
         "runs_outside_assumptions": totals.outside_runs,
         "steps": totals.steps,
         "fault_actions": totals.actions,
-        "cut_short": totals.truncated_runs,
-        "answered": {"ok": totals.outcome_counts[0], "fail": totals.outcome_counts[1], "info": totals.outcome_counts[2]},
-        "beyond": beyond.iter().map(|violated_assumption| violated_assumption.describe(Lang::En)).collect::<Vec<_>>(),
+        "truncated_runs": totals.truncated_runs,
+        "outcomes": {"ok": totals.outcome_counts[0], "fail": totals.outcome_counts[1], "info": totals.outcome_counts[2]},
+        "assumption_violations": beyond.iter().map(|violated_assumption| violated_assumption.describe(Lang::En)).collect::<Vec<_>>(),
         "properties": properties,
     })
 }
@@ -427,7 +427,7 @@ fn counterexample_json(lab: &'static Lab, seed: u64, id: &str, shrunk: &ShrunkRu
     }
     if let PropertyVerdict::Violated { evidence, at_us, .. } = &shrunk.verdict {
         fields.insert("at_us".into(), (*at_us).into());
-        fields.insert("finding".into(), display(lab.describe_evidence(id, evidence, Lang::En)));
+        fields.insert("evidence".into(), display(lab.describe_evidence(id, evidence, Lang::En)));
     }
     if let Some(reason) = shrunk.reason(Lang::En) {
         fields.insert("reason".into(), display(reason));

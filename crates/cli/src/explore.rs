@@ -340,7 +340,7 @@ fn report_json(report: &Report) -> Value {
         "start": start_link(session),
         "bounds": bound_options(explorer.bounds()),
         "origin": origin,
-        "not_tried": explorer.describe_omissions(Lang::En),
+        "omissions": explorer.describe_omissions(Lang::En),
         "conclusion": conclusion,
         "reasons": describe_gaps(report),
         "from_step": session.step(),
@@ -353,8 +353,8 @@ fn report_json(report: &Report) -> Value {
         "exhausted": explorer.is_exhausted(),
         "limits": limits,
         "symmetry": explorer.describe_symmetry(Lang::En),
-        "renamings": permutations,
-        "beyond": assumptions::violations(session, session.now_us()).iter().map(|violated_assumption| violated_assumption.describe(Lang::En)).collect::<Vec<_>>(),
+        "permutations": permutations,
+        "assumption_violations": assumptions::violations(session, session.now_us()).iter().map(|violated_assumption| violated_assumption.describe(Lang::En)).collect::<Vec<_>>(),
         "properties": results.iter().map(|result| property_json(explorer, result)).collect::<Vec<_>>(),
     })
 }
@@ -370,26 +370,26 @@ fn property_json(explorer: &Explorer, result: &ExploredProperty) -> Value {
         fields.insert("depth".into(), depth.into());
     }
     if let Some(description) = explorer.describe_evidence(result, Lang::En) {
-        fields.insert("finding".into(), description.into());
+        fields.insert("evidence".into(), description.into());
     }
     if let Some(counterexample) = &result.run {
-        fields.insert("replayed".into(), counterexample.is_reproduced.into());
+        fields.insert("reproduced".into(), counterexample.is_reproduced.into());
         fields.insert("link".into(), format!("#{}", counterexample.spec).into());
     }
     Value::Object(fields)
 }
 
-/// Returns the verdict name as in the check subcommand, with "open" for an incomplete search.
+/// Returns the verdict name as in the check subcommand, with "inconclusive" for an incomplete search.
 fn verdict_name(result: &ExploredProperty) -> &'static str {
     match (&result.verdict, result.mode) {
         (SearchVerdict::Triggered { .. } | SearchVerdict::AlreadyTriggered(_), PropertyKind::Sometimes) => {
             "seen"
         }
-        (SearchVerdict::Triggered { .. } | SearchVerdict::AlreadyTriggered(_), _) => "broken",
+        (SearchVerdict::Triggered { .. } | SearchVerdict::AlreadyTriggered(_), _) => "violated",
         (SearchVerdict::Exhausted, PropertyKind::Sometimes) => "unseen",
         (SearchVerdict::Exhausted, _) => "held",
         (SearchVerdict::LimitExceeded, _) => "gave_up",
-        (SearchVerdict::Incomplete | SearchVerdict::Vacuous, _) => "open",
-        (SearchVerdict::NotChecked | SearchVerdict::TimeDependent, _) => "not judged",
+        (SearchVerdict::Incomplete | SearchVerdict::Vacuous, _) => "inconclusive",
+        (SearchVerdict::NotChecked | SearchVerdict::TimeDependent, _) => "not_checked",
     }
 }

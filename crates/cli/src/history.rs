@@ -182,7 +182,7 @@ fn report_json(report: &Report, origin: Origin, lang: Lang) -> Json {
         "linearizable_from": other_initial_values.collect::<Json>(),
         "linearizable_without_nil_reads": report.alternatives().contains(&Assumption::NilMatchesAnything),
         "undecided_keys": undecided.iter().map(value_json).collect::<Json>(),
-        "words": report.explanation(lang).join(" "),
+        "explanation": report.explanation(lang).join(" "),
     })
 }
 

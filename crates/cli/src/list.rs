@@ -82,8 +82,8 @@ fn lesson_json(ParsedLesson { source, lesson, .. }: &ParsedLesson) -> Value {
 
 fn term_json(term: &Term) -> Value {
     let bilingual = |[en, zh]: &[String; 2]| json!({"en": en, "zh": zh});
-    let (name, sentence) = (bilingual(&term.name), bilingual(&term.definition));
-    json!({"name": name, "forms": term.forms, "sentence": sentence, "lesson": term.lesson})
+    let (name, definition) = (bilingual(&term.name), bilingual(&term.definition));
+    json!({"name": name, "forms": term.forms, "definition": definition, "lesson": term.lesson})
 }
 
 fn lab_json(lab: &Lab) -> Result<Value, CliError> {
@@ -107,12 +107,12 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     let tools: Vec<Value> = lab
         .tools
         .iter()
-        .map(|tool| json!({"name": tool.name, "form": tool.synopsis(), "about": localized_json(tool.about)}))
+        .map(|tool| json!({"name": tool.name, "synopsis": tool.synopsis(), "about": localized_json(tool.about)}))
         .collect();
     let properties: Vec<Value> = lab
         .properties
         .iter()
-        .map(|strings| json!({"id": strings.id, "title": localized_json(strings.title), "sentence": localized_json(strings.description)}))
+        .map(|strings| json!({"id": strings.id, "title": localized_json(strings.title), "description": localized_json(strings.description)}))
         .collect();
     let terms: Vec<Value> = faultscope_glossary::terms(lab, &lessons)?.iter().map(term_json).collect();
     Ok(json!({
@@ -121,15 +121,15 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "family_order": lab.family as u8,
         "question": localized_json(question),
         "title": localized_json(lab.title),
-        "sentence": localized_json(lab.description),
+        "description": localized_json(lab.description),
         "problem": localized_json(lab.problem),
         "broken_by": localized_json(lab.broken_by),
         "runs_user_code": lab.variants.iter().any(|variant| variant.info().traits.has_editor),
         "opening": lab.opening,
-        "miniature": lab.preview_spec,
+        "preview_spec": lab.preview_spec,
         "variants": variants,
         "properties": properties,
-        "stories": lessons.iter().map(lesson_json).collect::<Vec<_>>(),
+        "lessons": lessons.iter().map(lesson_json).collect::<Vec<_>>(),
         "skills": skills,
         "experiments": experiments,
         "products": products,
@@ -149,7 +149,7 @@ fn variant_json(variant: &dyn Variant) -> Value {
         })
         .collect();
     let (correctness, flaw, broken_by) = match info.correctness {
-        Correctness::Correct => ("right", Value::Null, Value::Null),
+        Correctness::Correct => ("correct", Value::Null, Value::Null),
         Correctness::Naive { flaw, broken_by } => ("naive", localized_json(flaw), broken_by.into()),
     };
     let code: Vec<Value> = info
@@ -166,13 +166,13 @@ fn variant_json(variant: &dyn Variant) -> Value {
     json!({
         "id": info.id,
         "title": localized_json(info.title),
-        "sentence": localized_json(info.description),
-        "standing": correctness,
+        "description": localized_json(info.description),
+        "correctness": correctness,
         "flaw": flaw,
         "code": code,
         "broken_by": broken_by,
         "faults": faults,
-        "assumes": assumptions,
+        "assumptions": assumptions,
         "properties": properties,
         "settings": schema.iter().map(setting_json).collect::<Vec<_>>(),
         "commands": variant.commands().iter().map(command_json).collect::<Vec<_>>(),
@@ -200,7 +200,7 @@ fn command_json(command: &CommandSchema) -> Value {
         CommandTarget::Client => json!("client"),
         CommandTarget::Server => json!("server"),
         CommandTarget::ClientRole(role) | CommandTarget::Role(role) => json!({"role": role}),
-        CommandTarget::JoiningServer => json!("newcomer"),
+        CommandTarget::JoiningServer => json!("joining_server"),
     };
     let arguments: Vec<Value> = command
         .arguments
@@ -209,5 +209,5 @@ fn command_json(command: &CommandSchema) -> Value {
             json!({"name": argument.name, "title": localized_json(argument.title), "expected": argument.kind.expected()})
         })
         .collect();
-    json!({"name": command.name, "title": localized_json(command.title), "taker": target, "arguments": arguments})
+    json!({"name": command.name, "title": localized_json(command.title), "target": target, "arguments": arguments})
 }

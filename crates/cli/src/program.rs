@@ -270,7 +270,7 @@ pub(crate) fn check(
             "passed": has_passed,
             "levels": levels,
             "coverage": coverage,
-            "never_arose": has_passed.then(|| situations.missing().into_iter().map(|(id, _)| id).collect::<Value>()),
+            "missing_situations": has_passed.then(|| situations.missing().into_iter().map(|(id, _)| id).collect::<Value>()),
             "next_seeds": longer.map(|seeds| [seeds.start, seeds.end]),
         });
         writeln!(out, "{json}")?;

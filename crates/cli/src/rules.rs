@@ -31,9 +31,9 @@ pub(crate) fn execute(args: &RulesArgs, out: &mut dyn Write) -> Result<CliOutcom
     for (rule, found) in &rows {
         let (property, run) = found.as_ref().map_or(("-", ""), |(property, run)| (property, run));
         if args.json {
-            let sentence = lab.rule(rule).map(|rule| rule.description.get(Lang::En));
+            let description = lab.rule(rule).map(|rule| rule.description.get(Lang::En));
             let found = found.as_ref().map(|(property, run)| json!({"property": property, "run": run}));
-            writeln!(out, "{}", json!({"rule": rule, "sentence": sentence, "without_it": found}))?;
+            writeln!(out, "{}", json!({"rule": rule, "description": description, "counterexample": found}))?;
         } else {
             writeln!(out, "{}", format!("{rule} {property} {run}").trim_end())?;
         }

@@ -12,10 +12,10 @@ const COUNTS: [&str; 8] = [
     "/runs_outside_assumptions",
     "/steps",
     "/fault_actions",
-    "/cut_short",
-    "/answered/ok",
-    "/answered/fail",
-    "/answered/info",
+    "/truncated_runs",
+    "/outcomes/ok",
+    "/outcomes/fail",
+    "/outcomes/info",
 ];
 
 /// Returns the lab if the arguments ask for all of its correct variants. A program solves only one challenge.
@@ -75,7 +75,7 @@ fn combine(reports: Vec<Value>, has_passed: bool, skipped: &[&str]) -> Value {
             *total = reports.iter().filter_map(|report| report.pointer(key)?.as_u64()).sum::<u64>().into();
         }
     }
-    for key in ["properties", "beyond"] {
+    for key in ["properties", "assumption_violations"] {
         all[key] = reports.iter().filter_map(|report| report[key].as_array()).flatten().cloned().collect();
     }
     all["variant"] = Value::Null;

@@ -133,7 +133,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
         "verdict": verdict,
         "step": search.verdict().step_and_time().map(|(step, _)| step),
         "at_us": search.verdict().step_and_time().map(|(_, at_us)| at_us),
-        "finding": search.session().exported_text(&search.describe_violation(lang), lang),
+        "evidence": search.session().exported_text(&search.describe_violation(lang), lang),
         "causes": causes.collect::<Vec<_>>(),
         "replays": explanation.replays,
         "complete": !explanation.hit_replay_limit,
@@ -148,9 +148,9 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
 fn cause_json(search: &CauseSearch, cause: &Cause, lang: Lang) -> Value {
     let part = |part: &faultscope_framework::analysis::explain::CauseFactor| json!({"step": part.step, "at_us": part.at_us, "kind": change_kind_name(&part.change)});
     json!({
-        "words": search.session().exported_text(&search.describe_cause(cause, lang), lang),
-        "parts": cause.factors.iter().map(part).collect::<Vec<_>>(),
-        "without": search.counterfactual(cause).map(|spec| format!("#{spec}")),
+        "description": search.session().exported_text(&search.describe_cause(cause, lang), lang),
+        "factors": cause.factors.iter().map(part).collect::<Vec<_>>(),
+        "counterfactual": search.counterfactual(cause).map(|spec| format!("#{spec}")),
     })
 }
 

@@ -61,7 +61,7 @@ fn find_variant(correctness: &str) -> (String, String) {
     let labs = labs();
     let found = labs.iter().find_map(|lab| {
         let variants = lab["variants"].as_array()?;
-        let variant = variants.iter().find(|variant| variant["standing"] == correctness)?;
+        let variant = variants.iter().find(|variant| variant["correctness"] == correctness)?;
         Some((as_str(&lab["id"]).to_owned(), as_str(&variant["id"]).to_owned()))
     });
     found.expect("a lab has such a variant")
@@ -123,7 +123,7 @@ fn unknown_or_missing_engine_is_rejected() {
 #[test]
 #[ignore = "slow"]
 fn vacuous_check_fails() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let report = invoke(&["check", &lab, "--variant", &variant, "--seeds", "0..3", "--set", "clients=0"]);
     let stdout = utf8(&report.stdout);
     assert_eq!(report.status.code(), Some(1), "{stdout}");
@@ -136,7 +136,7 @@ fn vacuous_check_fails() {
 #[test]
 #[ignore = "slow"]
 fn run_supports_every_format() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let whole =
         |format: &str| stdout_of(&["run", &lab, "--variant", &variant, "--seed", "7", "--format", format]);
     let run = |format: &str| {
@@ -184,7 +184,7 @@ fn run_supports_every_format() {
 #[test]
 #[ignore = "slow"]
 fn run_round_trips_through_link() {
-    let (lab, _) = find_variant("right");
+    let (lab, _) = find_variant("correct");
     let link =
         stdout_of(&["run", &lab, "--seed", "3", "--faults", "random", "--until", "3s", "--format", "link"]);
     let url = format!("https://example.org/lab/{}", link.trim());
@@ -213,7 +213,7 @@ fn invoke_moves(name: &str, lesson: &str) -> Output {
 #[test]
 #[ignore = "slow"]
 fn run_round_trips_through_file() {
-    let (lab, _) = find_variant("right");
+    let (lab, _) = find_variant("correct");
     let args = ["run", &lab, "--seed", "3", "--faults", "random", "--until", "2s", "--format"];
     let run = stdout_of(&[&args[..], &["run"]].concat());
     let events = stdout_of(&[&args[..], &["events"]].concat());
@@ -246,7 +246,7 @@ fn run_round_trips_through_file() {
 #[test]
 #[ignore = "slow"]
 fn time_window_limits_traces_and_diagrams() {
-    let (lab, _) = find_variant("right");
+    let (lab, _) = find_variant("correct");
     let run = |args: &[&str]| stdout_of(&[&["run", &lab], args].concat());
     let part = json_lines(&run(&["--from", "300ms", "--until", "500ms", "--format", "events"]));
     let times = part[1..].iter().map(|line| line["at_us"].as_u64().expect("a time"));
@@ -271,7 +271,7 @@ fn time_window_limits_traces_and_diagrams() {
 
 #[test]
 fn applies_settings_and_scripts() {
-    let (lab, _) = find_variant("right");
+    let (lab, _) = find_variant("correct");
     let script = "# two faults\n@100000 crash.n1\n\n@200ms restart n1 # back\n";
     let mut child = command(&["run", &lab, "--set", "loss_ppm=10000", "--script", "-", "--format", "link"])
         .stdin(Stdio::piped())
@@ -307,8 +307,8 @@ fn check_finds_reproducible_counterexample() {
     let found: Value = serde_json::from_str(&utf8(&output.stdout)).expect("JSON");
     let properties = found["properties"].as_array().expect("properties");
     let violated =
-        properties.iter().find(|property| property["shortest"]["link"].is_string()).expect("a link");
-    let link = as_str(&violated["shortest"]["link"]);
+        properties.iter().find(|property| property["counterexample"]["link"].is_string()).expect("a link");
+    let link = as_str(&violated["counterexample"]["link"]);
     let report =
         invoke(&["check", lab, "--variant", as_str(&variant["id"]), "--seeds", seeds, "--until", "10s"]);
     assert_eq!(report.status.code(), Some(1));
@@ -319,11 +319,11 @@ fn check_finds_reproducible_counterexample() {
     let verdicts = summary["properties"].as_array().expect("verdicts");
     let verdict =
         verdicts.iter().find(|verdict| verdict["property"] == violated["property"]).expect("a verdict");
-    assert!(["broken", "unmet"].contains(&as_str(&verdict["verdict"])), "{link}: {verdict}");
-    assert_eq!(verdict["step"], violated["shortest"]["step"], "{link} should fail at its cursor");
-    let actions = violated["shortest"]["actions"].as_u64().expect("a count");
+    assert!(["violated", "unmet"].contains(&as_str(&verdict["verdict"])), "{link}: {verdict}");
+    assert_eq!(verdict["step"], violated["counterexample"]["step"], "{link} should fail at its cursor");
+    let actions = violated["counterexample"]["actions"].as_u64().expect("a count");
     assert_eq!(link.matches('@').count() as u64, actions, "{link}");
-    assert_eq!(verdict["finding"], violated["shortest"]["finding"], "{link}");
+    assert_eq!(verdict["evidence"], violated["counterexample"]["evidence"], "{link}");
 }
 
 #[test]
@@ -341,7 +341,7 @@ fn check_of_a_program_announces_a_failure_and_says_how_to_extend_a_pass() {
     let text = utf8(&invoke(&passing).stdout);
     assert!(text.contains("never arose: all servers down") && text.contains("--seeds 1..41"), "{text}");
     let json = &json_lines(&utf8(&invoke(&[&passing[..], &["--json"]].concat()).stdout))[0];
-    assert!(json["never_arose"][0] == "all-down" && json["next_seeds"][1] == 41, "{json}");
+    assert!(json["missing_situations"][0] == "all-down" && json["next_seeds"][1] == 41, "{json}");
 }
 
 #[test]
@@ -350,7 +350,7 @@ fn run_reaches_a_cursor_beyond_its_default_end() {
         let summary: Value = serde_json::from_str(&stdout_of(&["run", link, "--json"])).expect("JSON");
         summary["steps"].as_u64().expect("a step count")
     };
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let link = format!("{lab}:{variant};r1;s1");
     let cursor = steps(&link) + 100;
     assert!(steps(&format!("{link};t{cursor}")) >= cursor);
@@ -368,7 +368,7 @@ fn why_reports_verifiable_causes() {
         let report: Value = serde_json::from_str(&report).expect("JSON");
         let mut all = report["properties"].as_array().expect("verdicts").clone().into_iter();
         let found = all
-            .find(|one| one["property"] == *property || (property.is_null() && one["verdict"] == "broken"));
+            .find(|one| one["property"] == *property || (property.is_null() && one["verdict"] == "violated"));
         found.expect("a verdict")
     };
     let violated = verdict(run, "10s", &Value::Null);
@@ -380,11 +380,11 @@ fn why_reports_verifiable_causes() {
     assert!((1..=7).contains(&causes.len()), "{report}");
     let explanation = stdout_of(&["why", run, property]);
     for cause in causes {
-        let without = as_str(&cause["without"]);
-        assert_ne!(verdict(without, &until, &violated["property"])["verdict"], "broken", "{without}");
-        assert!(explanation.contains(as_str(&cause["words"])), "{explanation}");
+        let without = as_str(&cause["counterfactual"]);
+        assert_ne!(verdict(without, &until, &violated["property"])["verdict"], "violated", "{without}");
+        assert!(explanation.contains(as_str(&cause["description"])), "{explanation}");
     }
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let passing = invoke(&["why", &lab, "--variant", &variant]);
     assert_eq!(passing.status.code(), Some(1));
     assert!(utf8(&passing.stdout).contains("nothing to explain"));
@@ -394,7 +394,7 @@ fn why_reports_verifiable_causes() {
 #[test]
 #[ignore = "slow"]
 fn nemesis_options_change_fault_count() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let args = ["check", &lab, "--variant", &variant, "--seeds", "0..4", "--until", "5s", "--json"];
     let count = |extra: &[&str]| {
         let found: Value = serde_json::from_str(&stdout_of(&[&args[..], extra].concat())).expect("JSON");
@@ -422,13 +422,15 @@ fn explore_finds_reproducible_counterexample() {
     let labs = labs();
     let mut naive = labs.iter().flat_map(|lab| {
         let variants = lab["variants"].as_array().expect("variants").iter();
-        variants.filter(|variant| variant["standing"] == "naive").map(|variant| (as_str(&lab["id"]), variant))
+        variants
+            .filter(|variant| variant["correctness"] == "naive")
+            .map(|variant| (as_str(&lab["id"]), variant))
     });
     let bounds = ["--crashes", "1", "--max-states", "4000"];
     let explore = |lab: &str, variant: &Value, extra: &[&str]| {
         invoke(&[&["explore", lab, "--variant", as_str(&variant["id"])], &bounds[..], extra].concat())
     };
-    let is_broken = |property: &&Value| property["verdict"] == "broken" && property["claimed"] == true;
+    let is_broken = |property: &&Value| property["verdict"] == "violated" && property["claimed"] == true;
     let found = naive.find_map(|(lab, variant)| {
         let output = explore(lab, variant, &["--json"]);
         let found: Value = serde_json::from_str(&utf8(&output.stdout)).expect("JSON");
@@ -439,7 +441,7 @@ fn explore_finds_reproducible_counterexample() {
     let (lab, variant, found, violated) = found.expect("a naive variant that breaks within few states");
     assert_eq!(found["exhausted"], false);
     assert!(found["unique"].as_u64() <= Some(4000) && found["states"].as_u64() > found["unique"].as_u64());
-    assert_eq!(violated["replayed"], true);
+    assert_eq!(violated["reproduced"], true);
     let link = as_str(&violated["link"]);
     assert!(
         utf8(&explore(lab, variant, &[]).stdout).contains(link),
@@ -448,7 +450,7 @@ fn explore_finds_reproducible_counterexample() {
     let summary: Value = serde_json::from_str(&utf8(&invoke(&["run", link, "--json"]).stdout)).expect("JSON");
     let verdicts = summary["properties"].as_array().expect("verdicts");
     let verdict = verdicts.iter().find(|verdict| verdict["property"] == violated["property"]);
-    assert_eq!(verdict.expect("a verdict")["verdict"], "broken", "{link}");
+    assert_eq!(verdict.expect("a verdict")["verdict"], "violated", "{link}");
 }
 
 #[test]
@@ -459,7 +461,7 @@ fn explore_uses_the_variants_scenario_unless_overridden() {
     };
     let is_refuted = |report: &Value| {
         let mut properties = report["properties"].as_array().expect("properties").iter();
-        properties.any(|property| property["verdict"] == "broken")
+        properties.any(|property| property["verdict"] == "violated")
     };
     assert!(is_refuted(&explore(&[])));
     let without_crashes = explore(&["--crashes", "0"]);
@@ -477,7 +479,7 @@ fn explore_uses_the_variants_scenario_unless_overridden() {
 #[test]
 #[ignore = "slow"]
 fn explore_reports_whether_it_was_exhaustive() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let explore = |extra: &[&str]| {
         let output = invoke(&[&["explore", &lab, "--variant", &variant], extra].concat());
         assert_eq!(output.status.code(), Some(1), "a vacuous search should not pass");
@@ -502,14 +504,14 @@ fn explore_reports_whether_it_was_exhaustive() {
 #[test]
 #[ignore = "slow"]
 fn correct_variant_passes_check() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let found =
         stdout_of(&["check", &lab, "--variant", &variant, "--seeds", "0..10", "--until", "5s", "--json"]);
     let found: Value = serde_json::from_str(&found).expect("JSON");
     assert_eq!(found["runs"], 10);
     assert!(found["fault_actions"].as_u64() > Some(10));
     let mut properties = found["properties"].as_array().expect("properties").iter();
-    assert!(properties.all(|property| property["broken_runs"] == 0));
+    assert!(properties.all(|property| property["violated_runs"] == 0));
 }
 
 #[test]
@@ -517,7 +519,7 @@ fn correct_variant_passes_check() {
 fn lessons_play_in_both_languages() {
     let labs = labs();
     let lessons = labs.iter().flat_map(|lab| {
-        let lessons = lab["stories"].as_array().expect("stories").iter();
+        let lessons = lab["lessons"].as_array().expect("lessons").iter();
         lessons.map(move |lesson| {
             (format!("{}/{}", as_str(&lab["id"]), as_str(&lesson["id"])), &lesson["title"])
         })
@@ -531,7 +533,7 @@ fn lessons_play_in_both_languages() {
 #[test]
 #[ignore = "slow"]
 fn markdown_blocks_are_checked_with_their_line_numbers() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let page = |name: &str, claim: &str| {
         let block =
             format!("run {lab}:{variant}\nstep\n  until time >= 5ms\n  assert {claim}\n  text: Caption");
@@ -584,7 +586,7 @@ fn beats_are_listed_drawn_and_reviewed() {
 fn lists_core_and_further_lessons() {
     let list = stdout_of(&["labs"]);
     for lab in labs() {
-        for lesson in lab["stories"].as_array().expect("stories") {
+        for lesson in lab["lessons"].as_array().expect("lessons") {
             let path = if lesson["core"] == true { "core" } else { "further" };
             let line = format!("  {path} lesson {}/{}: ", as_str(&lab["id"]), as_str(&lesson["id"]));
             assert!(list.contains(&line), "{line}");
@@ -654,7 +656,7 @@ fn moves_fails_a_miss_without_a_reason_from_the_run() {
 #[test]
 #[ignore = "slow"]
 fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let lesson = |predicate: &str| {
         format!(
             "lesson x\ntitle\n  en: X\n  zh: 测试\nrun {lab}:{variant}\nstep\n  {predicate}\n  en: X\n  zh: 测试\n"
@@ -750,7 +752,7 @@ fn breakable_variant() -> (String, String, String) {
 #[test]
 #[ignore = "slow"]
 fn invalid_input_gives_one_line_error() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let misspelled = format!("{lab}x");
     let bad_run = format!("{lab}:{variant};r1;@5crush.n1");
     let unknown_node = format!("{lab}:{variant};@5crash.n99");
@@ -781,10 +783,10 @@ fn invalid_input_gives_one_line_error() {
 #[test]
 #[ignore = "slow"]
 fn common_mistakes_get_corrected_command() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let labs = labs();
     let lesson = labs.iter().find_map(|lab| {
-        let lesson = lab["stories"].as_array()?.first()?;
+        let lesson = lab["lessons"].as_array()?.first()?;
         Some((as_str(&lab["id"]).to_owned(), as_str(&lesson["id"]).to_owned()))
     });
     let (lesson_lab, lesson) = lesson.expect("a lesson");
@@ -833,7 +835,7 @@ fn common_mistakes_get_corrected_command() {
 
 #[test]
 fn repeated_argument_is_reported_where_it_is_unexpected() {
-    let (lab, _) = find_variant("right");
+    let (lab, _) = find_variant("correct");
     assert_rejected(&["run", &lab, &lab], &[&format!("unexpected argument “{lab}”")]);
     assert_rejected(&["run", &lab, "run"], &["unexpected argument “run”"]);
     assert_rejected(&["run", &lab, "--from", "2s", "2s"], &["--from 2s --until 2s`"]);
@@ -842,7 +844,7 @@ fn repeated_argument_is_reported_where_it_is_unexpected() {
 #[test]
 #[ignore = "slow"]
 fn rejects_options_without_effect() {
-    let (lab, _) = find_variant("right");
+    let (lab, _) = find_variant("correct");
     for (args, option) in [
         (&["run", &lab, "--fault-rate", "5"][..], "--fault-rate has no effect without --faults random"),
         (&["run", &lab, "--fault-budget", "5"], "--fault-budget has no effect without --faults random"),
@@ -893,7 +895,7 @@ fn rejects_options_without_effect() {
 
 #[test]
 fn reports_time_limits_up_front() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let far = format!("{lab}:{variant};r1;s1;@863999999999crash.n1");
     assert_rejected(
         &["run", &far],
@@ -907,7 +909,7 @@ fn reports_time_limits_up_front() {
 #[test]
 #[ignore = "slow"]
 fn warns_on_fingerprint_mismatch() {
-    let (lab, variant) = find_variant("right");
+    let (lab, variant) = find_variant("correct");
     let spec_with = |extra: &str| format!("{lab}:{variant};r1;s3;t0{extra}");
     let stderr_of = |args: &[&str]| utf8(&invoke(args).stderr);
     let other = spec_with(";f0123456789abcdef");
@@ -936,14 +938,14 @@ fn reports_detected_format_of_invalid_file() {
 
 #[test]
 fn script_error_includes_file_and_line() {
-    let (lab, _) = find_variant("right");
+    let (lab, _) = find_variant("correct");
     let name = temp_file("script", b"@1 heal\n@2 crush.n1\n");
     assert_rejected(&["run", &lab, "--script", &name], &[&format!("{name}:2:"), "did you mean “crash”?"]);
 }
 
 #[test]
 fn broken_pipe_exits_quietly() {
-    let (lab, _) = find_variant("right");
+    let (lab, _) = find_variant("correct");
     let mut child = command(&["run", &lab, "--until", "20s", "--format", "events"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -1029,7 +1031,7 @@ fn cache_orders_prints_the_stale_order_and_a_run_that_replays_it() {
     let summary = &json_lines(&utf8(&replay.stdout))[0];
     let properties = summary["properties"].as_array().expect("properties");
     let fresh = properties.iter().find(|it| it["property"] == "eventually-fresh").expect("the property");
-    assert_eq!((replay.status.code(), as_str(&fresh["verdict"])), (Some(1), "broken"));
+    assert_eq!((replay.status.code(), as_str(&fresh["verdict"])), (Some(1), "violated"));
 
     assert_rejected(&["cache-orders", "--variant", "log", "--readers", "9"], &["1,000,000", "--readers"]);
 }
@@ -1068,7 +1070,10 @@ fn swarm_check_covers_every_correct_variant() {
     assert!((1..16).contains(&count("runs_outside_assumptions")), "{report}");
     let (code, report) = check("lock:none");
     assert_eq!(code, Some(1), "{report}");
-    assert!(as_str(&report["properties"][0]["shortest"]["link"]).starts_with("#lock:none;"), "{report}");
+    assert!(
+        as_str(&report["properties"][0]["counterexample"]["link"]).starts_with("#lock:none;"),
+        "{report}"
+    );
 }
 
 /// A fault that never heals leaves liveness undecided, which must not count as a pass.

@@ -75,7 +75,7 @@ fn violation_names_the_conventions_that_would_remove_it() {
     let from_zero = "0 :invoke :read nil\n0 :ok :read 0\n1 :invoke :cas [0 3]\n1 :ok :cas [0 3]\n";
     let (code, found) = report(&["-"], from_zero);
     assert_eq!((code, &found["linearizable_from"]), (Some(1), &json!([0])));
-    assert!(found["words"].to_string().contains("start as 0 instead of nil"), "{found}");
+    assert!(found["explanation"].to_string().contains("start as 0 instead of nil"), "{found}");
     assert_eq!(report(&["-", "--initial", "0"], from_zero).0, Some(0));
     assert_eq!(report(&["-"], &format!("{from_zero}{STALE_READ}")).1["linearizable_from"], json!([]));
 
@@ -83,7 +83,7 @@ fn violation_names_the_conventions_that_would_remove_it() {
     for (input, is_valid) in [(nil_read.to_owned(), true), (format!("{nil_read}{STALE_READ}"), false)] {
         let (code, found) = report(&["-"], &input);
         assert_eq!((code, &found["linearizable_without_nil_reads"]), (Some(1), &json!(is_valid)));
-        assert!(found["words"].to_string().contains("Knossos"), "{found}");
+        assert!(found["explanation"].to_string().contains("Knossos"), "{found}");
     }
 }
 

@@ -26,7 +26,7 @@ pub fn every_experiment_runs_and_renders(lab: &'static Lab) {
             );
         }
         let json = report.json();
-        assert_eq!(json["lines"].as_array().map(Vec::len), Some(run.series().len()));
+        assert_eq!(json["series"].as_array().map(Vec::len), Some(run.series().len()));
         assert!(report.csv().lines().count() > run.series().len());
     }
 }

@@ -552,7 +552,7 @@ impl RunSummary {
                 }
                 if let Some(evidence) = result.reportable_evidence() {
                     fields.insert(
-                        "finding".into(),
+                        "evidence".into(),
                         exported_text(
                             self.lab,
                             &self.run,
@@ -590,7 +590,7 @@ impl RunSummary {
             "commands": {"given": self.commands, "answered": self.replies},
             "impact": impact,
             "properties": verdicts,
-            "beyond": self.assumption_violations.iter().map(|violated| violated.describe(Lang::En)).collect::<Vec<_>>(),
+            "assumption_violations": self.assumption_violations.iter().map(|violated| violated.describe(Lang::En)).collect::<Vec<_>>(),
         })
     }
 

@@ -287,7 +287,7 @@ async fn run_batches(
 ) -> Result<ExperimentStatus, String> {
     let mut response = send_request(request).await?;
     let mut batch_size = 1_u64;
-    while response["played"] != response["of"] && control.get() == TaskSignal::Continue {
+    while response["completed"] != response["total"] && control.get() == TaskSignal::Continue {
         response = run_trials(&mut batch_size).await?;
         if control.get() == TaskSignal::Continue {
             let (completed, total) = parse_progress(&response);
@@ -300,7 +300,7 @@ async fn run_batches(
 }
 
 fn parse_progress(response: &Value) -> (u64, u64) {
-    (response["played"].as_u64().unwrap_or_default(), response["of"].as_u64().unwrap_or_default())
+    (response["completed"].as_u64().unwrap_or_default(), response["total"].as_u64().unwrap_or_default())
 }
 
 fn parse_results(results: &Value) -> ExperimentResults {
@@ -311,7 +311,7 @@ fn parse_results(results: &Value) -> ExperimentResults {
     ExperimentResults {
         rows: results["rows"].as_array().map(|rows| rows.iter().map(row).collect()).unwrap_or_default(),
         chart: results["chart"].as_str().unwrap_or_default().to_owned().into(),
-        remark: results["remark"].as_str().unwrap_or_default().to_owned().into(),
+        remark: results["censoring_note"].as_str().unwrap_or_default().to_owned().into(),
     }
 }
 

@@ -281,7 +281,7 @@ async fn run_batches(
     let findings =
         result["properties"].as_array().map(|all| all.iter().map(parse_result).collect()).unwrap_or_default();
     let notes = result["notes"].as_array().into_iter().flatten().map(json_string).collect();
-    Ok(Status::Done(progress, findings, json_string(&result["says"]), notes))
+    Ok(Status::Done(progress, findings, json_string(&result["summary"]), notes))
 }
 
 fn parse_progress(response: &Value, start_ms: f64) -> Progress {
@@ -289,7 +289,7 @@ fn parse_progress(response: &Value, start_ms: f64) -> Progress {
     let seconds = (now_ms() - start_ms).max(1.0) / 1_000.0;
     Progress {
         unique: number("unique"),
-        queued: number("waiting"),
+        queued: number("queued"),
         depth: number("depth"),
         megabytes: number("bytes") >> 20,
         per_second: (number("unique") as f64 / seconds) as u64,
@@ -299,10 +299,10 @@ fn parse_progress(response: &Value, start_ms: f64) -> Progress {
 fn parse_result(response: &Value) -> PropertyResult {
     PropertyResult {
         title: json_string(&response["title"]),
-        summary: json_string(&response["says"]),
-        detail: response["finding"].as_str().map(str::to_owned),
-        run: response["run"].as_str().filter(|_| response["replayed"] == true).map(str::to_owned),
-        is_violated: response["broken"] == true,
+        summary: json_string(&response["summary"]),
+        detail: response["evidence"].as_str().map(str::to_owned),
+        run: response["run"].as_str().filter(|_| response["reproduced"] == true).map(str::to_owned),
+        is_violated: response["violated"] == true,
         is_found: response["found"] == true,
         holds: response["holds"] == true,
         is_claimed: response["claimed"] == true,

@@ -169,7 +169,7 @@ async fn run_analysis(
                 on_intent.emit(Intent::MarkSteps(cause_steps(&causes)));
                 let steps =
                     response["steps"].as_array().into_iter().flatten().filter_map(TracedStep::from_json);
-                let summary = response["proof"].as_str().unwrap_or_default().to_owned();
+                let summary = response["verification"].as_str().unwrap_or_default().to_owned();
                 let done = Status::Done { steps: steps.collect(), causes, summary };
                 CACHE.with_borrow_mut(|cache| cache.push((query.clone(), done.clone())));
                 return status.set(done);
@@ -186,6 +186,6 @@ async fn run_analysis(
 }
 
 fn parse_causes(response: &Value) -> Vec<(u64, String)> {
-    let cause = |cause: &Value| Some((cause["step"].as_u64()?, cause["words"].as_str()?.to_owned()));
+    let cause = |cause: &Value| Some((cause["step"].as_u64()?, cause["description"].as_str()?.to_owned()));
     response["causes"].as_array().into_iter().flatten().filter_map(cause).collect()
 }

@@ -744,7 +744,7 @@ impl SpacetimeCanvas {
             "from_us": window.from_us, "until_us": window.until_us, "is_single": state.chart().is_some(),
             "top": panel_frame(&state, window).top(), "lanes": lanes, "width": state.size.0,
             "cone_of": state.cone.as_ref().map(|(step, _)| step), "past": past, "future": future,
-            "numbers": state.scene.as_ref().map(marker_labels), "took_ms": self.paint_ms.get(),
+            "numbers": state.scene.as_ref().map(marker_labels), "paint_ms": self.paint_ms.get(),
         })
         .to_string()
     }

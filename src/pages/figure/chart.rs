@@ -85,7 +85,7 @@ fn Chart(props: &ChartProps) -> Html {
         Some(Ok(measurement)) => measurement,
     };
     let [played, total] =
-        ["played", "of"].map(|key| format_thousands(progress[key].as_u64().unwrap_or_default()));
+        ["completed", "total"].map(|key| format_thousands(progress[key].as_u64().unwrap_or_default()));
     let [chart, summary] =
         ["chart", "summary"].map(|key| result[key].as_str().unwrap_or_default().to_owned());
     let (is_busy, label) = ((played != total).to_string(), experiment.title.get(lang));
@@ -126,7 +126,7 @@ async fn measure(
         if is_stale.get() {
             break;
         }
-        is_done = progress["played"] == progress["of"];
+        is_done = progress["completed"] == progress["total"];
         on_batch(Measurement { progress, result });
     }
     Ok(())

@@ -86,7 +86,7 @@ fn report_json(report: &StoredReport, file: &str, lang: Lang) -> Json {
         "warnings": judgment.warnings.iter().map(anomaly_json).collect::<Json>(),
         "obstacle": judgment.obstacle.map(Obstacle::id),
         "assumed_final_line": judgment.assumed_final_line,
-        "words": words.join(" "),
+        "explanation": words.join(" "),
     })
 }
 

@@ -67,7 +67,7 @@ fn printed_start_and_bounds_repeat_the_search() {
 
 #[test]
 fn actions_of_the_run_are_applied_or_reported() {
-    let ignores_action = |args| as_str(&explore(args)["not_tried"]).contains("later actions (1)");
+    let ignores_action = |args| as_str(&explore(args)["omissions"]).contains("later actions (1)");
     assert!(!ignores_action("clocks:vector;@1000crash.n1"));
     assert!(ignores_action("clocks:vector;@1000crash.n1 --at 0"));
 }
@@ -81,12 +81,12 @@ fn every_naive_variant_is_refuted_or_explained() {
     for lab in labs() {
         let variants = lab["variants"].as_array().expect("variants").iter();
         for variant in
-            variants.filter(|variant| variant["standing"] == "naive").rev().take(by_tier(1, usize::MAX))
+            variants.filter(|variant| variant["correctness"] == "naive").rev().take(by_tier(1, usize::MAX))
         {
             let name = format!("{}:{}", as_str(&lab["id"]), as_str(&variant["id"]));
             let report = explore(&format!("{name} --max-states 60000"));
             if report["conclusion"] == "failed" {
-                assert!(claim_with_verdict(&report, "broken").is_some(), "{report}");
+                assert!(claim_with_verdict(&report, "violated").is_some(), "{report}");
                 refuted += 1;
             } else if let Some((_, command)) =
                 as_str(&report["reasons"][0]).split_once("does not check liveness; see `faultscope ")

@@ -120,7 +120,7 @@ fn every_command_is_listed_in_a_form_that_a_run_accepts() {
 fn every_tool_is_listed_with_its_arguments() {
     for (lab, text) in listings() {
         for tool in items(&lab, "tools") {
-            let usage = format!("faultscope tool {} {}\n", as_str(&tool["name"]), as_str(&tool["form"]));
+            let usage = format!("faultscope tool {} {}\n", as_str(&tool["name"]), as_str(&tool["synopsis"]));
             assert!(text.contains(&usage), "{text}");
         }
     }

@@ -201,6 +201,6 @@ fn verdict(session: &Session, property: &Property, lang: Lang) -> Value {
         "mode": property_kind_name(result.mode),
         "verdict": result.verdict.name(result.mode),
         "violated": result.is_violated(),
-        "finding": session.describe_violation(property, lang),
+        "evidence": session.describe_violation(property, lang),
     })
 }

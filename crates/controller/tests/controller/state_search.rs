@@ -14,11 +14,11 @@ fn report_states_its_bounds_and_what_was_not_checked() {
     let id = respond(open_request(run, &inputs, false, false))["id"].as_u64().unwrap();
     assert_eq!(respond(Request::RunSearch { id, states: 100_000 })["done"], true);
     let report = respond(Request::SearchResult { id, lang: Lang::En });
-    assert_eq!(report["says"], "inconclusive");
+    assert_eq!(report["summary"], "inconclusive");
     for part in ["is flawed", "time advances", "crashes 1", "timeouts 2", "later actions (1)"] {
         assert!(report["notes"].to_string().contains(part), "{part}: {report}");
     }
     let completeness = &report["properties"][0];
     assert_eq!(completeness["holds"], false);
-    assert!(completeness["says"].as_str().unwrap().starts_with("not checked"), "{report}");
+    assert!(completeness["summary"].as_str().unwrap().starts_with("not checked"), "{report}");
 }

@@ -217,9 +217,9 @@ impl PropertyVerdict {
             Self::Held => "held",
             Self::Reached { .. } if matches!(mode, PropertyKind::Sometimes) => "seen",
             Self::Reached { .. } => "met",
-            Self::Violated { .. } => "broken",
+            Self::Violated { .. } => "violated",
             Self::Unmet { .. } => "unmet",
-            Self::Inconclusive(_) => "open",
+            Self::Inconclusive(_) => "inconclusive",
             Self::Unseen => "unseen",
             Self::GaveUp { .. } => "gave_up",
         }

@@ -42,7 +42,6 @@ pub(crate) struct CostLine {
     /// The value the formula predicts.
     pub(crate) formula: u64,
     /// The formula in terms of N and F.
-    #[serde(rename = "formula_words")]
     pub(crate) formula_text: &'static str,
 }
 

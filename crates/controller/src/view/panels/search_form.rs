@@ -99,7 +99,7 @@ mod tests {
         let id = respond(open_request(&run, &inputs, false, true))["id"].as_u64().unwrap();
         assert_eq!(respond(Request::RunSearch { id, states: 100_000 })["done"], true);
         let result = respond(Request::SearchResult { id, lang: faultscope_lab::i18n::Lang::En });
-        assert!(result["properties"].as_array().unwrap().iter().any(|property| property["broken"] == true));
+        assert!(result["properties"].as_array().unwrap().iter().any(|property| property["violated"] == true));
     }
 
     #[test]

@@ -67,7 +67,7 @@ impl ActiveExperiment {
     }
 
     fn progress(&self) -> Value {
-        json!({"played": self.completed, "of": self.experiment.total_trials()})
+        json!({"completed": self.completed, "total": self.experiment.total_trials()})
     }
 
     fn result(&self, lang: Lang, width: f64) -> Value {
@@ -81,7 +81,7 @@ impl ActiveExperiment {
         json!({
             "rows": report.rows(lang),
             "summary": report.summary(lang),
-            "remark": report.censoring_note(lang),
+            "censoring_note": report.censoring_note(lang),
             "chart": svg(&chart(&report, lang, width), Theme::Light, &options),
         })
     }
@@ -108,11 +108,11 @@ mod tests {
     #[test]
     fn batched_trials_match_single_pass() {
         let opened = open(&options()).unwrap();
-        let total = opened["of"].as_u64().unwrap();
-        assert_eq!(opened["played"], 0);
+        let total = opened["total"].as_u64().unwrap();
+        assert_eq!(opened["completed"], 0);
         assert!(result(Lang::En, 400).unwrap()["chart"].as_str().unwrap().starts_with("<svg"));
-        assert_eq!(run(2).unwrap()["played"], 2);
-        assert_eq!(run(1_000).unwrap()["played"], total);
+        assert_eq!(run(2).unwrap()["completed"], 2);
+        assert_eq!(run(1_000).unwrap()["completed"], total);
         let response = result(Lang::Zh, 400).unwrap();
         // Running the trials in batches must give the same result as running them at once.
         let experiment = faultscope_catalogue::open_experiment(&options().id, &[], Some(3), 1).unwrap();

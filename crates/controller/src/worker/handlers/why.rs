@@ -37,12 +37,13 @@ fn advance(analysis: &mut CauseSearch, replays: u32, lang: Lang) -> Value {
     let Some(explanation) = analysis.run(replays).cloned() else {
         return json!({"replays": analysis.replays()});
     };
-    let cause = |cause: &Cause| json!({"step": cause.step(), "words": analysis.describe_cause(cause, lang)});
+    let cause =
+        |cause: &Cause| json!({"step": cause.step(), "description": analysis.describe_cause(cause, lang)});
     json!({
         "replays": explanation.replays,
         "causes": explanation.causes.iter().map(cause).collect::<Vec<_>>(),
         "steps": faultscope_program_check::traced_steps(analysis, lang).iter().flatten().map(TracedStep::to_json).collect::<Vec<_>>(),
-        "proof": analysis.describe_verification(&explanation, lang),
+        "verification": analysis.describe_verification(&explanation, lang),
     })
 }
 

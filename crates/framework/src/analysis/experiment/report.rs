@@ -150,24 +150,24 @@ impl Report {
             "source": self.experiment.source.get(Lang::En),
             "settings": settings,
             "seed": self.seed,
-            "lines": self.series.iter().map(SeriesReport::json).collect::<Vec<_>>(),
+            "series": self.series.iter().map(SeriesReport::json).collect::<Vec<_>>(),
         })
     }
 
     /// Formats the report as CSV, with one row per statistic.
     pub fn csv(&self) -> String {
         let heading = [
-            "line",
+            "series",
             "unit",
             "trials",
-            "unended",
+            "censored",
             "statistic",
             "measured",
             "low",
             "high",
-            "said",
-            "by",
-            "at_least",
+            "reference",
+            "source",
+            "is_lower_bound",
         ];
         let mut records = vec![heading.map(str::to_owned).to_vec()];
         for series in &self.series {
@@ -285,21 +285,21 @@ impl SeriesReport {
             json!({
                 "statistic": reported.statistic.key(),
                 "measured": estimate.map(|point| point.value),
-                "at_least": estimate.is_some_and(|point| point.is_lower_bound),
+                "is_lower_bound": estimate.is_some_and(|point| point.is_lower_bound),
                 "low": estimate.map(|point| point.low),
                 "high": estimate.map(|point| point.high).filter(|high| high.is_finite()),
-                "said": reported.reference.map(|reference| reference.value),
-                "by": reported.reference.map(|reference| reference.source.get(Lang::En)),
+                "reference": reported.reference.map(|reference| reference.value),
+                "source": reported.reference.map(|reference| reference.source.get(Lang::En)),
             })
         });
         json!({
-            "line": self.name,
+            "name": self.name,
             "unit": unit_key(self.measure),
             "trials": self.trials,
-            "unended": self.censored,
-            "least": self.sorted.first(),
-            "most": self.sorted.last(),
-            "told": reported.collect::<Vec<_>>(),
+            "censored": self.censored,
+            "min": self.sorted.first(),
+            "max": self.sorted.last(),
+            "statistics": reported.collect::<Vec<_>>(),
         })
     }
 }
@@ -309,7 +309,7 @@ const fn unit_key(unit: SampleUnit) -> &'static str {
     match unit {
         SampleUnit::Time => "us",
         SampleUnit::Count => "count",
-        SampleUnit::Fraction => "share",
+        SampleUnit::Fraction => "fraction",
     }
 }
 
