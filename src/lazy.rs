@@ -36,7 +36,7 @@ impl LazyPage {
     /// Returns the page of a fragment without its `#`, or `None` if the fragment should be a run.
     pub(crate) fn from_fragment(fragment: &str) -> Option<Self> {
         let prefixes = [
-            ("bench:", Self::Bench),
+            ("bench:diagram", Self::Bench),
             (PracticeLink::PREFIX, Self::Practice),
             (setup::LINK_PREFIX, Self::Practice),
             ("assignment", Self::Assignments),

@@ -181,7 +181,12 @@ fn setups_exercises_and_charts_work_in_place() {
     let summary = run.report(&samples).summary(Lang::En);
     let cases = [
         ("lab commit\nsetup", ".setup-target button", "the coordinator crashes before", "#setup:commit:"),
-        ("lab ring\nexperiment ring-balance\nset trials 5", ".btn", &*summary, "#ring:ring;pexperiments"),
+        (
+            "lab ring\nexperiment ring-balance\nset trials 5",
+            ".btn",
+            &*summary,
+            "#ring:ring;pexperiments_ring-balance",
+        ),
         ("commit/two-phase-commit\nexercise", ".move-bar .btn", "did not work", "#commit:"),
     ];
     for view in [View::DESKTOP, View::PHONE] {

@@ -437,11 +437,6 @@ pub fn open_experiment(
     trials: Option<u64>,
     seed: u64,
 ) -> Result<ExperimentRun, ExperimentError> {
-    let loaded = LAB_SUMMARIES.iter().filter_map(|summary| lab(summary.id));
-    let mut retired = loaded.flat_map(|lab| lab.retired_experiments);
-    if let Some((_, id)) = retired.find(|(_, retired)| *retired == id) {
-        return Err(ExperimentError::Retired(id));
-    }
     let known = || experiments().map(|(_, experiment)| experiment.id).collect();
     let unknown = || ExperimentError::Unknown { id: id.to_owned(), known: known() };
     ExperimentRun::open(experiment(id).ok_or_else(unknown)?, overrides, trials, seed)

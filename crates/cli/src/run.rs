@@ -257,7 +257,7 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
 }
 
 /// Rejects a setting in `given` that another setting overrides. An overridden setting in the run spec only causes
-/// a warning, so that old links still open.
+/// a warning, so that every link of the page opens.
 fn check_overridden_settings(spec: &RunSpec, given: &[(String, String)]) -> Result<(), CliError> {
     // An invalid run spec is reported when the run is opened.
     let Some(Ok(run)) = faultscope_catalogue::lab(&spec.lab).map(|lab| config_builder::resolve(lab, spec))

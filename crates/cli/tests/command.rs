@@ -972,13 +972,6 @@ fn narrator_files_are_checked_and_their_sentences_printed() {
 }
 
 #[test]
-fn removed_experiments_are_named_as_such() {
-    for id in ["failover-rto", "failover-sync-price", "incident-stages", "recovery-answer", "saga-latency"] {
-        assert_rejected(&["experiment", id], &[id, "has been removed"]);
-    }
-}
-
-#[test]
 #[ignore = "slow"]
 fn help_and_version_succeed() {
     assert!(stdout_of(&["--help"]).contains("Usage: faultscope"));

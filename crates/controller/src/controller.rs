@@ -48,7 +48,7 @@ use crate::live_region::LiveRegion;
 use crate::notice::Notice;
 use crate::session_handle::SessionHandle;
 use crate::url::HistoryEntry;
-use crate::{panel_params, strings};
+use crate::panel_params;
 
 /// The state of the lab page.
 pub struct Controller {
@@ -271,8 +271,8 @@ impl Controller {
     fn restore_panels(&mut self) {
         let lab = self.run.read().lab();
         let (tab, overlay) = panel_params::parse(lab, self.run.read().panels());
-        if panel_params::names_retired_experiment(lab, self.run.read().panels()) {
-            self.notice = Some(strings::EXPERIMENT_REMOVED.get(self.environment.lang).to_owned().into());
+        if let Some(Err(error)) = panel_params::experiment_index(lab, self.run.read().panels()) {
+            self.notice = Some(error.message(self.environment.lang).into());
         }
         self.layout.tab = tab.unwrap_or(self.layout.tab);
         self.layout.overlay = overlay.filter(|_| !self.environment.is_embedded).or(self.layout.overlay);

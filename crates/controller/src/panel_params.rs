@@ -1,5 +1,6 @@
 //! Encodes the visible panels as URL parameters, so that a link shows what its author saw.
 
+use faultscope_framework::analysis::experiment::ExperimentError;
 use faultscope_lab::Lab;
 
 use crate::intent::{Overlay, Tab};
@@ -17,19 +18,17 @@ const OVERLAYS: [(Overlay, &str); 6] = [
     (Overlay::Compare, "compare"),
 ];
 
-/// The parameter for the experiments sheet. It has the experiment's position as a suffix, unless that is 0.
+/// The parameter for the experiments sheet. `experiments_ID` selects an experiment.
 const EXPERIMENTS: &str = "experiments";
 
 /// Encodes the tab and overlay. The default view has no parameters.
 pub(crate) fn encode(lab: &Lab, tab: Tab, overlay: Option<Overlay>) -> Vec<String> {
     let tab = TABS.iter().find(|(candidate, _)| *candidate == tab).map(|(_, name)| *name);
     let overlay = match overlay {
-        Some(Overlay::Experiments(index)) => {
-            lab.experiment_positions().nth(index.into()).map(|position| match position {
-                0 => EXPERIMENTS.to_owned(),
-                _ => format!("{EXPERIMENTS}_{position}"),
-            })
-        }
+        Some(Overlay::Experiments(index)) => lab
+            .experiments
+            .get(usize::from(index))
+            .map(|experiment| format!("{EXPERIMENTS}_{}", experiment.id)),
         other => OVERLAYS
             .iter()
             .find(|(candidate, _)| Some(*candidate) == other)
@@ -45,25 +44,19 @@ pub(crate) fn parse(lab: &Lab, params: &[String]) -> (Option<Tab>, Option<Overla
         .iter()
         .find(|(_, name)| params.iter().any(|param| param == name))
         .map(|(overlay, _)| *overlay);
-    let experiment = experiment_position(params).filter(|_| !names_retired_experiment(lab, params));
-    let experiment = experiment.map(|position| {
-        // The sheet shows the last experiment if the position is beyond it.
-        let earlier = lab.experiment_positions().take_while(|&earlier| earlier < position);
-        Overlay::Experiments(earlier.count().min(lab.experiments.len().saturating_sub(1)) as u8)
-    });
-    (tab, overlay.or(experiment))
+    (tab, overlay.or_else(|| experiment_index(lab, params)?.ok().map(Overlay::Experiments)))
 }
 
-/// Returns whether the parameters open an experiment that the lab no longer has.
-pub(crate) fn names_retired_experiment(lab: &Lab, params: &[String]) -> bool {
-    let position = experiment_position(params);
-    lab.retired_experiments.iter().any(|&(retired, _)| Some(retired) == position)
-}
-
-fn experiment_position(params: &[String]) -> Option<u8> {
-    let mut suffixes = params.iter().filter_map(|name| name.strip_prefix(EXPERIMENTS));
-    suffixes
-        .find_map(|suffix| if suffix.is_empty() { Some(0) } else { suffix.strip_prefix('_')?.parse().ok() })
+/// Returns the index in [`Lab::experiments`] that the parameters select, if they open the sheet.
+pub(crate) fn experiment_index(lab: &Lab, params: &[String]) -> Option<Result<u8, ExperimentError>> {
+    let suffix = params.iter().find_map(|param| param.strip_prefix(EXPERIMENTS))?;
+    if suffix.is_empty() {
+        return Some(Ok(0));
+    }
+    let id = suffix.strip_prefix('_')?;
+    let known = Vec::from_iter(lab.experiments.iter().map(|experiment| experiment.id));
+    let index = known.iter().position(|known| *known == id).map(|index| index as u8);
+    Some(index.ok_or_else(|| ExperimentError::Unknown { id: id.to_owned(), known }))
 }
 
 #[cfg(test)]

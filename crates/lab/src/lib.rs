@@ -140,9 +140,6 @@ pub struct Lab {
     pub tools: &'static [Tool],
     /// Experiments that reproduce published figures and formulas.
     pub experiments: &'static [&'static Experiment],
-    /// Experiments that were removed, as `(position, id)`. Links name an experiment by its position, so the
-    /// remaining ones skip these positions.
-    pub retired_experiments: &'static [(u8, &'static str)],
     /// Presets that model real products.
     pub products: &'static [ProductPreset],
     /// The scope and limits of the model. `None` for example labs.
@@ -194,12 +191,6 @@ impl Lab {
     /// Looks up a lesson by id.
     pub fn lesson(&self, id: &str) -> Option<&'static LessonSource> {
         self.lessons.iter().find(|lesson| lesson.id == id)
-    }
-
-    /// Returns the position by which links name each of [`Lab::experiments`].
-    pub fn experiment_positions(&self) -> impl Iterator<Item = u8> {
-        let is_retired = |position: u8| self.retired_experiments.iter().any(|retired| retired.0 == position);
-        (0..=u8::MAX).filter(move |&position| !is_retired(position)).take(self.experiments.len())
     }
 
     /// Looks up a property's strings by id.

@@ -103,7 +103,6 @@ pub(crate) fn test_lab() -> SiteLab {
         title: TEXT("A < B", "甲"),
         broken_by: TEXT("w", "坏"),
         lessons: Vec::from_iter(lessons.iter().map(source)).leak(),
-        retired_experiments: &[(1, "retired")],
         ..*base
     }));
     let correct = VariantInfo { id: "y", code: &[], ..*base.variants[0].info() };

@@ -75,11 +75,9 @@ fn resolve_reference(name: &str, labs: &[&SiteLab]) -> Option<Link> {
     if let Some(lesson) = lab.lesson(id) {
         return Some(lab.lesson_link(lesson));
     }
-    let mut experiments = lab.definition.experiment_positions().zip(lab.definition.experiments);
-    let (position, experiment) = experiments.find(|(_, experiment)| experiment.id == id)?;
+    let experiment = lab.definition.experiments.iter().find(|experiment| experiment.id == id)?;
     // The URL selects which sheet the app opens.
-    let sheet = if position == 0 { "experiments".to_owned() } else { format!("experiments_{position}") };
-    let url = format!("./#{lab_id}:{};p{sheet}", lab.variants.first()?.id);
+    let url = format!("./#{lab_id}:{};pexperiments_{id}", lab.variants.first()?.id);
     Some(Link { url, title: experiment.title })
 }
 
@@ -107,9 +105,10 @@ mod tests {
     #[test]
     fn myth_must_reference_existing_lesson_or_experiment() {
         assert!(page_with_myth("a/one").unwrap().contains("?lesson=one#a"));
-        // The test lab has retired the experiment at position 1.
-        let second = format!("a/{}", test_lab().definition.experiments[1].id);
-        assert!(page_with_myth(&second).unwrap().contains("\"./#a:x;pexperiments_2\""));
+        let id = test_lab().definition.experiments[1].id;
+        assert!(
+            page_with_myth(&format!("a/{id}")).unwrap().contains(&format!("\"./#a:x;pexperiments_{id}\""))
+        );
         assert_eq!(
             page_with_myth("a/z").unwrap_err().to_string(),
             "line 1: unknown lesson or experiment “a/z”"

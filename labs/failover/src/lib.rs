@@ -28,7 +28,6 @@ type Step<'a> = TypedStep<'a, Failover>;
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
     experiments: &[&experiments::RPO],
-    retired_experiments: &[(0, "failover-rto"), (2, "failover-sync-price")],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "failover:witness;r1;s1;think_us=80000-160000;@600000crash.z1",
     opening: "failover:witness;r1;s1;clients=1;think_us=20000-80000;latency_us=20000-25000",

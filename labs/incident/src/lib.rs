@@ -32,7 +32,6 @@ const MAX_REQUESTS: u64 = 1_000_000;
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
     experiments: &[&experiments::AVAILABILITY],
-    retired_experiments: &[(1, "incident-stages")],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "incident:whole;r1;s1;@1000000crash.n3;@5000000restart.n3",
     opening: "incident:whole;r1;s1;clients=3;think_us=1000-8000;latency_us=10000-12000;call_us=54000;check_us=250000",

@@ -28,7 +28,6 @@ type Step<'a> = TypedStep<'a, RecoveryNode>;
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
     experiments: &[&experiments::INTERVAL],
-    retired_experiments: &[(0, "recovery-answer")],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t70",
     opening: "recovery:coordinated;r1;s1;clients=2;interval_us=200000",

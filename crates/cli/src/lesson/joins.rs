@@ -1,6 +1,6 @@
 //! Finds a server that `join` starts but no command adds to the cluster, so that nothing happens.
 //!
-//! The page does not reject this, because published links must keep playing.
+//! The page does not reject this, because a reader can still give the command.
 
 use faultscope_catalogue as catalogue;
 use faultscope_core::NodeId;

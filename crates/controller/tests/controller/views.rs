@@ -30,16 +30,13 @@ fn drawer_opens_for_panels_comparisons_and_those_who_left_it_open() {
     }
 }
 
-/// Links name an experiment by its position, which must not change when another is removed.
 #[test]
-fn old_links_open_the_same_experiment_or_say_that_it_was_removed() {
+fn link_names_an_experiment_by_its_id() {
     for (link, expected) in [
-        ("failover:witness;pexperiments", None),
-        ("failover:witness;pexperiments_1", Some("failover-rpo")),
-        ("failover:witness;pexperiments_2", None),
-        ("recovery:coordinated;pexperiments_1", Some("recovery-interval")),
-        ("ring:ring;pexperiments_2", Some("ring-lookup")),
-        ("saga:orchestrated;pexperiments", None),
+        ("failover:witness;pexperiments", Some("failover-rpo")),
+        ("ring:ring;pexperiments_ring-lookup", Some("ring-lookup")),
+        ("ring:ring;pexperiments_2", None),
+        ("saga:orchestrated;pexperiments_ring-lookup", None),
     ] {
         let page = Page::open(link);
         let shown = match page.controller.layout().overlay {
@@ -49,7 +46,7 @@ fn old_links_open_the_same_experiment_or_say_that_it_was_removed() {
             _ => None,
         };
         let has_notice =
-            page.controller.notice().is_some_and(|notice| notice.message().contains("has been removed"));
+            page.controller.notice().is_some_and(|notice| notice.message().contains("unknown experiment"));
         assert_eq!((shown, has_notice), (expected, expected.is_none()), "{link}");
     }
 }

@@ -47,8 +47,6 @@ pub enum ExperimentError {
         /// The available ids.
         known: Vec<&'static str>,
     },
-    /// The experiment with this id is no longer offered.
-    Retired(&'static str),
     /// A setting is unknown or has an invalid value.
     Setting(OpenError),
     /// The settings are incompatible with each other.
@@ -65,7 +63,6 @@ impl ExperimentError {
                 let text = strings::UNKNOWN_EXPERIMENT;
                 unknown_name_message(text, id, known, lang)
             }
-            Self::Retired(id) => strings::RETIRED_EXPERIMENT.fill(lang, &[("id", id)]),
             Self::Setting(error) => error.message(lang),
             Self::IncompatibleSettings(text) => text.get(lang).to_owned(),
             Self::TrialCount => {

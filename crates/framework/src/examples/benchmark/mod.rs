@@ -91,7 +91,6 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     lessons: &[],
     tools: &[],
     experiments: &[],
-    retired_experiments: &[],
     products: &[],
     scope: None,
     claims: &[],
