@@ -8,7 +8,7 @@ use crate::prelude::*;
 
 checks![
     Once(chapters_have_every_lesson_and_no_broken_link),
-    Once(old_anchors_lead_to_a_heading_or_the_closing_list),
+    Once(lesson_anchors_lead_to_a_heading_or_the_closing_list),
     Once(figure_works_in_place),
     Once(every_block_replaces_its_still_without_moving_the_text),
     Once(blocks_are_stills_without_javascript),
@@ -62,14 +62,13 @@ fn chapters_have_every_lesson_and_no_broken_link() {
     }
 }
 
-fn old_anchors_lead_to_a_heading_or_the_closing_list() {
-    let mut page = open_chapter("raft.html#first-election-3", PHONE);
+fn lesson_anchors_lead_to_a_heading_or_the_closing_list() {
+    let mut page = open_chapter("raft.html#first-election", PHONE);
     let is_in_view = "(({ top }) => top >= 0 && top < innerHeight)(document.querySelector(':target').getBoundingClientRect())";
     page.wait_for(is_in_view);
     for lesson in raft().lessons {
         let id = lesson.id;
-        let anchor = if lesson.is_core { format!("{id}-8") } else { id.to_owned() };
-        page.eval(&format!("location.hash = '{anchor}'"));
+        page.eval(&format!("location.hash = '{id}'"));
         page.wait_for(&format!(
             "document.querySelector(':target').closest(`h2#{id}, h3#{id}, li:has([href*='={id}#'])`) && {is_in_view}"
         ));

@@ -15,9 +15,6 @@ use crate::metadata::{Metadata, Page};
 use crate::strings;
 use crate::text::Link;
 
-/// The highest step in a published anchor `#LESSON-STEP`. Chapters once showed each step of their core lessons.
-const MAX_ANCHORED_STEP: usize = 9;
-
 /// A chapter in one language.
 #[derive(Template)]
 #[template(path = "book/page.html")]
@@ -96,18 +93,9 @@ impl ChapterPage<'_> {
         self.lab.lessons.iter().filter(|lesson| !lesson.is_core).collect()
     }
 
-    /// Returns the anchors of a lesson's steps, if `id` names a core lesson.
-    fn step_anchors(&self, id: &str) -> Vec<String> {
-        let count = if self.core_lessons().any(|lesson| lesson.id == id) { MAX_ANCHORED_STEP } else { 0 };
-        (1..=count).map(|step| format!("{id}-{step}")).collect()
-    }
-
-    /// Returns the anchors of a lesson's entry in the closing list, which has none if a heading has them.
-    fn entry_anchors(&self, id: &str) -> Vec<String> {
-        if self.essay.sections.iter().any(|section| section.id == id) {
-            return Vec::new();
-        }
-        [vec![id.to_owned()], self.step_anchors(id)].concat()
+    /// Returns whether a heading has this anchor. If not, a lesson's entry in the closing list has it.
+    fn has_heading(&self, id: &str) -> bool {
+        self.essay.sections.iter().any(|section| section.id == id)
     }
 
     /// Returns a link's URL, relative to the page.
