@@ -15,8 +15,9 @@
 //!
 //! # Beats
 //!
-//! A step that is written as beats is one transition too. Each beat is a pause for reading, an event and a hold. Only
-//! what its focus names has cues, and they are scaled so that the event takes 1 to 2.5 s, unless they need longer.
+//! A step that is written as beats is one transition too. Each beat is a pause to find its focus, an event, and then a
+//! pause to read its sentence. Only what its focus names has cues, and they are scaled so that the event takes 1 to 2.5 s,
+//! unless they need longer.
 //!
 //! # Long transitions
 //!
