@@ -299,6 +299,8 @@ pub struct Property {
     pub digest_fn: Option<NodeDigestFn>,
     /// The estimated bytes of monitor state that a snapshot does not share with the previous one.
     pub(crate) snapshot_bytes: u32,
+    /// Whether the property has declared that it depends on time.
+    pub(crate) is_time_dependent: bool,
     /// The only server whose steps the monitor may see, if a search has split the property.
     pub(crate) server: Option<NodeId>,
     monitor: Box<dyn Monitor>,
@@ -320,6 +322,7 @@ impl Clone for Property {
             held_us: self.held_us,
             digest_fn: self.digest_fn,
             snapshot_bytes: self.snapshot_bytes,
+            is_time_dependent: self.is_time_dependent,
             server: self.server,
             monitor: self.monitor.clone_box(),
         }
@@ -340,6 +343,7 @@ impl Property {
             held_us: 0,
             digest_fn: None,
             snapshot_bytes: DEFAULT_SNAPSHOT_BYTES,
+            is_time_dependent: false,
             server: None,
             monitor,
         }
@@ -356,6 +360,13 @@ impl Property {
     #[must_use]
     pub fn with_snapshot_bytes(self, snapshot_bytes: u32) -> Self {
         Self { snapshot_bytes, ..self }
+    }
+
+    /// Declares that the property depends on time, so that a search, in which time stands still, never reports that it
+    /// holds. A search detects this by itself only if it reaches a state in which the monitor reads the time.
+    #[must_use]
+    pub fn time_dependent(self) -> Self {
+        Self { is_time_dependent: true, ..self }
     }
 
     /// Updates the status after a step and returns whether the step violated the invariant. Violations are

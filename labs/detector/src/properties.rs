@@ -18,7 +18,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         has_false_suspicion: false,
     };
     let mut properties = vec![
-        property::COMPLETENESS.always(dead, completeness),
+        property::COMPLETENESS.always(dead, completeness).time_dependent(),
         property::ACCURACY.eventually(tracker, accuracy),
         property::RESTART_NOTICED.always((), restart_noticed),
         property::DETECTED.sometimes(DeadMembers::default(), detected),
@@ -140,8 +140,6 @@ fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Obs
     };
     let phi = node.params().filter(|params| params.method == DetectionMethod::Phi);
     let is_steady = !node.clock.is_skewed() && node.slow_processor_us().is_none();
-    // Read in any case, so that a search without faults also sees the dependence on time.
-    let now_us = world.now_us();
     for &(peer, since_us) in dead.since.iter().filter(|_| is_steady) {
         let heard =
             dead.last_heard.iter().filter(|(observer, entry, _)| (*observer, *entry) == (node.id, peer));
@@ -153,8 +151,8 @@ fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Obs
         // Under heavy loss, phi adapts to long silences.
         let tolerated_us =
             phi.map_or(0, |params| view.arrivals.tolerated_silence_us(params) + params.tick_us);
-        if now_us > from_us + dead.deadline_us.max(tolerated_us) {
-            let ms = (now_us - since_us) / 1_000;
+        if world.now_us() > from_us + dead.deadline_us.max(tolerated_us) {
+            let ms = (world.now_us() - since_us) / 1_000;
             return Observation::violated(evidence::Completeness {
                 observer: &node.id,
                 peer: &peer,

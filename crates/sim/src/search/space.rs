@@ -98,7 +98,10 @@ impl StateSpace {
             components,
             // An action on such a message may affect either copy, depending on their slots.
             uses_cache: !root.world.has_unequal_duplicates(),
-            dependencies: Dependencies { time: vec![false; root.monitors.len()], ..Dependencies::default() },
+            dependencies: Dependencies {
+                time: root.monitors.iter().map(|monitor| monitor.property.is_time_dependent).collect(),
+                ..Dependencies::default()
+            },
             observed: Vec::new(),
             outcomes: Outcomes::default(),
             monitor_cache: MonitorCache::new(root.monitors.len(), bounds.bytes / MONITOR_CACHE_DIVISOR),

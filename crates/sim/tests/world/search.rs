@@ -237,6 +237,17 @@ fn monitors_that_depend_on_time_are_not_checked() {
 }
 
 #[test]
+fn declared_dependence_on_time_needs_no_read() {
+    let plain = run_with_target(|_, _, _| witness_if(false), &[]);
+    let mut config = SimConfig::clone(plain.config());
+    config.properties = config.properties.into_iter().map(Property::time_dependent).collect();
+    let declared = Run::new(config.into(), Vec::new());
+    for (run, verdict) in [(plain, SearchVerdict::Exhausted), (declared, SearchVerdict::TimeDependent)] {
+        assert_eq!(run_search(&run, 0, small_bounds()).results()[0].verdict, verdict);
+    }
+}
+
+#[test]
 fn step_numbers_and_times_in_evidence_are_not_a_dependence_on_time() {
     let observe: ObserveFn = |is_odd, _, step| {
         *is_odd = step.number % 2 == 1;

@@ -26,9 +26,9 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         property::DOWN_GETS_NONE.always((), no_request_to_down_server),
         property::ANSWERED_ONCE.always(OutstandingRequests::default(), answered_once),
         property::LITTLES_LAW.always(SojournByBalancer::default(), littles_law),
-        property::DEAD_LEFT_OUT.always(detected, dead_server_excluded),
-        property::UP_STAYS_UP.always(registered, up_stays_up),
-        property::HEALTHY_ANSWERS.always((settled, Vec::new()), responds_when_healthy),
+        property::DEAD_LEFT_OUT.always(detected, dead_server_excluded).time_dependent(),
+        property::UP_STAYS_UP.always(registered, up_stays_up).time_dependent(),
+        property::HEALTHY_ANSWERS.always((settled, Vec::new()), responds_when_healthy).time_dependent(),
         property::ALL_OUT.sometimes((), all_servers_excluded),
         property::BURST.sometimes((), burst),
     ];
@@ -247,8 +247,6 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_
     let Some(server) = servers.next().and_then(|id| world.node(id)) else {
         return Observation::NotApplicable;
     };
-    // Read in any case, so that a search without faults also sees the dependence on time.
-    let dead_us = world.now_us() - server.since_us;
     if server.status == NodeStatus::Up {
         return Observation::Held;
     }
@@ -257,6 +255,7 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_
         ActiveFault::Down(id) | ActiveFault::Processor(id) | ActiveFault::Clock(id) => is_server(id),
         _ => quiet.scope == DisturbingFaults::Balancers,
     };
+    let dead_us = world.now_us() - server.since_us;
     if server.status != NodeStatus::Down
         || dead_us <= quiet.required_us
         || !quiet.has_elapsed(world)
@@ -277,10 +276,10 @@ fn up_stays_up(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_>) -> Obs
         &Note::MarkedDown { server } => Some(server),
         _ => None,
     });
-    // Read in any case, so that a search without faults also sees the dependence on time.
-    let is_quiet = quiet.has_elapsed(world);
     match marked {
-        Some(server) if is_quiet && world.active_faults().is_empty() && !has_bad_server(world) => {
+        Some(server)
+            if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) =>
+        {
             Observation::violated(evidence::UpStaysUp { server: &server })
         }
         _ if forwarded_requests(world, step).is_some_and(|(_, mut servers)| servers.next().is_some()) => {
@@ -305,13 +304,11 @@ fn responds_when_healthy(
     let mut observation = Observation::NotApplicable;
     for note in step.notes() {
         let Note::Ended { number, status } = *note else { continue };
-        // Read in any case, so that a search without faults also sees the dependence on time.
-        let is_quiet = quiet.has_elapsed(world);
         if let Some(index) = slow.iter().position(|entry| *entry == (id, number)) {
             slow.swap_remove(index);
         } else if matches!(status, Status::Ok | Status::Error | Status::Limited) {
             observation = Observation::Held;
-        } else if is_quiet && world.active_faults().is_empty() && !has_bad_server(world) {
+        } else if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) {
             return Observation::violated(evidence::HealthyAnswers { client: &id, status: &status.code() });
         }
     }

@@ -26,12 +26,18 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let blame_deadline_us =
         2 * detection_us + 8 * settings.read(setting::REQUEST_US) + 4 * settings.read(setting::CALL_US);
     let mut properties = vec![
-        property::ON_CALL_KNOWS.always((page_deadline_us, LastFault::default()), on_call_knows),
+        property::ON_CALL_KNOWS
+            .always((page_deadline_us, LastFault::default()), on_call_knows)
+            .time_dependent(),
         property::FALSE_ALL_CLEAR.sometimes((), false_all_clear),
         property::THREE_ALARMS.sometimes(Vec::new(), all_alert_kinds),
     ];
     if settings.read(setting::LOCATE) != Localization::None {
-        properties.push(property::ROOT_CAUSE.always((blame_deadline_us, LastFault::default()), root_cause));
+        properties.push(
+            property::ROOT_CAUSE
+                .always((blame_deadline_us, LastFault::default()), root_cause)
+                .time_dependent(),
+        );
     }
     properties
 }
@@ -59,8 +65,6 @@ fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>)
     if !matches!(step.timer, Some(timer_name::GROUP | timer_name::NEXT_SCRAPE | timer_name::NEXT_REQUEST)) {
         return Observation::NotApplicable;
     }
-    // Read in any case, so that a search without faults also sees the dependence on time.
-    let now_us = world.now_us();
     let dead = |node: &Node<'_>| is_service(node.id) && node.status == Status::Down;
     let Some(dead) = world.servers().find(dead) else { return Observation::Held };
     let notifier_is_up = world.node(NodeId::server(2)).is_some_and(|node| node.status == Status::Up);
@@ -70,7 +74,7 @@ fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>)
     if on_call.is_monitor_down || on_call.firing.contains(&(AlertKind::Down, dead.id)) {
         return Observation::Held;
     }
-    let ms = (now_us - dead.since_us) / 1_000;
+    let ms = (world.now_us() - dead.since_us) / 1_000;
     Observation::violated(evidence::OnCallKnows { service: &dead.id, ms: &ms })
 }
 
@@ -95,11 +99,9 @@ fn root_cause(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) ->
     }
     let monitor = step.node.and_then(|id| world.node(id)).and_then(Node::machine);
     let Some(MonitoringNode::Monitor(monitor)) = monitor else { return Observation::NotApplicable };
-    // Read in any case, so that a search without faults also sees the dependence on time.
-    let is_steady = is_steady(world, quiet);
     match (&faulty_services(world)[..], monitor.root_cause) {
         ([], None) => Observation::Held,
-        ([service], Some(root_cause)) if is_steady => {
+        ([service], Some(root_cause)) if is_steady(world, quiet) => {
             if *service == root_cause {
                 return Observation::Held;
             }
