@@ -1,5 +1,7 @@
 //! The narrator's file: its data types and its parser.
 
+use std::sync::LazyLock;
+
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::control::{Control, ControlKind};
@@ -242,8 +244,10 @@ impl Line {
                 set_once(&mut button, entry.expect_argument("press LABEL")?.to_owned(), entry)?;
             } else if role == Role::Event && entry.keyword == "outcome" {
                 is_outcome = true;
+            } else if entry.keyword == "say" {
+                accept_shared_sentence(entry, &mut translations)?;
             } else if !translations.accept(entry)? {
-                return Err(entry.unknown_keyword(&["en:", "zh:"]));
+                return Err(entry.unknown_keyword(&["en:", "zh:", "say"]));
             }
         }
         if role == Role::Refusal && button.is_none() {
@@ -257,6 +261,22 @@ impl Line {
         let text = translations.finish(block)?;
         Ok(Self { number: block.line, role, trigger, conditions, text, button, is_outcome })
     }
+}
+
+/// Adds the texts of the shared sentence that a `say` line names.
+fn accept_shared_sentence(say: &Entry<'_>, translations: &mut Translations) -> Result<(), LessonError> {
+    const SOURCE: &str = include_str!("shared.narrator");
+    static IDS: LazyLock<Vec<&str>> =
+        LazyLock::new(|| SOURCE.lines().filter_map(|line| line.strip_prefix("sentence ")).collect());
+
+    let (id, sentences) = (say.expect_argument("say ID")?, parse_entries(SOURCE)?);
+    let Some(sentence) = sentences.iter().find(|it| it.rest == id) else {
+        return Err(say.error(LessonErrorKind::UnknownKeyword(faultscope_lab::i18n::excerpt(id), &IDS)));
+    };
+    for text in &sentence.children {
+        translations.accept(text).map_err(|error| say.error(error.kind))?;
+    }
+    Ok(())
 }
 
 impl Challenge {

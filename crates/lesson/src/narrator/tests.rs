@@ -224,3 +224,13 @@ fn errors_name_the_line() {
         assert!(error.line == line && error.message(Lang::En).contains(part), "{to}: {error}");
     }
 }
+
+#[test]
+fn line_can_say_a_shared_sentence() {
+    let script = |text: &str| format!("lab ball\nstart s1;players=3\nmove made crash\n  {text}\n");
+    let shared = said(&script("say crashed-leader"), "again", "do crash.n3");
+    assert!(shared.starts_with("You crashed the leader, n3."), "{shared}");
+    let error = Script::parse(&script("say crashed-leeder")).unwrap_err();
+    assert!(error.line == 4 && error.to_string().contains("crashed-leader"), "{error}");
+    assert_eq!(Script::parse(&script("en: You did\n  say crashed-leader")).unwrap_err().line, 5);
+}
