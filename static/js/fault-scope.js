@@ -468,6 +468,9 @@
       this.#viewport.classList.toggle('lesson', this.#kind() !== 'run');
       this.#viewport.classList.toggle('figure', this.#isFigure());
       this.#viewport.classList.toggle('fitted', this.#isFitted());
+      // A chapter's styles reserve the embed's height by these.
+      this.toggleAttribute('data-fitted', this.#isFitted());
+      this.toggleAttribute('data-has-inputs', this.#isFitted() && !/^(experiment|setup\s+none)(\s|$)/m.test(options.blockText ?? ''));
       this.#viewport.classList.toggle('paired', /^variant\s.*,|^[^#\n]*&vs=/m.test(`${options.blockText}\n${this.#fragment()}`));
       this.#caption.textContent = options.caption ?? '';
       /** @param {Node & Partial<Pick<Element, 'matches'>>} node */

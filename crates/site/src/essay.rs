@@ -45,7 +45,6 @@ struct Figure<'a> {
     number: usize,
     lang: Lang,
     name: String,
-    class: &'static str,
     /// The URL of the site's directory, relative to the page.
     root: String,
     /// The block without its checks, and without its caption, which the stills need too.
@@ -149,7 +148,6 @@ impl<'a> Converter<'a> {
         let figure = Figure {
             number,
             lang,
-            class: block_class(block),
             name: strings::FIGURE_NAME.fill(lang, &[("number", &number.to_string())]),
             root: paths::root_from(&paths::chapter(self.lab, lang.code())),
             source: block.split_inclusive('\n').filter(is_for_embed).collect(),
@@ -187,16 +185,6 @@ fn text_until<'a>(end: TagEnd, events: impl Iterator<Item = Event<'a>>) -> Strin
         _ => None,
     };
     events.take_while(|event| *event != Event::End(end)).filter_map(text).collect()
-}
-
-/// Returns the classes by which `static/css/book.css` reserves a block's height.
-fn block_class(block: &str) -> &'static str {
-    let class = |line| match faultscope_markdown::split_attribute(line) {
-        ("experiment", _) | ("setup", "none") => Some("fitted"),
-        ("setup" | "exercise", _) => Some("fitted with-inputs"),
-        _ => None,
-    };
-    block.lines().find_map(class).unwrap_or("fixed")
 }
 
 fn pseudocode(text: &str) -> Result<String> {
