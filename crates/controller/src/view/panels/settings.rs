@@ -64,20 +64,16 @@ pub fn format_value(number: u64, unit: Unit) -> String {
 /// Describes the valid values in the displayed unit.
 pub fn describe_valid_values(setting: &Setting, lang: Lang) -> String {
     let unit = setting.unit;
-    let bounds = |min, max| {
-        [
-            ("min", format_value(min, unit)),
-            ("max", format_value(max, unit)),
-            ("unit", unit_symbol(unit).to_owned()),
-        ]
-    };
-    let format_bounds = |text: faultscope_lab::i18n::LocalizedText, bounds: [(&str, String); 3]| {
-        let args: Vec<(&str, &str)> = bounds.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        text.fill(lang, &args).replace(" .", ".").replace(" 。", "。")
+    let format_bounds = |text: faultscope_lab::i18n::LocalizedText, min, max| {
+        let max = match unit_symbol(unit) {
+            "" => format_value(max, unit),
+            symbol => format!("{} {symbol}", format_value(max, unit)),
+        };
+        text.fill(lang, &[("min", &format_value(min, unit)), ("max", &max)])
     };
     match setting.kind {
-        SettingKind::Number { min, max, .. } => format_bounds(strings::EXPECTED_NUMBER, bounds(min, max)),
-        SettingKind::Range { min, max, .. } => format_bounds(strings::EXPECTED_RANGE, bounds(min, max)),
+        SettingKind::Number { min, max, .. } => format_bounds(strings::EXPECTED_NUMBER, min, max),
+        SettingKind::Range { min, max, .. } => format_bounds(strings::EXPECTED_RANGE, min, max),
         SettingKind::Choice { .. } | SettingKind::Rules { .. } | SettingKind::Code | SettingKind::Lists => {
             setting.expected(lang)
         }

@@ -9,11 +9,10 @@ use crate::ntp::strings::{self, millis, with_millis};
 
 pub(super) fn draw_arithmetic(estimate: Option<Estimate>, rect: Rect, diagram: &mut Diagram<'_>) {
     let lang = diagram.lang();
-    let mut sums = ["(t4 − t1) − (t3 − t2)", "t3 + δ ÷ 2", "t3 + δ ÷ 2 − t4"].map(str::to_owned);
     let compensates_delay = diagram.settings().disabled_rule_mask().is_enabled(Rule::CompensateDelay as u8);
-    if !compensates_delay {
-        sums = sums.map(|sum| sum.replace(" + δ ÷ 2", ""));
-    }
+    let server_time = if compensates_delay { "t3 + δ ÷ 2" } else { "t3" };
+    let mut sums =
+        ["(t4 − t1) − (t3 − t2)".to_owned(), server_time.to_owned(), format!("{server_time} − t4")];
     if let Some(Estimate { shown, .. }) = estimate {
         let Sample { t1_us, t2_us, t3_us, t4_us } = shown.sample;
         let [t1, t2, t3, t4, delay, server] =
